@@ -280,3 +280,8 @@ test('measuring counts what is new for each clause', () => {
   const [, second] = counts(asked, [message('vote', 0, 0, 1, 'x')]);
   expect(second).toEqual([0, 1, 1, 1, 0, 0]);
 });
+
+test('a role with nothing in it ticks, and settles', () => {
+  const code = codeOf(programOf('role idle {} role busy { relation r() r() :+ r() }'), 'idle');
+  expect(settle(code, initialState(code, 0), []).kind).toBe('settled');
+});

@@ -21,8 +21,9 @@ export function dirtyWords(tables: readonly Table[]): Lines {
   ];
 }
 
+/** One at least, also in a role without tables. */
 export function wordCount(tables: readonly Table[]): number {
-  return Math.max(...tables.map((table) => table.word)) + 1;
+  return Math.max(0, ...tables.map((table) => table.word)) + 1;
 }
 
 /** The statements behind tests of the bits of all tables that they name. */

@@ -98,7 +98,7 @@ export function moduleText(context: ModuleContext): string {
       'now: () => T, diskChanges: (tick) => (tick === T ? CHANGES : OLDER),',
       'at: () => AT, changed: () => CHANGED, flushed: () => FLUSHED, sent: () => OUT,',
       `idle: () => ${idleText(context, tables, sites)},`,
-      `records: () => ${sizes.join(' + ')},`,
+      `records: () => ${sizes.join(' + ') || 0},`,
       ...handles,
     ]),
     '};',
