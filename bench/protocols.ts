@@ -16,7 +16,7 @@ import {
 } from '../src/sim/judge/verify.ts';
 import { loadProgram } from '../src/syntax/load.ts';
 import { headerLines, tableLine } from './markdown-table.ts';
-import { paxosPools, paxosScope } from './paxos-scope.ts';
+import { paxosScope } from './paxos-scope.ts';
 import { type Case, inProcess, optimizeText, shippedText } from './whole-run.ts';
 
 interface Judged extends Case {
@@ -26,26 +26,23 @@ interface Judged extends Case {
   readonly scope?: Partial<Scope>;
 }
 
-/** States of all searches, and of each of them. */
-const upTo = (statesMax: number, statesPerSearchMax: number): Partial<Scope> => ({
-  statesMax,
-  statesPerSearchMax,
-});
+/** As many as `verify --exhaustive` takes. */
+const statesMax = 10_000_000;
 
 const cases: readonly Judged[] = [
   { name: 'voting', machines: 26 },
   { name: '2pc', machines: 46 },
-  { name: '2pc-recovery', machines: 46, scope: { ...upTo(1_000_000, 1_000_000), retries: 0 } },
-  { name: 'paxos', machines: 20, scope: upTo(100_000, 20_000) },
-  { name: 'paxos', machines: 10, scope: upTo(100_000, 20_000) },
+  { name: '2pc-recovery', machines: 46, scope: { retries: 0 } },
+  { name: 'paxos', machines: 20, scope: paxosScope },
+  { name: 'paxos', machines: 10, scope: paxosScope },
   { name: 'verified-kvs', machines: 20 },
   { name: 'kvs', machines: 8 },
   { name: 'quota', machines: 12, isOurs: true },
-  { name: 'blob-store', machines: 15, isOurs: true, scope: upTo(5_000_000, 5_000_000) },
+  { name: 'blob-store', machines: 15, isOurs: true },
   { name: 'tickets', machines: 6, isOurs: true },
-  { name: 'abd', machines: 20, scope: upTo(100_000, 20_000) },
+  { name: 'abd', machines: 20, scope: { retries: 0 } },
   { name: 'chain', machines: 20 },
-  { name: 'corfu', machines: 20, scope: upTo(100_000, 20_000) },
+  { name: 'corfu', machines: 20, scope: { retries: 0 } },
 ];
 
 type Searched = Pick<Row, 'states' | 'histories' | 'complete' | 'searches' | 'searchesPlanned'>;
@@ -95,15 +92,10 @@ async function measureOne(name: string, machines: number): Promise<Row> {
   };
 }
 
-/** Paxos: two puts to the proposer that leads, and a change of leaders in the place of a fault (paxos-scope.ts). */
 function optionsOf(name: string, machines: number): VerifyOptions {
   const known = cases.find((each) => each.name === name && each.machines === machines);
-  const isPaxos = name === 'paxos';
-  return {
-    ...defaultVerifyOptions,
-    scope: { ...defaultScope, ...(isPaxos ? paxosScope : {}), ...known?.scope },
-    pools: isPaxos ? paxosPools([0, 0]) : null,
-  };
+  const scope = { ...defaultScope, statesMax, statesPerSearchMax: statesMax, ...known?.scope };
+  return { ...defaultVerifyOptions, scope };
 }
 
 function searched({ exhaustive }: VerificationResult): Searched {

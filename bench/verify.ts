@@ -1,6 +1,6 @@
 /**
- * What judging costs: every run of the shipped programs' plans at verification size, with all reductions, with those of
- * every search, and with none. Processor seconds, states per second, and how much of the scope was searched to its end
+ * What judging costs: every run of the shipped programs' plans at verification size, as `verify` searches them, state by
+ * state with reductions, and without any. Processor seconds, states per second, and how much of the scope was searched to its end
  * within the states that each may take. Each row is a process of its own; prints a table, and JSON with `--json`.
  *
  * `paxos` is judged at a scope of its own (paxos-scope.ts), with 10 machines; `paxos-20` with 20. `--batch N`: messages and timers
@@ -10,12 +10,11 @@
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import type { Program } from '../src/ir/program.ts';
-import type { ClientPool } from '../src/sim/judge/client-pool.ts';
 import { type ExhaustiveReport, judgeExhaustively } from '../src/sim/judge/exhaustive.ts';
 import { defaultScope, type Reductions, type Scope } from '../src/sim/judge/scope.ts';
 import { loadProgram } from '../src/syntax/load.ts';
 import { headerLines, tableLine } from './markdown-table.ts';
-import { paxosPools, paxosScope } from './paxos-scope.ts';
+import { paxosScope } from './paxos-scope.ts';
 import { optimizeText, shippedText } from './whole-run.ts';
 
 interface Case {
@@ -24,7 +23,6 @@ interface Case {
   readonly program?: string;
   readonly machines: number;
   readonly scope?: Partial<Scope>;
-  readonly pools?: readonly ClientPool[];
 }
 
 const cases: readonly Case[] = [
@@ -36,20 +34,8 @@ const cases: readonly Case[] = [
   { name: 'quota', machines: 12 },
   { name: 'tickets', machines: 12 },
   { name: 'blob-store', machines: 12 },
-  {
-    name: 'paxos',
-    machines: 10,
-    scope: paxosScope,
-    // To the proposer that leads.
-    pools: paxosPools([0, 0]),
-  },
-  {
-    name: 'paxos-20',
-    program: 'paxos',
-    machines: 20,
-    scope: paxosScope,
-    pools: paxosPools([0, 0]),
-  },
+  { name: 'paxos', machines: 10, scope: paxosScope },
+  { name: 'paxos-20', program: 'paxos', machines: 20, scope: paxosScope },
 ];
 
 interface Row extends Omit<ExhaustiveReport, 'scope'> {
@@ -70,7 +56,7 @@ interface Limits {
 const statesDefault = 200_000;
 
 async function measureOne(
-  { name, program = name, machines, scope = {}, pools }: Case,
+  { name, program = name, machines, scope = {} }: Case,
   { reductions, states, batch }: Limits,
 ): Promise<Row> {
   const text = shippedText(program);
@@ -80,7 +66,7 @@ async function measureOne(
   const { verdict, report } = judgeExhaustively(loaded(name, text), loaded(name, document.ir), {
     scope: { ...defaultScope, ...scope, ...limits },
     functions: {},
-    pools: pools ?? null,
+    pools: null,
   });
   const used = process.cpuUsage(started);
   const { scope: _, ...rest } = report;

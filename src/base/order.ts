@@ -60,6 +60,14 @@ export function permutations<T>(items: readonly T[]): readonly (readonly T[])[] 
   );
 }
 
+/** Every way to take `size` of the items, each any number of times. */
+export function multisets<T>(items: readonly T[], size: number): readonly (readonly T[])[] {
+  if (size === 0) return [[]];
+  return items.flatMap((item, at) =>
+    multisets(items.slice(at), size - 1).map((rest) => [item, ...rest]),
+  );
+}
+
 /** A sorted copy; equal items keep their order. */
 export function sorted<T>(items: Iterable<T>, compare: Comparator<T>): readonly T[] {
   return [...items].sort(compare);

@@ -187,7 +187,7 @@ export function ruleNames(): readonly string[] {
   return sortedStrings(allRules.map((rule) => rule.name));
 }
 
-function badValue(
+export function badValue(
   flag: string,
   text: string,
   expected: string,

@@ -262,15 +262,17 @@ scope, then random runs with faults.
   optimize verify plan.json
   optimize verify plan.json --exhaustive
   optimize verify plan.json --exhaustive --commands 1 --faults none
+  optimize verify paxos.json --exhaustive --send put@0,get@0 --faults none --retries 0
   optimize verify latest --seeds 500 --json`,
     )
     .argument('<plan>', 'a plan, or latest')
     .option('--exhaustive', 'search the small scope to its end; exit 3 if that is too much', false)
     .option(
       '--states <n>',
-      'stop the search after so many states (40000; 5000000 with --exhaustive)',
+      'stop the search after so many states (40000; 10000000 with --exhaustive)',
     )
     .option('--commands <n>', 'commands of the largest searches', '2')
+    .option('--send <list>', 'only these commands, on one key: put@0 goes to member 0, put to any')
     .option('--retries <n>', 'how often one of them is sent again', '1')
     .option('--batch <n>', 'messages and timers that a tick of a search takes together', '3')
     .option(

@@ -2,10 +2,14 @@
 
 import type { Diagnostic } from '../base/diagnostic.ts';
 import { ok, type Result } from '../base/result.ts';
+import type { Program } from '../ir/program.ts';
+import { memberCount } from '../sim/deployment.ts';
 import { namesIn } from '../sim/faults.ts';
+import type { NamedCommand } from '../sim/judge/client-pool.ts';
+import { cutProgram } from '../sim/judge/cut-program.ts';
 import { defaultScope, type Scope } from '../sim/judge/scope.ts';
 import { counted } from './figures.ts';
-import { readInteger, unknownName } from './flags.ts';
+import { badValue, readInteger, unknownName } from './flags.ts';
 
 export interface ScopeFlags {
   readonly commands: string;
@@ -48,6 +52,32 @@ export function readScope(flags: ScopeFlags): Result<Scope, readonly Diagnostic[
   });
 }
 
+/** `put@0,get`: commands of the program's workload, each to that member or to any. */
+export function withSends(
+  scope: Scope,
+  program: Program,
+  text: string | undefined,
+): Result<Scope, readonly Diagnostic[]> {
+  if (text === undefined) return ok(scope);
+  const sent = program.workload?.commands.map(({ send }) => send.relation) ?? [];
+  const sends: NamedCommand[] = [];
+  for (const item of text.split(',')) {
+    const [, channel, digits] = /^\s*(\w+)(?:@(\d+))?\s*$/.exec(item) ?? [];
+    if (channel === undefined || sends.length === commandsMax) {
+      return badValue('--send', text, `up to ${commandsMax} commands, such as \`put@0,get\``);
+    }
+    const to = program.channels.find(({ name }) => name === channel)?.to;
+    if (to === undefined || !sent.includes(channel)) return unknownName('command', channel, sent);
+    const members = memberCount(cutProgram(program, scope), to, scope.clients);
+    const member = digits === undefined ? null : Number(digits);
+    if (member !== null && member >= members) {
+      return badValue('--send', item, `a member of \`${to}\` from 0 to ${members - 1}`);
+    }
+    sends.push({ channel, member });
+  }
+  return ok({ ...scope, commands: sends.length, sends });
+}
+
 function readSearchedFaults(text: string): Result<readonly SearchedFault[], readonly Diagnostic[]> {
   const faults = namesIn(text, searchedFaults);
   if (faults.kind === 'ok') return faults;
@@ -62,8 +92,11 @@ export function describeScope(scope: Scope, commands: number): string {
   const first = faults.length === 0 ? '' : `${faults.join(', ')} or `;
   const again = commands === 1 ? 'sent again' : 'one of them sent again';
   const batch = scope.batchMax === defaultScope.batchMax ? [] : [`${scope.batchMax} a tick`];
+  const named = scope.sends?.map(({ channel, member }) =>
+    member === null ? channel : `${channel}@${member}`,
+  );
   return [
-    counted(commands, 'command'),
+    `${counted(commands, 'command')}${named === undefined ? '' : ` (${named.join(', ')})`}`,
     retries === 0 ? 'none sent again' : again,
     last === undefined ? 'no faults' : `one ${first}${last}`,
     ...batch,

@@ -128,16 +128,16 @@ function resolver(
       const to = roleNamed(program, channel.to);
       const role = defined(to, `\`${channel.to}\` is a role, says the checker`);
       const parts = partCount(program, role);
+      const size = memberCount(program, channel.to, options.clients);
       return [
         channel.name,
-        { channel, role, parts, values: routeValues(program, channel, options) },
+        { channel, role, size, parts, values: routeValues(program, channel, options) },
       ];
     }),
   );
   return (name, destination, fact) => {
     const route = defined(routes.get(name), `\`${name}\` is a channel, says the checker`);
-    const { channel, role, parts } = route;
-    const size = memberCount(program, channel.to, options.clients);
+    const { channel, role, size, parts } = route;
     if (!Number.isInteger(destination) || destination < 0 || destination >= size) {
       return nowhere(`\`${name}\` addresses ${channel.to}:${destination}; there are ${size}`);
     }

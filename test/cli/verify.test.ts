@@ -67,3 +67,22 @@ test('a search has the commands and faults that flags ask for, and says so', asy
     '1 command, sent again, one loss or crash, 2 a tick:',
   );
 });
+
+test('--send names the commands of a search, and their receivers', async () => {
+  const flags = ['verify', 'wrong.json', '--exhaustive', '--seeds', '0', '--faults', 'none'];
+  const puts = await runProcess([...flags, '--send', 'put@0,put']);
+  expect(puts.status).toBe(0);
+  expect(puts.out.replaceAll(/\s+/g, ' ')).toContain('2 commands (put@0, put)');
+  expect((await runProcess([...flags, '--send', 'put,get'])).status).toBe(1);
+});
+
+test.each([
+  ['gte', '`get`'],
+  ['answer', 'command'],
+  ['put@7', 'from 0 to 0'],
+  ['put,,get', 'such as `put@0,get`'],
+])('--send %s is refused', async (text, hint) => {
+  const { status, err } = await run('verify', 'wrong.json', '--send', text);
+  expect(status).toBe(2);
+  expect(err.replaceAll(/\s+/g, ' ')).toContain(hint);
+});

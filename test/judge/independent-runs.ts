@@ -175,7 +175,7 @@ function searched({ system, policy, independence, free, sleeping }: Search): Run
 }
 
 /** All that was sent at least as late, and all that came out. */
-function covers(more: Seen, less: Seen): boolean {
+export function covers(more: Seen, less: Seen): boolean {
   return (
     more.sends.size === less.sends.size &&
     less.emitted.every((output) => more.emitted.includes(output)) &&

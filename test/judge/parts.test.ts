@@ -63,7 +63,7 @@ test('parts that no parameter counts are cut where they stand', () => {
 });
 
 test('pools are multisets of the templates, on one key and on two, smaller ones first', () => {
-  const pools = poolsOf(store, { commands: 2, clients: 2, keys: 2, retries: 1 });
+  const pools = poolsOf(store, { commands: 2, clients: 2, keys: 2, retries: 1, sends: null });
   const texts = pools.map(({ commands }) =>
     commands.map(({ client, channel, fact }) => `${client}:${channel}(${fact.join()})`).join(' '),
   );

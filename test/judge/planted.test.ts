@@ -24,7 +24,8 @@ for (const each of planted) {
 
   test.each([
     ['without reductions', 'none'],
-    ['with every reduction', 'eager'],
+    ['with messages taken alone', 'eager'],
+    ['member by member', 'members'],
   ] as const)(`${each.name}: %s the verdicts are the same`, (_, reductions) => {
     const scope = { ...each.scope, reductions };
     const wrong = judge(each.original, each.wrong, each.pools, { ...scope, ...each.wrongScope });

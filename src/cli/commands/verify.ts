@@ -1,6 +1,7 @@
 /** `optimize verify PLAN`: judges the plan against its original, without trusting anything that made it. */
 
 import { availableParallelism } from 'node:os';
+import type { Scope } from '../../sim/judge/scope.ts';
 import { defaultVerifyOptions, type VerificationResult } from '../../sim/judge/verify.ts';
 import type { Context } from '../context.ts';
 import { EXIT, type ExitStatus } from '../exit-status.ts';
@@ -12,10 +13,11 @@ import { judge } from '../judge-pool.ts';
 import { judgeView } from '../judge-view.ts';
 import { readPlanOnly } from '../read-plan.ts';
 import { verdictReport } from '../report/verdict-report.ts';
-import { readScope, type ScopeFlags } from '../search-scope.ts';
+import { readScope, type ScopeFlags, withSends } from '../search-scope.ts';
 
 export interface VerifyFlags extends ScopeFlags {
   readonly exhaustive: boolean;
+  readonly send?: string;
   readonly states?: string;
   readonly seeds: string;
   readonly seed: string;
@@ -27,8 +29,8 @@ export interface VerifyFlags extends ScopeFlags {
 /** States of a search that wasn't asked to be exhaustive: enough to be done within seconds. */
 const quickStates = 40_000;
 
-/** States of a search that was: some minutes, and some hundred megabytes. */
-const exhaustiveStates = 5_000_000;
+/** States of a search that was: some minutes, and a few gigabytes. */
+const exhaustiveStates = 10_000_000;
 
 /** Steps of the original that may be looked at for each state of the plan, on average. */
 const stepsPerState = 50;
@@ -70,12 +72,9 @@ export async function verifyCommand(
   if (plan.kind === 'err') return report(terminal, plan.error, flags.json);
   const missing = missingFunctions(plan.value.program, functions.value);
   if (missing !== null) return report(terminal, missing, flags.json);
-  const scope = {
-    ...asked.value,
-    statesMax: states.value,
-    statesPerSearchMax: states.value,
-    originalStepsMax: stepsPerState * states.value,
-  };
+  const named = withSends(asked.value, plan.value.original, flags.send);
+  if (named.kind === 'err') return report(terminal, unusable(...named.error), flags.json);
+  const scope = withStates(named.value, states.value);
   const { functions: _, ...standard } = defaultVerifyOptions;
   const compared = Math.min(standard.comparedSeeds, seeds.value);
   const interrupt = watchInterrupts(terminal, null, 'the verdict so far');
@@ -114,6 +113,11 @@ export async function verifyCommand(
   if (flags.json) terminal.out.write(`${JSON.stringify(result, null, 2)}\n`);
   else terminal.out.write(verdictReport(file, result, terminal.out));
   return interrupt.status() ?? statusOf(result, flags.exhaustive);
+}
+
+function withStates(scope: Scope, states: number): Scope {
+  const originalStepsMax = stepsPerState * states;
+  return { ...scope, statesMax: states, statesPerSearchMax: states, originalStepsMax };
 }
 
 function statusOf({ verdict, exhaustive }: VerificationResult, asksForAll: boolean): ExitStatus {

@@ -4,6 +4,7 @@
  * output, to any member, each once, and one of them a second time (the retry).
  */
 import { defined } from '../../base/assert.ts';
+import { multisets } from '../../base/order.ts';
 import { type Fact, keyOfFact, type Value } from '../../exec/value.ts';
 import { evaluateInteger } from '../../ir/constant.ts';
 import type { Expression } from '../../ir/expression.ts';
@@ -24,6 +25,9 @@ export interface ClientPool {
   readonly retries: number;
 }
 
+/** A command of the workload, by its channel. */
+export type NamedCommand = Pick<ClientCommand, 'channel' | 'member'>;
+
 export interface PoolOptions {
   /** Commands of the largest pools. */
   readonly commands: number;
@@ -31,6 +35,8 @@ export interface PoolOptions {
   readonly clients: number;
   readonly keys: number;
   readonly retries: number;
+  /** The commands of the one pool, all on one key; null: all pools. */
+  readonly sends: readonly NamedCommand[] | null;
 }
 
 /**
@@ -40,16 +46,25 @@ export interface PoolOptions {
 export function poolsOf(program: Program, options: PoolOptions): readonly ClientPool[] {
   const { workload } = program;
   if (workload === null) return [];
+  const drawn = (template: WorkloadCommand, id: number, key: number): ClientCommand =>
+    commandOf(program, template, {
+      client: id % Math.min(options.clients, workload.clients),
+      id,
+      key,
+    });
+  if (options.sends !== null) {
+    const commands = options.sends.map(({ channel, member }, at) => {
+      const template = workload.commands.find(({ send }) => send.relation === channel);
+      return { ...drawn(defined(template, 'a command of the workload'), at, 0), member };
+    });
+    return [{ commands, retries: options.retries }];
+  }
   const pools = new Map<string, ClientPool>();
   for (let size = 1; size <= options.commands; size++) {
     for (const templates of multisets(workload.commands, size)) {
       for (const keys of keyChoices(size, Math.min(options.keys, workload.keys))) {
         const commands = templates.map((template, at) =>
-          commandOf(program, template, {
-            client: at % Math.min(options.clients, workload.clients),
-            id: at,
-            key: defined(keys[at], 'a key for each command'),
-          }),
+          drawn(template, at, defined(keys[at], 'a key for each command')),
         );
         const pool = { commands, retries: options.retries };
         const name = commands.map(
@@ -107,13 +122,6 @@ function constant(program: Program, expression: Expression): number {
   const values = new Map(program.parameters.map((each) => [each.name, each.value]));
   const value = evaluateInteger(expression, values);
   return value.kind === 'ok' ? value.value : 0;
-}
-
-function multisets<T>(items: readonly T[], size: number): readonly (readonly T[])[] {
-  if (size === 0) return [[]];
-  return items.flatMap((item, at) =>
-    multisets(items.slice(at), size - 1).map((rest) => [item, ...rest]),
-  );
 }
 
 /** All on one key; then, if there are more keys, each on the next one. */

@@ -58,12 +58,9 @@ export class Completeness {
 
   /** The run that led here may end here, when all that is still on its way is lost. */
   isComplete(world: WorldState, losing: Losing): Answer {
-    const pending = [...world.flight, ...world.queued].map((id) => this.#system.input(id));
-    const counted = pending.filter((info) => !losing.free(info, world));
-    if (counted.length + world.used.losses > losing.lossesMax) return 'no';
-    if (!counted.every(isLossy)) return 'no';
+    const losses = world.used.losses + lossesToEnd(this.#system, world, losing.free);
+    if (losses > losing.lossesMax) return 'no';
     const rest = atRest(world);
-    if (world.nodes.some((local) => local !== stopped && !this.#rests(local))) return 'no';
     const quiet = world.nodes.every(
       (local, process) => this.#system.ownInputs(process, local).length === 0,
     );
@@ -80,11 +77,6 @@ export class Completeness {
   /** The quiet run that led here stays quiet. */
   isStalled(world: WorldState): boolean {
     return fairRun(this.#system, atRest(world), this.#limits.stalledRounds) === 'quiet';
-  }
-
-  /** Not in the midst of a step, and not about to start anew. */
-  #rests(local: number): boolean {
-    return this.#system.isSettled(local) && !this.#system.isDoomed(local);
   }
 
   /** No firing of timers leads to an output that isn't there yet. */
@@ -107,6 +99,19 @@ export class Completeness {
     }
     return 'yes';
   }
+}
+
+/**
+ * Messages that must count as lost for a run to end here. Infinite where it can't: a message is on its way that is never lost,
+ * or a process is in the midst of a step, or about to start anew.
+ */
+export function lossesToEnd(system: System, world: WorldState, free: Losing['free']): number {
+  const pending = [...world.flight, ...world.queued].map((id) => system.input(id));
+  const counted = pending.filter((info) => !free(info, world));
+  const rests = (local: number): boolean =>
+    local === stopped || (system.isSettled(local) && !system.isDoomed(local));
+  const mayEnd = counted.every(isLossy) && world.nodes.every(rests);
+  return mayEnd ? counted.length : Number.POSITIVE_INFINITY;
 }
 
 /** What is on its way is lost, and what came before doesn't count. */

@@ -3,10 +3,16 @@
 import type { Violation } from '../invariants.ts';
 import type { Trail } from './trail.ts';
 
-export interface Exploration {
-  /** States of the plan, each counted once for every set of states of the original, and for the commands that sleep there. */
+export interface Exploration extends Compared {
+  /** What the search had to keep: states of the plan, or of its members and their combinations, each with what clients saw. */
   readonly states: number;
-  readonly transitions: number;
+  /** False when the search was stopped by its size. */
+  readonly complete: boolean;
+  /** An invariant of the plan that doesn't hold. */
+  readonly broken: { readonly trail: Trail; readonly violation: Violation } | null;
+}
+
+export interface Compared {
   /** Histories that differ in what was sent, what came out, or which output preceded which send. */
   readonly histories: number;
   /** States in which a run may end for good, each judged for progress; and those of which it isn't clear. */
@@ -14,16 +20,12 @@ export interface Exploration {
   /** Of runs that may go on for ever, those judged by many rounds (completeness.ts). */
   readonly quietCompletions: number;
   readonly openCompletions: number;
-  /** False when the search was stopped by its size. */
-  readonly complete: boolean;
   /** A history that the original doesn't have. */
   readonly violation: Trail | null;
   /** A complete history that is no complete one of the original. */
   readonly stall: Stall | null;
   /** A history that is not found, and the original's bounds can't be raised far enough to be sure. */
   readonly unknown: Trail | null;
-  /** An invariant of the plan that doesn't hold. */
-  readonly broken: { readonly trail: Trail; readonly violation: Violation } | null;
 }
 
 export interface Stall {

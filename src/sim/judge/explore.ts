@@ -9,22 +9,19 @@
  * original when these are. Breadth first, so the first counterexample has the fewest steps.
  */
 import { defined } from '../../base/assert.ts';
-import { Completeness, type CompletenessLimits, type Losing } from './completeness.ts';
-import { judgeCompletion, judgeTrail } from './escalate.ts';
-import type { Exploration, Stall } from './exploration.ts';
+import { Comparison, type ComparisonOptions } from './comparison.ts';
+import type { CompletenessLimits } from './completeness.ts';
+import type { Exploration } from './exploration.ts';
 import type { First, Independence } from './independence.ts';
 import type { EverId, Watched, Watching } from './invariant-watch.ts';
-import { Interner } from './packed-numbers.ts';
 import { PassedFirsts } from './passed-firsts.ts';
-import type { Ending, Reference, SetId } from './reference.ts';
-import { type Reached, SearchNodes, type Seen, type StepOf } from './search-nodes.ts';
+import { type Reached, SearchNodes, type StepOf } from './search-nodes.ts';
 import { nobodySleeps, type Sleeping, SleepingCommands } from './sleeping-commands.ts';
-import { markedStepEvents, newOutputs, stepEvents, withEvent } from './step-events.ts';
+import { markedStepEvents, stepEvents } from './step-events.ts';
 import { inputsOf, leadsOn, stepsOf } from './steps.ts';
 import type { Symmetry } from './symmetry.ts';
-import type { System } from './system.ts';
 import { type Trail, trailOf } from './trail.ts';
-import type { Policy, Transition } from './transitions.ts';
+import type { Transition } from './transitions.ts';
 import type { WaitingClients } from './waiting-clients.ts';
 import type { WorldState } from './world-state.ts';
 
@@ -32,20 +29,11 @@ export interface ExploreLimits extends CompletenessLimits {
   readonly statesMax: number;
 }
 
-export interface ExploreOptions {
-  readonly plan: System;
-  readonly reference: Reference;
-  readonly policy: Policy;
+export interface ExploreOptions extends ComparisonOptions {
   readonly independence: Independence;
   readonly symmetry: Symmetry;
   /** Crashes are events of the history (crash-marks.ts). */
   readonly marksCrashes: boolean;
-  /** Whether the first history that isn't found for sure ends the search, and the first stall. */
-  readonly stopsWhenUnsure: boolean;
-  readonly stopsAtStall: boolean;
-  /** Messages that may count as lost without limit, in the plan and in the original. */
-  readonly planFree: Losing['free'];
-  readonly originalFree: Losing['free'];
   /** Null when the plan declares no invariants. */
   readonly watching: Watching | null;
   /** Invariants are asked of runs in which they wait. */
@@ -73,29 +61,14 @@ const staleCheckGrowth = 4;
 /** What a run has shown that isn't asked for invariants any more. */
 const unwatched: EverId = -1;
 
-interface Followed {
-  /** Node that the step leads to; -1 when it isn't searched. */
-  readonly child: number;
-  readonly violation: Trail | null;
-}
-
 class Search {
   readonly #options: ExploreOptions;
   readonly #nodes: SearchNodes;
   readonly #firsts: PassedFirsts;
-  readonly #completeness: Completeness;
+  readonly #comparison: Comparison;
   readonly #sleeping: SleepingCommands;
-  readonly #histories = new Interner<string>();
-  /** By history: what the original comes to with it, where that was looked for from the start; null if that isn't sure. */
-  readonly #found = new Map<number, SetId | null>();
   /** Nodes that were looked at for an end of the run. */
   #judged = 0;
-  #transitions = 0;
-  #completions = 0;
-  #quietCompletions = 0;
-  #openCompletions = 0;
-  #stall: Stall | null = null;
-  #unknown: Trail | null = null;
   #broken: Exploration['broken'] = null;
 
   constructor(options: ExploreOptions) {
@@ -103,50 +76,35 @@ class Search {
     this.#options = options;
     this.#nodes = new SearchNodes(plan.engine.places.length, symmetry, reference);
     this.#firsts = new PassedFirsts(this.#nodes, independence, symmetry);
-    this.#completeness = new Completeness(plan, options.limits);
+    this.#comparison = new Comparison(options);
     this.#sleeping = new SleepingCommands(plan, options.policy.choices);
   }
 
   run(): Exploration | null {
-    const { reference, limits } = this.#options;
-    const start = this.#options.from;
-    const first = newOutputs([], start.emitted);
-    const set = first.reduce((from, event) => reference.after(from, event), reference.start(0));
-    const history = this.#historyOf(first.reduce(withEvent, ''));
-    const ever = this.#options.watching?.from ?? 0;
-    const step = { first: null, place: 0 };
-    this.#nodes.add(start, { set, history, ever, parent: -1, step, age: 0, asleep: nobodySleeps });
+    const { from, limits, watching } = this.#options;
+    const comparison = this.#comparison;
+    const first = { parent: -1, step: { first: null, place: 0 }, age: 0, asleep: nobodySleeps };
+    this.#nodes.add(from, { ...comparison.start(from), ever: watching?.from ?? 0, ...first });
     for (const node of this.#inTurn()) {
-      if (this.#nodes.size > limits.statesMax || reference.isSpent) {
+      if (this.#nodes.size > limits.statesMax || comparison.isOver) {
         return this.#end({ complete: false });
       }
       const world = this.#nodes.worldOf(node);
       if (node === this.#judged) {
         this.#judged++;
-        this.#judgeCompletion(node, world);
+        comparison.judgeEnd(this.#nodes.reached(node), world, () => this.#trail(node, null));
       }
-      const violation = this.#expand(node, world);
-      if (this.#broken !== null) return this.#result(null, { complete: false });
-      if (this.#isIdle()) return this.#end({ complete: false });
-      if (violation !== null && reference.stale) return null;
-      if (violation !== null) return this.#result(violation, { complete: false });
+      this.#expand(node, world);
+      if (this.#broken !== null || comparison.isOver) return this.#end({ complete: false });
     }
-    return this.#end({ complete: !reference.isSpent });
+    return this.#end({ complete: true });
   }
 
-  #isIdle(): boolean {
-    const { stopsWhenUnsure, stopsAtStall } = this.#options;
-    return (stopsWhenUnsure && this.#unknown !== null) || (stopsAtStall && this.#stall !== null);
-  }
-
-  /**
-   * What the original shows on a stale search it does show: only what it was not seen to do has to be looked for again.
-   */
-  #end(how: { readonly complete: boolean }): Exploration | null {
-    const { independence, reference } = this.#options;
-    const isMissing = this.#stall !== null || this.#unknown !== null || this.#openCompletions > 0;
-    const isStale = independence.outdated || (isMissing && reference.stale);
-    return isStale ? null : this.#result(null, how);
+  #end({ complete }: { readonly complete: boolean }): Exploration | null {
+    const broken = this.#broken;
+    const found = { ...this.#comparison.result, states: this.#nodes.size, complete, broken };
+    if (broken !== null) return { ...found, violation: null };
+    return this.#options.independence.outdated || this.#comparison.isStale ? null : found;
   }
 
   /**
@@ -170,21 +128,19 @@ class Search {
   }
 
   /** All that may happen next, or only that a message is taken which nothing has to wait for. */
-  #expand(node: number, world: WorldState): Trail | null {
+  #expand(node: number, world: WorldState): void {
     for (const found of this.#firsts.of(node, world)) {
       const since = this.#nodes.size;
       const answer = this.#followAll(node, world, found.first);
       if (answer === 'earlier') continue;
-      if (answer !== 'later') return answer;
-      this.#firsts.rely(node, world, found, since);
-      return null;
+      if (answer === 'later') this.#firsts.rely(node, world, found, since);
+      return;
     }
-    const answer = this.#followAll(node, world, null);
-    return typeof answer === 'string' ? null : answer;
+    this.#followAll(node, world, null);
   }
 
-  /** `later`: the steps that count lead to states of a higher age; a trail that the original doesn't have. */
-  #followAll(node: number, world: WorldState, first: First | null): Trail | 'later' | 'earlier' {
+  /** `later`: the steps that count lead to states of a higher age. */
+  #followAll(node: number, world: WorldState, first: First | null): 'later' | 'earlier' | 'over' {
     const children: number[] = [];
     const steps = this.#steps(world, first);
     const reached = this.#nodes.reached(node);
@@ -192,10 +148,8 @@ class Search {
     for (const [place, transition] of steps.entries()) {
       const asleep = sleeping[place] ?? null;
       if (asleep === null) continue;
-      const taking = { first, place, transition, asleep };
-      const { child, violation } = this.#follow(node, reached, world, taking);
-      if (violation !== null) return violation;
-      children.push(child);
+      children.push(this.#follow(node, reached, world, { first, place, transition, asleep }));
+      if (this.#comparison.isOver) return 'over';
     }
     if (first === null) return 'later';
     const ages = children.map((child) => (child < 0 ? -1 : this.#nodes.reached(child).age));
@@ -207,62 +161,21 @@ class Search {
     return stepsOf({ system: plan, policy, free: planFree }, world, first).list;
   }
 
-  #result(violation: Trail | null, { complete }: { readonly complete: boolean }): Exploration {
-    return {
-      states: this.#nodes.size,
-      transitions: this.#transitions,
-      histories: this.#histories.size,
-      completions: this.#completions,
-      quietCompletions: this.#quietCompletions,
-      openCompletions: this.#openCompletions,
-      complete,
-      violation,
-      stall: this.#stall,
-      unknown: this.#unknown,
-      broken: this.#broken,
-    };
-  }
-
-  /** Adds what a transition leads to; the trail when the original can't follow. */
-  #follow(node: number, before: Reached, world: WorldState, taking: Taking): Followed {
+  /** Adds the node that a transition leads to; -1 when the original can't follow, and it isn't searched. */
+  #follow(node: number, before: Reached, world: WorldState, taking: Taking): number {
     const { first, place, transition, asleep } = taking;
-    this.#transitions++;
     this.#options.independence.note(world, transition);
-    const seen = this.#after(node, before, world, transition);
-    if (seen === null) return { child: -1, violation: null };
-    if ('transitions' in seen) return { child: -1, violation: seen };
+    const marks = this.#options.marksCrashes;
+    const events = marks ? markedStepEvents(world, transition) : stepEvents(world, transition);
+    const seen = this.#comparison.after(before, events, () => this.#trail(node, transition));
+    if (seen === null) return -1;
     const { ever, violation } = this.#watched(node, before.ever, world, transition);
     if (violation !== null) {
       this.#broken ??= { trail: this.#trail(node, transition), violation };
     }
     const age = before.age + inputsOf(transition);
     const reached = { ...seen, ever, parent: node, step: { first, place }, age, asleep };
-    return { child: this.#nodes.add(transition.next, reached), violation: null };
-  }
-
-  /** Null where it isn't sure that the original has the history; a trail where it hasn't. */
-  #after(
-    node: number,
-    before: Seen,
-    world: WorldState,
-    transition: Transition,
-  ): Seen | Trail | null {
-    const marks = this.#options.marksCrashes;
-    const events = marks ? markedStepEvents(world, transition) : stepEvents(world, transition);
-    if (events.length === 0) return { set: before.set, history: before.history };
-    const { reference } = this.#options;
-    const history = this.#historyOf(events.reduce(withEvent, this.#histories.at(before.history)));
-    const found = this.#found.get(history);
-    const set = found ?? events.reduce((from, event) => reference.after(from, event), before.set);
-    if (!reference.isEmpty(set)) return { set, history };
-    if (found === null) return null;
-    const trail = this.#trail(node, transition);
-    const judged = judgeTrail(reference, trail.marked);
-    if (judged.kind === 'violated') return trail;
-    if (judged.kind === 'unknown' && !reference.isSpent) this.#unknown ??= trail;
-    const looked = judged.kind === 'matched' ? judged.set : null;
-    this.#found.set(history, looked);
-    return looked === null ? null : { set: looked, history };
+    return this.#nodes.add(transition.next, reached);
   }
 
   /** On top of the run that led to the node, with its names, as long as its clients have waited for their answers. */
@@ -277,51 +190,6 @@ class Search {
       transition,
       symmetry,
     );
-  }
-
-  #judgeCompletion(node: number, world: WorldState): void {
-    if (this.#stall !== null) return;
-    const { policy, reference, planFree, originalFree } = this.#options;
-    const { losses } = policy.bounds;
-    for (let lossesMax = 0; lossesMax <= losses; lossesMax++) {
-      const losing = { lossesMax, free: planFree };
-      const complete = this.#completeness.isComplete(world, losing);
-      if (complete === 'unknown') this.#openCompletions++;
-      if (complete !== 'yes' && complete !== 'quiet') continue;
-      const isQuiet = complete === 'quiet';
-      if (isQuiet) this.#quietCompletions++;
-      else this.#completions++;
-      const ending: Ending = {
-        emitted: world.emitted,
-        losing: { lossesMax, free: originalFree },
-        quiet: isQuiet ? 'as quiet' : 'not',
-      };
-      const answer = reference.completes(this.#nodes.reached(node).set, ending);
-      if (answer === 'unknown') this.#leaveOpen(node, ending);
-      if (answer !== 'no') return;
-      const trail = this.#trail(node, null);
-      const judged = judgeCompletion(reference, trail.marked, ending);
-      const isStalled = !isQuiet || this.#completeness.isStalled(world);
-      if (judged === 'violated' && isStalled) this.#stall = { trail, isQuiet };
-      else if (judged !== 'matched') this.#leaveOpen(node, ending);
-      return;
-    }
-  }
-
-  /** Unless the run has ended, and there is one of the original that goes on for ever without telling clients anything. */
-  #leaveOpen(node: number, ending: Ending): void {
-    const { reference } = this.#options;
-    const isMatched = (): boolean => {
-      const staying: Ending = { ...ending, quiet: 'staying' };
-      if (reference.completes(this.#nodes.reached(node).set, staying) === 'yes') return true;
-      return judgeCompletion(reference, this.#trail(node, null).marked, staying) === 'matched';
-    };
-    if (ending.quiet !== 'not' || !isMatched()) {
-      this.#openCompletions++;
-      return;
-    }
-    this.#completions--;
-    this.#quietCompletions++;
   }
 
   #trail(node: number, last: Transition | null): Trail {
@@ -341,9 +209,5 @@ class Search {
     const world = this.#nodes.worldOf(node);
     const { first, place } = this.#nodes.reached(child).step;
     return defined(this.#steps(world, first)[place], 'steps keep their order');
-  }
-
-  #historyOf(text: string): number {
-    return this.#histories.idOf(text, () => text);
   }
 }

@@ -98,6 +98,11 @@ export class Reference {
     return this.#setOf({ level, worlds: this.#starts(), exact: true });
   }
 
+  /** The set of which no state is known: what follows it is looked for from the start. */
+  get unsearched(): SetId {
+    return this.#setOf({ level: 0, worlds: [], exact: false });
+  }
+
   isEmpty(set: SetId): boolean {
     return this.#sets.at(set).worlds.length === 0;
   }
@@ -184,9 +189,9 @@ export class Reference {
     let answer: 'no' | 'unknown' = 'no';
     for (let top = stack.pop(); top !== undefined; top = stack.pop()) {
       const { id, at } = this.#advanced(top.id, top.at, events);
-      if (ending !== null && this.#isBeyond(this.#worlds.at(id), ending)) continue;
+      if (ending !== null && this.isBeyond(this.#worlds.at(id), ending)) continue;
       if (at === events.length) {
-        const reached = ending === null ? 'yes' : this.#ends(this.#worlds.at(id), ending);
+        const reached = ending === null ? 'yes' : this.endsIn(this.#worlds.at(id), ending);
         if (reached === 'yes') return { kind: 'yes', set: this.#some(level, id) };
         if (reached !== 'no') answer = 'unknown';
       }
@@ -209,14 +214,14 @@ export class Reference {
   }
 
   /** Something was sent that the ending is without, and isn't lost: whatever follows, it stays sent. */
-  #isBeyond({ emitted }: WorldState, ending: Ending): boolean {
+  isBeyond({ emitted }: Pick<WorldState, 'emitted'>, ending: Ending): boolean {
     return !without(emitted, ending.emitted).every(this.#options.lostOutput);
   }
 
   /** The run may end here with exactly these outputs, but for those that are lost. */
-  #ends(world: WorldState, ending: Ending): Answer {
+  endsIn(world: WorldState, ending: Ending): Answer {
     const { emitted, losing, quiet } = ending;
-    if (this.#isBeyond(world, ending) || without(emitted, world.emitted).length > 0) return 'no';
+    if (this.isBeyond(world, ending) || without(emitted, world.emitted).length > 0) return 'no';
     const answer = this.#completeness.isComplete(world, losing);
     if (answer === 'pausing') return quiet === 'as quiet' ? 'yes' : 'no';
     if (answer !== 'quiet' || quiet === 'not') return answer;

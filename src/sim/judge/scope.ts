@@ -1,10 +1,13 @@
 /** Verification size: every bound of the exhaustive search, by name. The report prints them. */
 
+import type { NamedCommand } from './client-pool.ts';
+
 /**
  * What may be left out: messages taken at once (eager-channels.ts), batches that two ticks replace, and, in searches
- * that are large, messages taken alone (independence.ts). `eager`: these in small searches, too.
+ * that are large, the order of what different members do (members/walk.ts), or else messages taken alone (independence.ts).
+ * `members`, `eager`: the one or the other, in small searches, too.
  */
-export type Reductions = 'all' | 'eager' | 'none';
+export type Reductions = 'all' | 'members' | 'eager' | 'none';
 
 export interface Scope {
   /** Parameters of both programs at this size, where they have them. */
@@ -15,6 +18,8 @@ export interface Scope {
   readonly commands: number;
   readonly clients: number;
   readonly keys: number;
+  /** These commands of the workload, on one key, in the place of every choice of so many. */
+  readonly sends: readonly NamedCommand[] | null;
   /** How often one command of a pool may be sent again. */
   readonly retries: number;
   /** Faults of one run: duplicates, losses, crashes, one kind at a time. */
@@ -71,6 +76,7 @@ export const defaultScope: Scope = {
   commands: 2,
   clients: 2,
   keys: 2,
+  sends: null,
   retries: 1,
   duplicates: 1,
   losses: 1,

@@ -1,17 +1,12 @@
 /** The nodes of a search by number: what each stands for, and how the search came to it first. */
 import { at, invariant } from '../../base/assert.ts';
+import type { Seen } from './comparison.ts';
 import type { First } from './independence.ts';
 import type { EverId } from './invariant-watch.ts';
 import type { Reference, SetId } from './reference.ts';
 import type { Sleeping } from './sleeping-commands.ts';
 import type { RenamingId, Symmetry } from './symmetry.ts';
 import { type WorldState, WorldStates } from './world-state.ts';
-
-/** What clients have seen, and what the original may have come to with it. */
-export interface Seen {
-  readonly set: SetId;
-  readonly history: number;
-}
 
 export interface Reached extends Seen {
   /** What the first run to the node has shown. */

@@ -8,7 +8,7 @@ import type { ClientPool } from './client-pool.ts';
 import { cutProgram } from './cut-program.ts';
 import { makeEngine } from './engine.ts';
 import type { Exploration } from './exploration.ts';
-import { explore } from './explore.ts';
+import { type ExploreOptions, explore } from './explore.ts';
 import {
   type FaultAssignment,
   faultAssignments,
@@ -20,6 +20,8 @@ import {
 import { Independence } from './independence.ts';
 import { InvariantWatch, type Watching } from './invariant-watch.ts';
 import type { LocalRun } from './local-steps.ts';
+import { exploreByMembers } from './members/explore.ts';
+import type { Setting } from './members/member.ts';
 import { Reference } from './reference.ts';
 import type { ReferenceLimits, ReferenceOptions } from './reference-options.ts';
 import { rehearse } from './rehearsal.ts';
@@ -123,7 +125,10 @@ function startAt(path: readonly Warmed[], original: readonly Warmed[]): Start {
   };
 }
 
-/** A deep search also leaves out what messages taken alone make superfluous (independence.ts). */
+/**
+ * A deep search goes member by member (members/walk.ts). Where crashes are marked or a role never settles it can't, and leaves
+ * out what messages taken alone make superfluous (independence.ts).
+ */
 export function runSearch(
   systems: Systems,
   search: Search,
@@ -149,12 +154,14 @@ export function runSearch(
   });
   const referred = referredTo(systems, search, scope, { enabled });
   const watching = watchingOf(systems, search);
-  if (enabled) rehearse(independence, plan, policy, from);
+  const isByMembers =
+    (reductions === 'members' || (reductions === 'all' && reach === 'deep')) && !marksCrashes;
+  if (enabled && !isByMembers) rehearse(independence, plan, policy, from);
   const isStrict = mode !== 'plain';
   const widths = limitsOf(scope);
   for (let width = 0; ; ) {
     const isLast = width === widths.length - 1;
-    const found = explore({
+    const options: ExploreOptions = {
       plan,
       reference: new Reference(original, { ...referred, limits: at(widths, width) }),
       policy,
@@ -169,12 +176,23 @@ export function runSearch(
       originalFree: referred.free,
       from,
       limits: scope,
-    });
+    };
+    const found =
+      isByMembers && plan.restless.size === 0
+        ? exploreByMembers(options, plainRunsOf(original, referred))
+        : explore(options);
     if (found !== null && (found.unknown === null || isLast)) return found;
     if (found !== null) width++;
     independence.restart();
     for (const each of referred.independence) each.restart();
   }
+}
+
+/** Runs of the original that have nearly all its histories: within the plan's bounds, and one input a tick. */
+function plainRunsOf(system: System, referred: Omit<ReferenceOptions, 'limits'>): Setting {
+  const { levels, crashes, choices, free, starts } = referred;
+  const policy = { bounds: { ...at(levels, 0), batch: 1 }, crashes, choices };
+  return { system, policy, free, from: defined(starts.at(-1), 'the original starts somewhere') };
 }
 
 /** The original as the search compares the plan with it; `enabled`: it takes messages alone where it may. */

@@ -21,3 +21,14 @@ export function without(emitted: readonly number[], others: readonly number[]): 
     return known < 0;
   });
 }
+
+/** The second has each number of the first, at least as often. */
+export function isWithin(some: ArrayLike<number>, all: ArrayLike<number>): boolean {
+  let next = 0;
+  for (let at = 0; at < some.length; at++) {
+    const item = some[at] as number;
+    while (next < all.length && (all[next] as number) < item) next++;
+    if (all[next++] !== item) return false;
+  }
+  return true;
+}

@@ -18,11 +18,17 @@ export class StateStore {
   }
 
   /** What two states of one role share exactly when they behave alike. */
-  keyOf({ phase, settled, diskBefore, ...state }: NodeState): string {
-    const before = diskBefore === null ? [0] : [1, ...this.#idsOf(diskBefore)];
-    const { carried, disk, held, armed, expired } = state;
-    const sets = [carried, disk, held, armed, expired].flatMap((list) => this.#idsOf(list));
-    return `${phase} ${settled} ${packNumbers([...before, ...sets])}`;
+  keyOf(state: NodeState): string {
+    const { phase, settled, carried, disk, held, armed, expired, diskBefore } = state;
+    const filled: number[] = [];
+    let place = 0;
+    for (const sets of [carried, disk, held, armed, expired, diskBefore ?? []]) {
+      for (const set of sets) {
+        if (set.size > 0) filled.push(place, this.#idOf(set));
+        place++;
+      }
+    }
+    return `${phase} ${settled} ${diskBefore === null} ${packNumbers(filled)}`;
   }
 
   /** The same state, which shares its sets with all others. */
@@ -39,11 +45,7 @@ export class StateStore {
   }
 
   #sharedSets(sets: readonly FactSet[]): readonly FactSet[] {
-    return this.#idsOf(sets).map((id) => this.#sets.at(id));
-  }
-
-  #idsOf(sets: readonly FactSet[]): readonly number[] {
-    return sets.map((set) => this.#idOf(set));
+    return sets.map((set) => this.#sets.at(this.#idOf(set)));
   }
 
   #idOf(set: FactSet): number {

@@ -123,15 +123,17 @@ export class System {
   applied(world: WorldState, process: number, next: number, sent: Emission): WorldState {
     const nodes = world.nodes.slice();
     nodes[process] = next;
+    // Field by field: spreading worlds, which come in many shapes, took a sixth of a search.
     return {
-      ...world,
       nodes,
+      used: world.used,
+      sent: world.sent,
       flight: sent.flight.length === 0 ? world.flight : mergeSorted(world.flight, sent.flight),
       queued: sent.queued.reduce<readonly number[]>(
         (q, id) => insertQueued(this, q, id),
         world.queued,
       ),
-      emitted: this.#withOutputs(world.emitted, sent.outputs),
+      emitted: this.withOutputs(world.emitted, sent.outputs),
     };
   }
 
@@ -366,7 +368,8 @@ export class System {
     });
   }
 
-  #withOutputs(emitted: readonly number[], outputs: readonly number[]): readonly number[] {
+  /** What clients were sent after these outputs, too. */
+  withOutputs(emitted: readonly number[], outputs: readonly number[]): readonly number[] {
     const fresh = outputs.filter(
       (id, at) =>
         this.clients.output(id).bag || (!emitted.includes(id) && outputs.indexOf(id) === at),

@@ -72,15 +72,25 @@ export interface Transitions {
 }
 
 export function transitionsOf(system: System, world: WorldState, policy: Policy): Transitions {
-  const context: Context = { system, world, policy, list: [], bounded: false };
   const eager = firstEager(system, world, policy.crashes);
-  if (eager !== null) {
-    take(context, eager.process, [{ input: eager.input, from: 'flight', choice: null }]);
-    lose(context, eager.input, 'flight');
-    return context;
-  }
+  if (eager === null) return transitionsWithin(system, world, policy, world.nodes.keys());
+  const context: Context = { system, world, policy, list: [], bounded: false };
+  take(context, eager.process, [{ input: eager.input, from: 'flight', choice: null }]);
+  lose(context, eager.input, 'flight');
+  return context;
+}
+
+/** Every step of these processes, and every fault; no message goes before another. */
+export function transitionsWithin(
+  system: System,
+  world: WorldState,
+  policy: Policy,
+  processes: Iterable<number>,
+): Transitions {
+  const context: Context = { system, world, policy, list: [], bounded: false };
   const waiting = waitingInputs(context);
-  for (const [process, local] of world.nodes.entries()) {
+  for (const process of processes) {
+    const local = defined(world.nodes[process], 'a process of the world');
     if (system.isDoomed(local)) continue;
     if (!system.isSettled(local)) takeEmpty(context, process);
     takeBatches(context, process, waiting.get(process) ?? []);
@@ -260,12 +270,8 @@ function isPossible(context: Context, batch: readonly Waiting[]): boolean {
 
 /** A node that never settles ticks without input, which counts as a firing. */
 function takeEmpty(context: Context, process: number): void {
-  const { used } = context.world;
-  if (used.firings >= context.policy.bounds.firings) {
-    context.bounded = true;
-    return;
-  }
-  take(context, process, []);
+  if (context.world.used.firings < context.policy.bounds.firings) take(context, process, []);
+  else context.bounded = true;
 }
 
 function take(context: Context, process: number, batch: readonly Waiting[]): void {
@@ -278,12 +284,12 @@ function take(context: Context, process: number, batch: readonly Waiting[]): voi
   if (silent && batch.every((each) => each.from === 'own')) return;
   const before = withoutBatch(system, world, batch);
   const sends = sendsOf(batch);
-  const move = { kind: 'take', process, inputs, duplicated: -1, crash: null, ticks: null } as const;
-  const add = (next: WorldState, extra: Partial<typeof move> | object): void => {
-    context.list.push({ move: { ...move, ...extra }, next: delivered(system, next), sends });
+  const add = (next: WorldState, duplicated: number): void => {
+    const move: Move = { kind: 'take', process, inputs, duplicated, crash: null, ticks: null };
+    context.list.push({ move, next: delivered(system, next), sends });
   };
   const next = system.applied(before, process, step.next, step);
-  add(next, {});
+  add(next, -1);
   for (const { input } of batch) {
     if (!canDuplicate(system.input(input))) continue;
     if (world.used.duplicates >= policy.bounds.duplicates) {
@@ -291,7 +297,7 @@ function take(context: Context, process: number, batch: readonly Waiting[]): voi
       continue;
     }
     const used = { ...next.used, duplicates: next.used.duplicates + 1 };
-    add({ ...next, used, flight: mergeSorted(next.flight, [input]) }, { duplicated: input });
+    add({ ...next, used, flight: mergeSorted(next.flight, [input]) }, input);
   }
   failIn(context, process, batch);
 }
@@ -301,7 +307,7 @@ function inputsOf(batch: readonly Waiting[]): readonly number[] {
 }
 
 function sendsOf(batch: readonly Waiting[]): readonly number[] {
-  return batch.flatMap((each) => (each.choice === null ? [] : [each.choice.send]));
+  return batch.map(({ choice }) => choice?.send).filter((send) => send !== undefined);
 }
 
 /** The process takes the batch and fails after one of its ticks. */
@@ -342,7 +348,9 @@ function withoutBatch(system: System, world: WorldState, batch: readonly Waiting
     else if (system.input(input).kind === 'timer') firings++;
     else expiries++;
   }
-  return { ...world, flight, queued, sent, used: { ...world.used, firings, expiries } };
+  const { duplicates, losses, crashes } = world.used;
+  const used = { firings, expiries, duplicates, losses, crashes };
+  return { nodes: world.nodes, used, sent, flight, queued, emitted: world.emitted };
 }
 
 export function canDuplicate(info: InputInfo): boolean {
