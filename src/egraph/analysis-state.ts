@@ -37,16 +37,17 @@ export class AnalysisState<P, T> implements AttachedAnalysis, AnalysisFacts<T> {
 
   readonly of = (id: ClassId): T | undefined => this.#facts[this.#egraph.find(id)];
 
-  readonly nodeAdded = (node: NodeId): void => {
+  nodeAdded(node: NodeId): void {
     const fact = this.analysis.make(this.#egraph, node, this.of);
     this.#facts[node] = fact;
     if (fact !== undefined && this.analysis.modify !== undefined) this.#listener.mayAct(node);
-  };
+  }
 
-  readonly classesUnited = (winner: ClassId, loser: ClassId): void => {
+  classesUnited(winner: ClassId, loser: ClassId): void {
     const winnerFact = this.#facts[winner];
     const loserFact = this.#facts[loser];
     this.#facts[loser] = undefined;
+    if (winnerFact === loserFact) return;
     const joined = this.#join(winnerFact, loserFact);
     this.#facts[winner] = joined;
     if (!this.#same(joined, winnerFact)) this.#listener.changed(winner);
@@ -54,30 +55,32 @@ export class AnalysisState<P, T> implements AttachedAnalysis, AnalysisFacts<T> {
     else if (this.analysis.modify !== undefined && !this.#same(joined, loserFact)) {
       this.#listener.mayAct(winner);
     }
-  };
+  }
 
-  readonly remake = (node: NodeId): void => {
+  remake(node: NodeId): void {
+    const fact = this.analysis.make(this.#egraph, node, this.of);
+    if (fact === undefined) return;
     const id = classId(this.#egraph.find(node));
     const old = this.#facts[id];
-    const joined = this.#join(old, this.analysis.make(this.#egraph, node, this.of));
+    const joined = this.#join(old, fact);
     if (this.#same(joined, old)) return;
     this.#facts[id] = joined;
     this.#listener.changed(id);
-  };
+  }
 
-  readonly modify = (id: ClassId): void => {
+  modify(id: ClassId): void {
     const fact = this.of(id);
     const modify = this.analysis.modify;
     if (fact === undefined || modify === undefined) return;
     this.#egraph.madeBy(this.analysis.name, () => modify(this.#egraph, id, fact));
-  };
+  }
 
-  readonly save = (): Restore => {
+  save(): Restore {
     const facts = this.#facts.slice();
     return () => {
       this.#facts = facts;
     };
-  };
+  }
 
   #join(left: T | undefined, right: T | undefined): T | undefined {
     if (left === undefined) return right;
@@ -85,8 +88,8 @@ export class AnalysisState<P, T> implements AttachedAnalysis, AnalysisFacts<T> {
   }
 
   #same(left: T | undefined, right: T | undefined): boolean {
-    if (left === undefined || right === undefined) return left === right;
-    return this.analysis.equals(left, right);
+    if (left === right) return true;
+    return left !== undefined && right !== undefined && this.analysis.equals(left, right);
   }
 }
 

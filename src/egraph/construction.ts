@@ -76,7 +76,8 @@ export function construct(
   registers: Int32Array,
   offset: number,
 ): void {
-  for (const step of steps) {
+  for (let place = 0; place < steps.length; place++) {
+    const step = steps[place] as Step;
     const { slot, payload, first, second } = step;
     const constant = constants[step.constant] ?? 0;
     const symbol =

@@ -132,7 +132,7 @@ export class EGraph<P = never> {
   lookupTerm(term: Term<P>): NodeId | undefined {
     const nodes = new Map<Term<P>, NodeId>();
     for (const part of childrenFirst(term)) {
-      const children = part.children.flatMap((child) => nodes.get(child) ?? []);
+      const children = part.children.map((child) => defined(nodes.get(child), 'children first'));
       const found = this.lookup(part.op, children, part.payload);
       if (found === undefined) return undefined;
       nodes.set(part, found);
@@ -298,11 +298,14 @@ export class EGraph<P = never> {
   }
 
   childOf(id: NodeId, position: number): ClassId {
-    return this.find(classId(at(this.#store.children, at(this.#store.starts, id) + position)));
+    const store = this.#store;
+    return classId(store.find(store.children[(store.starts[id] ?? 0) + position] ?? 0));
   }
 
   childrenOf(id: NodeId): readonly ClassId[] {
-    return Array.from({ length: this.arityOf(id) }, (_, position) => this.childOf(id, position));
+    const children: ClassId[] = [];
+    while (children.length < this.arityOf(id)) children.push(this.childOf(id, children.length));
+    return children;
   }
 
   symbolOf(id: NodeId): SymbolId {
@@ -359,12 +362,13 @@ export class EGraph<P = never> {
 
   #setArguments(children: readonly ClassId[]): void {
     const room = this.closure.reserveArguments(children.length);
-    for (const [position, child] of children.entries()) {
+    let position = 0;
+    for (const child of children) {
       invariant(
         child >= 0 && child < this.#store.nodeCount,
         'children are classes of this e-graph',
       );
-      room[position] = child;
+      room[position++] = child;
     }
   }
 }

@@ -7,7 +7,7 @@
  * Entries aren't deleted when nodes change. The key of a node that is made canonical again names a class that leads
  * no more, so nobody asks for it; both vanish when the table is rebuilt.
  */
-import { noInts } from './ints.ts';
+import { ints, noInts } from './ints.ts';
 import type { NodeStore } from './node-store.ts';
 import type { Restore } from './scope.ts';
 
@@ -32,7 +32,7 @@ export function secondWord(children: Int32Array, start: number, arity: number): 
 
 export class Hashcons {
   readonly #store: NodeStore;
-  #table: Int32Array = new Int32Array(firstTable);
+  #table: Int32Array = ints(firstTable);
   #used = 0;
 
   constructor(store: NodeStore) {
@@ -112,7 +112,7 @@ export class Hashcons {
   }
 
   expand(): void {
-    this.#table = new Int32Array(firstTable);
+    this.#table = ints(firstTable);
     this.#rebuild(loadMax * 0.8);
   }
 
@@ -165,7 +165,7 @@ export class Hashcons {
     const { children, starts } = store;
     let capacity = this.#table.length / entrySize;
     while (store.liveCount >= capacity * share) capacity *= 2;
-    const table = new Int32Array(entrySize * capacity);
+    const table = ints(entrySize * capacity);
     let used = 0;
     for (let node = 0; node < store.nodeCount; node++) {
       if (!store.isLive(node)) continue;

@@ -14,9 +14,31 @@ export function at(array: Int32Array, index: number): number {
 /** Where there may never be any. Arrays of more than 16 elements cost a small e-graph dearly. */
 export const noInts: Int32Array = new Int32Array(0);
 
+/** Up to this length V8 keeps an array in its own heap, at little cost. */
+const inHeapMax = 16;
+
+const slabBytes = 1 << 16;
+let slab = new ArrayBuffer(0);
+let slabUsed = 0;
+
+/**
+ * So many zeros. Short arrays are cut from a common buffer, which goes when they all have: asking the system for each took a
+ * tenth of the time of small e-graphs.
+ */
+export function ints(length: number): Int32Array {
+  const bytes = length * Int32Array.BYTES_PER_ELEMENT;
+  if (length <= inHeapMax || bytes > slabBytes / 8) return new Int32Array(length);
+  if (slabUsed + bytes > slab.byteLength) {
+    slab = new ArrayBuffer(slabBytes);
+    slabUsed = 0;
+  }
+  slabUsed += bytes;
+  return new Int32Array(slab, slabUsed - bytes, length);
+}
+
 /** A copy with room for `length` elements and at least twice the room it had. */
 export function grown(array: Int32Array, length: number): Int32Array {
-  const larger = new Int32Array(Math.max(length, array.length * 2, 16));
+  const larger = ints(Math.max(length, array.length * 2, 16));
   larger.set(array);
   return larger;
 }

@@ -29,6 +29,13 @@ export class MatchTable {
     return this.data;
   }
 
+  /** Adds a row that begins with these registers. */
+  push(registers: Int32Array): void {
+    const offset = this.count++ * this.width;
+    if (offset + this.width > this.data.length) this.grow();
+    this.data.set(registers, offset);
+  }
+
   /** Forgets the matches, and nobody may read them any more. */
   clear(): void {
     this.count = 0;

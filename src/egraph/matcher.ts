@@ -1,7 +1,10 @@
 /** Searching by hand: the matches of patterns, without a rule. */
+
+import { invariant } from '../base/assert.ts';
 import type { EGraph } from './egraph.ts';
 import type { ClassId } from './ids.ts';
-import type { Atom, Pattern } from './pattern.ts';
+import type { Atom, ChildPattern, Pattern } from './pattern.ts';
+import type { JoinMethod } from './relational-query.ts';
 import type { Match, Rule } from './rule.ts';
 import { RuleRunner } from './rule-runner.ts';
 
@@ -11,8 +14,10 @@ const applyNothing = (): null => null;
 /** Patterns to search repeatedly, on any e-graphs: they are compiled once. */
 export class Query<P> {
   readonly #rule: Rule<P>;
+  readonly #join: JoinMethod;
 
-  constructor(atoms: readonly Atom<P>[]) {
+  constructor(atoms: readonly Atom<P>[], join: JoinMethod = 'estimated') {
+    this.#join = join;
     this.#rule = {
       name: 'search',
       left: { kind: 'patterns', atoms },
@@ -27,7 +32,7 @@ export class Query<P> {
    * for each choice of e-nodes, so patterns that ignore payloads can list a substitution repeatedly.
    */
   matchesIn(egraph: EGraph<P>, matchesMax: number = Number.MAX_SAFE_INTEGER): readonly Match<P>[] {
-    const runner = new RuleRunner(egraph, this.#rule);
+    const runner = new RuleRunner(egraph, this.#rule, this.#join);
     runner.search(matchesMax);
     const matches = runner.matches();
     runner.clear();
@@ -54,13 +59,43 @@ export function matchesOf<P>(
 
 /** Whether a class holds terms of all patterns: what egg calls a goal. */
 export class Goal<P> {
-  readonly #queries: readonly Query<P>[];
+  readonly #tests: readonly ((egraph: EGraph<P>, id: ClassId) => boolean)[];
 
   constructor(patterns: readonly Pattern<P>[]) {
-    this.#queries = patterns.map((pattern) => new Query([{ variable: '', pattern }]));
+    this.#tests = patterns.map((pattern) => {
+      if (!isTerm(pattern)) {
+        const query = new Query([{ variable: '', pattern }]);
+        return (egraph, id) => query.holdsFor(egraph, id);
+      }
+      // A search would have the whole e-graph indexed, for the last time when it is largest.
+      return (egraph, id) => {
+        const found = lookUp(egraph, pattern);
+        return found !== undefined && egraph.same(found, id);
+      };
+    });
   }
 
+  /** Of a rebuilt e-graph. */
   holdsIn(egraph: EGraph<P>, id: ClassId): boolean {
-    return this.#queries.every((query) => query.holdsFor(egraph, id));
+    invariant(egraph.isRebuilt, 'searching needs a rebuilt e-graph');
+    return this.#tests.every((holds) => holds(egraph, id));
   }
+}
+
+/** It leaves nothing open. */
+function isTerm<P>(pattern: ChildPattern<P>): boolean {
+  if (pattern.kind !== 'node') return false;
+  return ['none', 'literal'].includes(pattern.payload.kind) && pattern.children.every(isTerm);
+}
+
+function lookUp<P>(egraph: EGraph<P>, term: ChildPattern<P>): ClassId | undefined {
+  invariant(term.kind === 'node', 'a term has no variables');
+  const children: ClassId[] = [];
+  for (const child of term.children) {
+    const found = lookUp(egraph, child);
+    if (found === undefined) return undefined;
+    children.push(found);
+  }
+  const { op, payload } = term;
+  return egraph.lookup(op, children, payload.kind === 'literal' ? payload.value : undefined);
 }

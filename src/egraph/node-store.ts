@@ -4,7 +4,7 @@
  * of slots, a node's slots side by side; the members of a class form a ring, and so do the
  * slots that refer to a class, so that uniting two classes splices two rings in constant time.
  */
-import { grown, noInts } from './ints.ts';
+import { grown, ints, noInts } from './ints.ts';
 import type { Restore } from './scope.ts';
 import { UnionFind } from './union-find.ts';
 
@@ -24,28 +24,28 @@ export class NodeStore {
    * Symbol of each node, with a bit more while it is hidden; the complement of that once the node is
    * dead (merged into a congruent twin).
    */
-  symbols: Int32Array = new Int32Array(firstNodes);
+  symbols: Int32Array = ints(firstNodes);
   /** First slot of each node; the entry after the last node ends the last one's slots. */
-  starts: Int32Array = new Int32Array(firstNodes + 1);
+  starts: Int32Array = ints(firstNodes + 1);
   /** The next member of the class's ring. */
-  members: Int32Array = new Int32Array(firstNodes);
+  members: Int32Array = ints(firstNodes);
   /** By leader: the last slot of its ring of parents, or -1. */
-  parentTails: Int32Array = new Int32Array(firstNodes);
+  parentTails: Int32Array = ints(firstNodes);
   /** By leader: the number of slots in that ring, the dead ones too. */
-  parentCounts: Int32Array = new Int32Array(firstNodes);
+  parentCounts: Int32Array = ints(firstNodes);
   /** The child in each slot, as of the last time the node was made canonical. */
-  children: Int32Array = new Int32Array(firstSlots);
+  children: Int32Array = ints(firstSlots);
   /** The node that a slot belongs to. */
-  owners: Int32Array = new Int32Array(firstSlots);
+  owners: Int32Array = ints(firstSlots);
   /** The next slot of the ring of parents that the slot is in. */
-  nextParents: Int32Array = new Int32Array(firstSlots);
+  nextParents: Int32Array = ints(firstSlots);
   /** The children as first given, for explanations; empty when they aren't kept. */
   originals: Int32Array;
   /**
    * When each node last changed; empty unless stamps are kept. A node that is new or has other children gets
    * `epoch + 1`, one whose class changed `epoch` if it has no later stamp.
    */
-  stamps: Int32Array = new Int32Array(0);
+  stamps: Int32Array = noInts;
   /** The stamp of changes made now: an even number. */
   epoch = 0;
   /** The stamp of the last removal, after which rules may have to make again what they made before. */
@@ -62,12 +62,12 @@ export class NodeStore {
 
   constructor(keepsOriginals: boolean) {
     this.keepsOriginals = keepsOriginals;
-    this.originals = new Int32Array(keepsOriginals ? firstSlots : 0);
+    this.originals = ints(keepsOriginals ? firstSlots : 0);
   }
 
   /** Keeps stamps from now on; what is there has stamp 0. */
   keepStamps(): void {
-    if (this.stamps.length === 0) this.stamps = new Int32Array(this.symbols.length);
+    if (this.stamps.length === 0) this.stamps = ints(this.symbols.length);
   }
 
   /** Says that a node is new or has other children. */
@@ -294,10 +294,10 @@ export class NodeStore {
   }
 
   expand(): void {
-    this.parentTails = new Int32Array(this.symbols.length);
-    this.parentCounts = new Int32Array(this.symbols.length);
-    this.owners = new Int32Array(this.children.length);
-    this.nextParents = new Int32Array(this.children.length);
+    this.parentTails = ints(this.symbols.length);
+    this.parentCounts = ints(this.symbols.length);
+    this.owners = ints(this.children.length);
+    this.nextParents = ints(this.children.length);
     for (let node = 0; node < this.nodeCount; node++) {
       this.owners.fill(node, this.starts[node] ?? 0, this.starts[node + 1] ?? 0);
     }

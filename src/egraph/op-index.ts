@@ -2,28 +2,29 @@
  * Live e-nodes that aren't subsumed, by operator, where searches start, and by class and operator,
  * where they go on. Classes of thousands of e-nodes are common, and most patterns want few of them.
  */
+import { ints, noInts } from './ints.ts';
 import type { NodeStore } from './node-store.ts';
 import type { SymbolTable } from './symbol-table.ts';
 
 export class OpIndex {
   /** Node numbers, an operator's side by side and in order. */
-  nodes: Int32Array = new Int32Array(0);
+  nodes: Int32Array = noInts;
   /** Where each operator's nodes start; one entry more than operators. */
-  starts: Int32Array = new Int32Array(1);
+  starts: Int32Array = ints(1);
 
   /** Node numbers, a class's side by side, by operator and then in order. */
-  members: Int32Array = new Int32Array(0);
+  members: Int32Array = noInts;
   /** By leader: the end of its members, where those of the next class start. */
-  memberEnds: Int32Array = new Int32Array(1);
-  #ops: Int32Array = new Int32Array(0);
-  #symbols: Int32Array = new Int32Array(0);
+  memberEnds: Int32Array = ints(1);
+  #ops: Int32Array = noInts;
+  #symbols: Int32Array = noInts;
 
   /** Counting sorts; every node must point straight at its leader. */
   refresh<P>(store: NodeStore, symbols: SymbolTable<P>): void {
     const opCount = symbols.opCount;
     const ops = symbols.ops.data;
     const isSameSize = this.starts.length === opCount + 1;
-    const starts = isSameSize ? this.starts.fill(0) : new Int32Array(opCount + 1);
+    const starts = isSameSize ? this.starts.fill(0) : ints(opCount + 1);
     for (let node = 0; node < store.nodeCount; node++) {
       if (!store.isVisible(node)) continue;
       const symbol = store.symbols[node] ?? 0;
@@ -34,9 +35,9 @@ export class OpIndex {
     // As much room as the store has, to be replaced when that is.
     const room = store.symbols.length;
     if (this.nodes.length < room) {
-      this.nodes = new Int32Array(room);
-      this.members = new Int32Array(room);
-      this.memberEnds = new Int32Array(room + 1);
+      this.nodes = ints(room);
+      this.members = ints(room);
+      this.memberEnds = ints(room + 1);
     }
     // Starts become those of the next operator as the nodes are put in their places.
     for (let node = 0; node < store.nodeCount; node++) {

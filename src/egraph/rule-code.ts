@@ -11,6 +11,7 @@ import {
   singleAtom,
 } from './compiled-pattern.ts';
 import { type Construction, constructionOf } from './construction.ts';
+import { queryOf, type RelationalQuery } from './relational-query.ts';
 import type { Rule } from './rule.ts';
 import {
   type CompiledSearch,
@@ -42,6 +43,8 @@ export class RuleCode<P> {
   readonly constants: readonly Constant<P>[];
   /** Absent for searchers of the host's own. */
   readonly search: CompiledSearch | undefined;
+  /** Absent where a join has nothing to gain, or can't be made. */
+  readonly query: RelationalQuery | undefined;
   /** What the right side makes; absent for appliers of the host's own. */
   readonly construction: Construction | undefined;
   /** The registers that the results are united with. */
@@ -59,6 +62,7 @@ export class RuleCode<P> {
     this.compiled = { rule, left, right };
     this.constants = constants;
     this.search = left === undefined ? undefined : compileSearch(left);
+    this.query = left === undefined ? undefined : queryOf(left);
     this.starts = left === undefined ? [] : startsOf(left);
     this.construction = right === undefined ? undefined : constructionOf(right);
     this.leftSlots = leftSlotsOf(rule, left, right);

@@ -4,11 +4,13 @@ import type { CompiledNode, CompiledPattern, Constant, Layout } from './compiled
 import { noApplication } from './congruence-closure.ts';
 import { type Construction, construct, lookUp } from './construction.ts';
 import type { EGraph } from './egraph.ts';
+import { genericJoin } from './generic-join.ts';
 import { type ClassId, classId } from './ids.ts';
-import { at, noInts } from './ints.ts';
+import { at, ints, noInts } from './ints.ts';
 import { MatchTable } from './match-table.ts';
 import type { OpIndex } from './op-index.ts';
 import { RegisterSubstitution } from './register-substitution.ts';
+import { type JoinMethod, paysToJoin } from './relational-query.ts';
 import type { Applier, Match, Rule } from './rule.ts';
 import { codeOf, type RuleCode } from './rule-code.ts';
 import type { SearchFunction, SearchInput } from './search-code.ts';
@@ -34,6 +36,7 @@ export class RuleRunner<P> {
   /** The numbers that the e-graph has for the rule's constants. */
   readonly #constants: Int32Array;
   #newSearches: readonly SearchFunction[] | undefined;
+  readonly #join: JoinMethod;
   readonly #table: MatchTable;
   /** Otherwise a condition or an applier may answer differently though nothing of the match changed. */
   readonly #asksMatchOnly: boolean;
@@ -44,7 +47,8 @@ export class RuleRunner<P> {
   /** Of a searcher of the host's own; the table is used otherwise. */
   #found: readonly Match<P>[] = [];
 
-  constructor(egraph: EGraph<P>, rule: Rule<P>) {
+  constructor(egraph: EGraph<P>, rule: Rule<P>, join: JoinMethod = 'estimated') {
+    this.#join = join;
     const code = codeOf(rule);
     const { when, right, reads } = rule;
     this.rule = rule;
@@ -80,7 +84,7 @@ export class RuleRunner<P> {
     if (searchOfAll === undefined) return 0;
     const { closure, symbols } = this.#egraph;
     const { store } = closure;
-    const ground = search.grounds.length === 0 ? noInts : new Int32Array(this.#table.width);
+    const ground = search.grounds.length === 0 ? noInts : ints(this.#table.width);
     let groundStamp = 0;
     for (const part of search.grounds) {
       if (resolveGround(this.#egraph, this.#constants, part, ground) < 0) return 0;
@@ -99,16 +103,22 @@ export class RuleRunner<P> {
       rootSince: since > 0 && this.#isAboutParts ? since + 1 : since,
       root: root === undefined ? -1 : this.#egraph.find(root),
     };
-    if (root !== undefined) {
-      this.#code.searchInClass?.(input, this.#table, matchesMax);
-      return this.#table.found;
-    }
-    const news = since === 0 ? undefined : this.#newSearches;
-    if (news === undefined) searchOfAll(input, this.#table, matchesMax);
-    for (const each of news ?? []) {
-      if (this.#table.found < matchesMax) each(input, this.#table, matchesMax);
-    }
+    if (root === undefined) this.#searchAll(input, searchOfAll, matchesMax);
+    else this.#code.searchInClass?.(input, this.#table, matchesMax);
     return this.#table.found;
+  }
+
+  #searchAll(input: SearchInput, searchOfAll: SearchFunction, matchesMax: number): void {
+    const table = this.#table;
+    const news = input.since === 0 ? undefined : this.#newSearches;
+    const query = this.#join === 'backtracking' ? undefined : this.#code.query;
+    if (query !== undefined && (this.#join === 'generic' || paysToJoin(query, input))) {
+      genericJoin(query, input, news === undefined ? 'all' : 'new', table, matchesMax);
+    } else if (news === undefined) {
+      searchOfAll(input, table, matchesMax);
+    } else {
+      for (const each of news) if (table.found < matchesMax) each(input, table, matchesMax);
+    }
   }
 
   /**
@@ -139,7 +149,7 @@ export class RuleRunner<P> {
   /** Drops the matches that the rule's condition rejects. */
   keepAccepted(): void {
     const { when } = this.rule;
-    if (when === undefined) return;
+    if (when === undefined || this.count === 0) return;
     this.#found = this.#found.filter(({ root, substitution }) =>
       when(this.#egraph, substitution, root),
     );
@@ -161,20 +171,26 @@ export class RuleRunner<P> {
     });
   }
 
-  /** Applies match number `row`; rows come in order. */
-  apply(row: number): void {
-    const { closure, log } = this.#egraph;
+  /** Applies the matches at hand; false if it stopped because there are more than `nodesMax` e-nodes. */
+  apply(nodesMax: number): boolean {
+    const egraph = this.#egraph;
+    const { closure, log } = egraph;
     const { right } = this.rule;
     const { construction } = this.#code;
-    const before = closure.version;
-    const application = log?.applicationCount ?? 0;
-    closure.application = application;
-    if (construction !== undefined) this.#construct(construction, row, application);
-    else if (right.kind === 'apply') this.#applyOwn(right.apply, row, application);
-    closure.application = noApplication;
-    if (closure.version === before) return;
-    this.changes++;
-    if (log !== undefined) this.#record(log, row);
+    for (let row = 0, { count } = this; row < count; row++) {
+      const before = closure.version;
+      const application = log?.applicationCount ?? 0;
+      closure.application = application;
+      if (construction !== undefined) this.#construct(construction, row, application);
+      else if (right.kind === 'apply') this.#applyOwn(right.apply, row, application);
+      closure.application = noApplication;
+      if (closure.version !== before) {
+        this.changes++;
+        if (log !== undefined) this.#record(log, row);
+      }
+      if (egraph.nodeCount > nodesMax) return false;
+    }
+    return true;
   }
 
   /**
@@ -272,7 +288,7 @@ export class RuleRunner<P> {
 }
 
 function numbersOf<P>({ symbols }: EGraph<P>, constants: readonly Constant<P>[]): Int32Array {
-  const numbers = new Int32Array(constants.length);
+  const numbers = ints(constants.length);
   let position = 0;
   for (const constant of constants) {
     const op = symbols.op(constant.op);
@@ -292,11 +308,14 @@ function resolveGround<P>(
     pattern.kind === 'node' && pattern.payload.kind === 'symbol',
     'ground has no variables',
   );
-  const children = pattern.children.map((child) =>
-    child.kind === 'rest' ? -1 : resolveGround(egraph, constants, child, registers),
-  );
-  if (children.some((child) => child < 0)) return -1;
-  egraph.closure.reserveArguments(children.length).set(children);
+  const { children } = pattern;
+  for (const child of children) {
+    if (child.kind === 'rest' || resolveGround(egraph, constants, child, registers) < 0) return -1;
+  }
+  const room = egraph.closure.reserveArguments(children.length);
+  let position = 0;
+  for (const child of children)
+    if (child.kind === 'node') room[position++] = at(registers, child.slot);
   const found = egraph.closure.probe(at(constants, pattern.payload.symbol), children.length);
   registers[pattern.slot] = found;
   return found;

@@ -5,6 +5,7 @@
  */
 import { invariant } from '../base/assert.ts';
 import type { EGraph } from './egraph.ts';
+import type { JoinMethod } from './relational-query.ts';
 import type { Rule, Ruleset } from './rule.ts';
 import { codeOf } from './rule-code.ts';
 import { RuleRunner } from './rule-runner.ts';
@@ -27,6 +28,8 @@ export type SaturateOptions = {
    * with functions of the host's search everything unless they say that they read the match alone.
    */
   readonly matching?: 'all' | 'new';
+  /** `estimated` unless given. The matches are the same; their order isn't. */
+  readonly join?: JoinMethod;
   /** Asked between rules; true ends the run as `interrupted`. */
   readonly isInterrupted?: () => boolean;
 };
@@ -104,7 +107,7 @@ export class Saturation<P> {
     this.#egraph = egraph;
     egraph.log?.addRules(rules.map((rule) => codeOf(rule).compiled));
     this.#scoped = new ScopedState(egraph.scopes, () => this.#save());
-    this.#runners = rules.map((rule) => new RuleRunner(egraph, rule));
+    this.#runners = rules.map((rule) => new RuleRunner(egraph, rule, options.join));
     this.#runnerOf = new Map(this.#runners.map((runner) => [runner.rule.name, runner]));
     const isNamed = this.#runnerOf.size === rules.length;
     invariant(isNamed, 'the rules of a run have names of their own');
@@ -212,11 +215,7 @@ export class Saturation<P> {
   #apply(runners: readonly RuleRunner<P>[], applied: Map<string, number>): StopReason | undefined {
     for (const runner of runners) {
       if (this.#isInterrupted()) return { kind: 'interrupted' };
-      let full = false;
-      for (let row = 0; row < runner.count && !full; row++) {
-        runner.apply(row);
-        full = this.#egraph.nodeCount > this.#nodesMax;
-      }
+      const full = runner.count > 0 && !runner.apply(this.#nodesMax);
       if (runner.changes > 0) applied.set(runner.rule.name, runner.changes);
       if (full) return { kind: 'nodes', limit: this.#nodesMax };
     }

@@ -36,10 +36,8 @@ export type BackoffOptions = {
   readonly banLength?: number;
 };
 
-type BackoffState = { timesBanned: number; bannedUntil: number };
-
-/** Of rules that were never banned: most, so nothing is kept for them. */
-const neverBanned: Readonly<BackoffState> = { timesBanned: 0, bannedUntil: 0 };
+/** Of a rule that was banned; nothing is kept for the others, which are most. */
+type BackoffState = { readonly factor: number; bannedUntil: number };
 
 /**
  * Exponential back-off as in egg: a rule that finds more than its limit applies none of its matches
@@ -50,18 +48,17 @@ export function backoffScheduler(options: BackoffOptions = {}): Scheduler {
   const matchesMax = options.matchesMax ?? 1000;
   const banLength = options.banLength ?? 5;
   let states = new Map<string, BackoffState>();
-  const limitOf = (state: Readonly<BackoffState>): number => matchesMax * 2 ** state.timesBanned;
   return {
     matchesMax: (rule, iteration) => {
-      const state = states.get(rule) ?? neverBanned;
-      return iteration < state.bannedUntil ? 0 : limitOf(state) + 1;
+      const state = states.size === 0 ? undefined : states.get(rule);
+      if (state === undefined) return matchesMax + 1;
+      return iteration < state.bannedUntil ? 0 : matchesMax * state.factor + 1;
     },
     accepts: (rule, iteration, matches) => {
-      const state = states.get(rule) ?? neverBanned;
-      if (matches <= limitOf(state)) return true;
-      const { timesBanned } = state;
-      const bannedUntil = iteration + banLength * 2 ** timesBanned;
-      states.set(rule, { timesBanned: timesBanned + 1, bannedUntil });
+      if (matches <= matchesMax) return true;
+      const factor = states.get(rule)?.factor ?? 1;
+      if (matches <= matchesMax * factor) return true;
+      states.set(rule, { factor: 2 * factor, bannedUntil: iteration + banLength * factor });
       return false;
     },
     isDone: (iteration, banned) => {

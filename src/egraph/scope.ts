@@ -31,6 +31,7 @@ export class ScopedState {
 
   /** To be called before the state is read or changed. */
   follow(): void {
+    if (this.#open.length + this.#known.length + this.#depth === 0) return;
     const isOpen = this.#open[this.#depth - 1] === this.#innermost;
     invariant(isOpen, 'a run is not used after the `pop` of the scope that it was made in');
     const closed = this.#known.findIndex(

@@ -1,5 +1,5 @@
 /** Disjoint sets of integers by parent pointers, with path halving (Tarjan and van Leeuwen 1984). */
-import { grown } from './ints.ts';
+import { grown, ints } from './ints.ts';
 import type { Restore } from './scope.ts';
 
 export class UnionFind {
@@ -7,7 +7,7 @@ export class UnionFind {
   length = 0;
 
   constructor(capacity: number = 16) {
-    this.parents = new Int32Array(capacity);
+    this.parents = ints(capacity);
   }
 
   /** Adds a set of one element and returns the element. */

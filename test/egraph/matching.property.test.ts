@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { EGraph } from '../../src/egraph/egraph.ts';
 import type { ClassId } from '../../src/egraph/ids.ts';
-import { matchesOf } from '../../src/egraph/matcher.ts';
+import { matchesOf, Query } from '../../src/egraph/matcher.ts';
 import {
   type Atom,
   atom,
@@ -32,6 +32,9 @@ const patternTexts: readonly string[] = [
   '(f[?p] (g[?p] ?x) ?y)',
   '(f[_] ?x f)',
   '(g (h) ?x)',
+  '(f[_] (g[_] ?x ?x) ?x)',
+  '(f[_] (g[_] ?x f) ?x)',
+  '(f[1] (g[_] ?x) ?x)',
   '(f ?xs...)',
   '(f ?x ?xs...)',
   '(f ?xs... ?x)',
@@ -84,6 +87,16 @@ const multiPatterns: readonly (readonly [string, readonly Atom<number>[]])[] = [
     'atoms without a shared variable',
     [atom('x', pattern('(f ?a)')), atom('y', pattern('(h[?p])'))],
   ],
+  [
+    'four atoms in a ring',
+    ['(f[_] ?a ?b)', '(g[_] ?b ?c)', '(f[_] ?c ?d)', '(h[_] ?d ?a)'].map((text, place) =>
+      atom(`x${place}`, pattern(text)),
+    ),
+  ],
+  [
+    'atoms that share what is deep inside',
+    [atom('x', pattern('(f[_] (g[_] ?a))')), atom('y', pattern('(g[_] (h[_] ?a))'))],
+  ],
   ['an atom that is a variable', [atom('x', pattern('(f ?a)')), atom('a', variable('x'))]],
   ['a ground atom', [atom('x', pattern('(f ?a)')), atom('a', pattern('h'))]],
 ];
@@ -98,12 +111,18 @@ function agrees(atoms: readonly Atom<number>[]): void {
     fc.property(commands, (script) => {
       const egraph = new EGraph<number>();
       build(egraph, script);
-      const found = matchesOf(egraph, atoms).map(({ root, substitution }) => {
-        const entries = substitution
-          .entries()
-          .map(([name, binding]) => `${name}=${JSON.stringify(binding)}`);
-        return [root, ...entries.sort()].join(' ');
-      });
+      const [found, joined] = (['backtracking', 'generic'] as const).map((join) =>
+        new Query(atoms, join)
+          .matchesIn(egraph)
+          .map(({ root, substitution }) => {
+            const entries = substitution
+              .entries()
+              .map(([name, binding]) => `${name}=${JSON.stringify(binding)}`);
+            return [root, ...entries.sort()].join(' ');
+          })
+          .sort(),
+      );
+      expect(joined).toEqual(found);
       const expected = naiveMatches(egraph, atoms);
       matched += expected.length;
       expect([...new Set(found)].sort()).toEqual([...new Set(expected)].sort());

@@ -40,6 +40,21 @@ test('matching only what is new gives the same e-graph after each iteration', ()
   expect(iterations).toBeGreaterThan(300);
 });
 
+test.each(['all', 'new'] as const)(
+  'generic join gives the same e-graph, matching %s',
+  (matching) => {
+    fc.assert(
+      fc.property(commands, someRules, (script, rules) => {
+        const [joined, tried] = (['generic', 'backtracking'] as const).map((join) =>
+          run(script, rules, { scheduler: simpleScheduler(), matching, join }),
+        );
+        expect(joined).toEqual(tried);
+      }),
+      { seed: 20261224, numRuns: 100 },
+    );
+  },
+);
+
 test('the order of rules makes no difference', () => {
   fc.assert(
     fc.property(commands, someRules, (script, rules) => {
