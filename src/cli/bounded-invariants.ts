@@ -5,7 +5,7 @@
 
 import type { Invariant, Program } from '../ir/program.ts';
 import type { ExhaustiveReport } from '../sim/judge/exhaustive.ts';
-import { defaultScope, type Scope } from '../sim/judge/scope.ts';
+import { defaultScope } from '../sim/judge/scope.ts';
 import { defaultVerifyOptions } from '../sim/judge/verify.ts';
 import { missingFunctions } from './external-functions.ts';
 import { counted } from './figures.ts';
@@ -13,14 +13,6 @@ import { judge } from './judge-pool.ts';
 
 /** Enough to be done within a minute. */
 const statesMax = 40_000;
-
-/** State by state: a search by members asks invariants only of runs that come to rest. */
-const scope: Scope = {
-  ...defaultScope,
-  reductions: 'eager',
-  statesMax,
-  statesPerSearchMax: statesMax,
-};
 
 /** What was searched, as documents have it. */
 export interface SearchedRuns {
@@ -57,6 +49,7 @@ export async function searchInvariants(
   for (let left = invariants; left.length > 0 && !signal.aborted; ) {
     const asked = { ...program, invariants: left };
     const { functions: _, ...standard } = defaultVerifyOptions;
+    const scope = { ...defaultScope, statesMax, statesPerSearchMax: statesMax };
     const options = { ...standard, scope, seeds: 0, comparedSeeds: 0 };
     const judged = await judge(
       { original: asked, plan: asked, options, isSearched: true, functionsFile: null },

@@ -164,7 +164,8 @@ function judgeUnits(
       left.push(unit);
       continue;
     }
-    const limits = { ...scope, statesMax, originalStepsMax: original.stepsMet + fairSteps };
+    const originalStepsMax = original.stepsMet + Math.min(fairSteps, shallowStepsMax);
+    const limits = { ...scope, statesMax, originalStepsMax };
     if (!tally.judge(unit, limits, 'shallow')) left.push(unit);
     report(tally);
     if (tally.violation !== null) return tally;
@@ -188,6 +189,9 @@ const shallowShare = 0.25;
 /** States below which a shallow search shows nothing, and above which a deep one is done sooner. */
 const shallowMin = 500;
 const shallowMax = 3_000;
+
+/** The same of steps of the original. */
+const shallowStepsMax = 100_000;
 
 /** What the searches found and how large they were; states of a search that was made again count once. */
 class Tally {

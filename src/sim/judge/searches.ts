@@ -125,9 +125,12 @@ function startAt(path: readonly Warmed[], original: readonly Warmed[]): Start {
   };
 }
 
+/** With fewer states a search by states gets further: its states take longer, but it leaves more out within a member. */
+const byMembersFrom = 100_000;
+
 /**
- * A deep search goes member by member (members/walk.ts). Where crashes are marked or a role never settles it can't, and leaves
- * out what messages taken alone make superfluous (independence.ts).
+ * A deep search goes member by member (members/walk.ts). Where it has few states, crashes are marked, or a role never settles, it
+ * goes state by state, and leaves out what messages taken alone make superfluous (independence.ts).
  */
 export function runSearch(
   systems: Systems,
@@ -154,8 +157,8 @@ export function runSearch(
   });
   const referred = referredTo(systems, search, scope, { enabled });
   const watching = watchingOf(systems, search);
-  const isByMembers =
-    (reductions === 'members' || (reductions === 'all' && reach === 'deep')) && !marksCrashes;
+  const isLarge = reach === 'deep' && scope.statesPerSearchMax >= byMembersFrom;
+  const isByMembers = (reductions === 'all' ? isLarge : reductions === 'members') && !marksCrashes;
   if (enabled && !isByMembers) rehearse(independence, plan, policy, from);
   const isStrict = mode !== 'plain';
   const widths = limitsOf(scope);
