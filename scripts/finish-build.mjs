@@ -14,6 +14,7 @@ await rm(join('dist', shared), { recursive: true, force: true });
 await build({
   entryPoints: [
     'src/index.ts',
+    'src/egraph/index.ts',
     'src/cli/main.ts',
     // Processes of their own, which load no more than they need.
     'src/cli/judge-process.ts',

@@ -104,7 +104,7 @@ const banned: readonly { readonly use: string; readonly allowed: readonly string
 const consoleUsers = ['src/cli/', 'bench/'];
 
 /** Started by name, not imported. */
-const entries = ['src/index.ts', 'src/cli/main.ts'];
+const entries = ['src/index.ts', 'src/egraph/index.ts', 'src/cli/main.ts'];
 
 const linesMax = 400;
 
@@ -204,8 +204,8 @@ test('every source file is used by another', () => {
   expect(deadFiles(sources)).toEqual([]);
 });
 
-test('only the public face and the vocabulary of rules pass on exports of others', () => {
-  const faces = ['src/index.ts', 'src/rewrite/pattern.ts'];
+test('only the public faces and the vocabulary of rules pass on exports of others', () => {
+  const faces = ['src/index.ts', 'src/egraph/index.ts', 'src/rewrite/pattern.ts'];
   const barrels = sources.filter((file) => file.reexports && !faces.includes(file.path));
   expect(barrels.map((file) => file.path)).toEqual([]);
 });

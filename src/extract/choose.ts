@@ -9,23 +9,13 @@
  * a rule that brings one needs another extraction). At a given time per command the processes of a part are
  * the fewest that suffice, and a plan is the sum of its two halves in every component of the order below, so
  * the best plans of a class are made of the best plans of its children.
- *
- * A class may be reachable from itself. A plan that uses a class below itself costs more than the inner use
- * alone, since every part takes a machine, so no best plan does; iterating from "nothing known" reaches the
- * best plans in as many rounds as the tallest of them has levels (Bellman and Ford).
  */
 
-import { invariant } from '../base/assert.ts';
+import { at } from '../base/assert.ts';
 import { compareNumbers, compareStrings, sorted } from '../base/order.ts';
+import { bestTrees, type TreeCosts } from '../egraph/choice/best-trees.ts';
 import type { ClassId } from '../egraph/ids.ts';
-import {
-  type Cut,
-  type Leaf,
-  type PlanClass,
-  type PlanTable,
-  periodOf,
-  type RoleTable,
-} from './plan-table.ts';
+import { type Cut, type Leaf, type PlanTable, periodOf, type RoleTable } from './plan-table.ts';
 
 export type Tree = PlacedLeaf | PlacedCut;
 
@@ -79,21 +69,15 @@ export const processesMax = 4_096;
 
 /** At most `width` best choices of a role, best first; none when a part can't be spread enough. */
 export function bestOfRole(role: RoleTable, period: number, width: number): readonly Choice[] {
-  const best = new Map<ClassId, readonly Choice[]>();
-  for (let round = 0; ; round++) {
-    invariant(
-      round <= role.classes.length * (width + 1),
-      'each round settles a level of some tree',
-    );
-    let changed = false;
-    for (const each of role.classes) {
-      const found = bestOfClass(each, best, { period, width });
-      if (sameChoices(found, best.get(each.id) ?? [])) continue;
-      best.set(each.id, found);
-      changed = true;
-    }
-    if (!changed || !role.cyclic) return best.get(role.root) ?? [];
-  }
+  const costs: TreeCosts<ClassId, Leaf | Cut, Choice> = {
+    childrenOf: (node) => (node.kind === 'leaf' ? [] : [node.stay, node.move]),
+    treeOf: (node, halves, plan) =>
+      node.kind === 'leaf'
+        ? placeLeaf(node, period)
+        : joined(node, plan, at(halves, 0), at(halves, 1)),
+    compare: (a, b) => compareCosts(a.cost, b.cost),
+  };
+  return bestTrees(role, costs, width);
 }
 
 /** The cheapest plan of all roles; null when some role has none. */
@@ -128,32 +112,6 @@ export function forestOf(trees: readonly Tree[]): Forest {
     machines: leaves.reduce((sum, each) => sum + each.leaf.machines * each.processes, 0),
     period: leaves.reduce((longest, each) => Math.max(longest, each.period), 0),
   };
-}
-
-interface Question {
-  readonly period: number;
-  readonly width: number;
-}
-
-function bestOfClass(
-  each: PlanClass,
-  best: ReadonlyMap<ClassId, readonly Choice[]>,
-  question: Question,
-): readonly Choice[] {
-  const found: Choice[] = [];
-  for (const node of each.nodes) {
-    if (node.kind === 'leaf') {
-      const placed = placeLeaf(node, question.period);
-      if (placed !== null) insert(found, placed, question.width);
-      continue;
-    }
-    for (const stay of best.get(node.stay) ?? []) {
-      for (const move of best.get(node.move) ?? []) {
-        insert(found, joined(node, each.id, stay, move), question.width);
-      }
-    }
-  }
-  return found;
 }
 
 /** With the fewest processes that suffice; a part that is spread has at least two. */
@@ -197,18 +155,6 @@ function joined(cut: Cut, plan: ClassId, stay: Choice, move: Choice): Choice {
   };
 }
 
-/** Keeps the list short, in order, and free of plans that differ in no part. */
-function insert(found: Choice[], choice: Choice, width: number): void {
-  let at = 0;
-  for (; at < found.length; at++) {
-    const order = compareCosts(choice.cost, (found[at] as Choice).cost);
-    if (order === 0) return;
-    if (order < 0) break;
-  }
-  found.splice(at, 0, choice);
-  if (found.length > width) found.pop();
-}
-
 function compareCosts(a: TreeCost, b: TreeCost): number {
   return (
     compareNumbers(a.machines, b.machines) ||
@@ -228,13 +174,6 @@ function compareKeys(a: readonly string[], b: readonly string[]): number {
     if (order !== 0) return order;
   }
   return 0;
-}
-
-function sameChoices(a: readonly Choice[], b: readonly Choice[]): boolean {
-  return (
-    a.length === b.length &&
-    a.every((choice, at) => compareCosts(choice.cost, (b[at] as Choice).cost) === 0)
-  );
 }
 
 interface Change {

@@ -3,7 +3,9 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { transformSync } from 'esbuild';
 import { beforeAll, expect, test } from 'vitest';
+import { blockOf } from '../egraph/support/docs-page.ts';
 import { root } from '../support/source-facts.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'compart-'));
@@ -34,4 +36,16 @@ test('it measures a plan against its original', () => {
   const flags = ['--mode', 'wall', '--repeats', '1', '--warmup', '0', '--duration', '1'];
   const report = JSON.parse(built('bench', 'latest', ...flags, '--json'));
   expect(report.ratio.throughput).toBeGreaterThan(0);
+});
+
+test.each([
+  ['A worked example', 'example'],
+  ['Extraction', 'sharing'],
+])('the package has what the page of the e-graph imports in %s', (section, name) => {
+  const { code } = transformSync(blockOf(section, 'ts'), { loader: 'ts' });
+  const input = `${code}\nprocess.stdout.write((await ${name}()).join('\\n'));`;
+  const options = { cwd: root, input, encoding: 'utf8' } as const;
+  expect(execFileSync(process.execPath, ['--input-type=module'], options)).toBe(
+    blockOf(section, 'text'),
+  );
 });

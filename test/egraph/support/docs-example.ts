@@ -1,13 +1,18 @@
 /** The worked example of docs/egraph.md; a test holds the two together. */
 // example: begin
-import { checkProof } from '../../../src/egraph/check-proof.ts';
-import { EGraph } from '../../../src/egraph/egraph.ts';
-import { explain } from '../../../src/egraph/explain.ts';
-import { extractTree } from '../../../src/egraph/extract-tree.ts';
-import { node, payloadVariable, variable } from '../../../src/egraph/pattern.ts';
-import { type Rule, rewrite } from '../../../src/egraph/rule.ts';
-import { saturate } from '../../../src/egraph/saturate.ts';
-import { printTerm } from '../../../src/egraph/term.ts';
+import {
+  checkProof,
+  EGraph,
+  explain,
+  extractTree,
+  node,
+  payloadVariable,
+  printTerm,
+  type Rule,
+  rewrite,
+  saturate,
+  variable,
+} from '../../../src/egraph/index.ts';
 
 // A toy query language: payloads are plain data, told apart by their canonical JSON.
 type Payload = { readonly columns: readonly string[] };

@@ -16,5 +16,5 @@ export function blockOf(section: string, language: string): string {
 export function exampleIn(file: string): string {
   const text = readFileSync(new URL(`../${file}`, import.meta.url), 'utf8');
   const code = text.split('// example: begin\n')[1]?.split('\n// example: end')[0] ?? '';
-  return code.replaceAll(/'(\.\.\/)+src\//g, "'./src/");
+  return code.replaceAll(/'(\.\.\/)+src\/egraph\/index\.ts'/g, "'compart/egraph'");
 }

@@ -1,11 +1,19 @@
 /** The example of docs/egraph.md about sums, schedules and tries; a test holds the two together. */
 // example: begin
-import { inAnyOrder } from '../../../src/egraph/any-order.ts';
-import { collectionRule } from '../../../src/egraph/collection.ts';
-import { EGraph } from '../../../src/egraph/egraph.ts';
-import { node, rest, variable } from '../../../src/egraph/pattern.ts';
-import { type Ruleset, rewrite } from '../../../src/egraph/rule.ts';
-import { run, runSchedule, saturated, sequence } from '../../../src/egraph/schedule.ts';
+import {
+  collectionRule,
+  EGraph,
+  inAnyOrder,
+  node,
+  type Ruleset,
+  rest,
+  rewrite,
+  run,
+  runSchedule,
+  saturated,
+  sequence,
+  variable,
+} from '../../../src/egraph/index.ts';
 
 const x = variable('x');
 const others = rest('others');

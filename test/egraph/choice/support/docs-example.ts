@@ -1,9 +1,12 @@
 /** The example of extraction in docs/egraph.md; a test holds the two together. */
 // example: begin
-import { EGraph, type ENode } from '../../../../src/egraph/egraph.ts';
-import { extractOptimal } from '../../../../src/egraph/extract-dag.ts';
-import { extractTree } from '../../../../src/egraph/extract-tree.ts';
-import { printTerm } from '../../../../src/egraph/term.ts';
+import {
+  EGraph,
+  type ENode,
+  extractOptimal,
+  extractTree,
+  printTerm,
+} from '../../../../src/egraph/index.ts';
 
 const prices: Readonly<Record<string, number>> = { '*': 3, square: 5 };
 const priceOf = ({ op }: ENode<never>): number => prices[op] ?? 1;
