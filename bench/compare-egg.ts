@@ -1,8 +1,8 @@
 /**
  * The e-graph engine beside egg 0.11, and beside egglog 3.0 where rules are two patterns and nothing more: the
  * same rules and terms as text, runs interleaved, the saturation alone, the median of all runs. Milliseconds are of processor
- * time, all threads together; *own thread* is without those that optimize code and collect garbage meanwhile: the least that one
- * waits. That is read from `/proc`, so this runs on Linux. Needs cargo, which builds `bench/egg` and `bench/egglog` once. Ours
+ * time, all threads together; *by the clock* is what one waits, while other threads optimize code and collect garbage: it needs idle
+ * cores. `--json` prints the rows as JSON. Needs cargo, which builds `bench/egg` and `bench/egglog` once. Ours
  * runs compiled, as users have it, in a new process each time: what the engine of JavaScript spends on
  * optimizing code counts.
  *
@@ -10,7 +10,6 @@
  *     npx tsx bench/compare-egg.ts 5 'sum of 11'       five times, those whose name has these words
  */
 import { execFileSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import type { EGraph } from '../src/egraph/egraph.ts';
 import { printPattern } from '../src/egraph/pattern-text.ts';
@@ -44,7 +43,7 @@ type OtherEngine = { readonly name: string; readonly run: () => Measured };
 type Measured = {
   readonly milliseconds: number;
   /** Of ours; the others have one thread, so theirs is the same. */
-  readonly ownThread?: number;
+  readonly waited?: number;
   readonly nodes: number;
   /** Absent where the engine doesn't count them. */
   readonly classes?: number;
@@ -153,6 +152,11 @@ const workloads: readonly Workload[] = [
   proofs('fibonacci', [['lambda', goals.lambdaFibonacci]], 1),
   proofs('repeat a function', [['lambda', goals.lambdaRepeat]], 1),
   proofs('small goals, 1000 rounds', smallGoals, 1000),
+  proofs(
+    'simplify a root, 1000 rounds',
+    smallGoals.filter(([, { name }]) => name === 'simplify a root'),
+    1000,
+  ),
   proofs('small goals, one round', smallGoals, 1),
   plain('math, 11 iterations', mathRules, mathTerms, mathGraph, math, true),
   sum(10, true),
@@ -160,7 +164,8 @@ const workloads: readonly Workload[] = [
   proofs('repeat a function', [['lambda', goals.lambdaRepeat]], 1, true),
 ];
 
-const [first = '3', second = ''] = process.argv.slice(2);
+const isJson = process.argv.includes('--json');
+const [first = '3', second = ''] = process.argv.slice(2).filter((word) => word !== '--json');
 
 function total(parts: readonly Measured[]): Measured {
   const sumOf = (key: keyof Measured): number =>
@@ -168,23 +173,18 @@ function total(parts: readonly Measured[]): Measured {
   return { milliseconds: sumOf('milliseconds'), nodes: sumOf('nodes'), classes: sumOf('classes') };
 }
 
-/** Milliseconds that this thread has run. */
-function threadTime(): number {
-  return Number(readFileSync('/proc/thread-self/schedstat', 'utf8').split(' ')[0]) / 1e6;
-}
-
 function runHere(workload: Workload): Measured {
   const before = process.cpuUsage();
-  const start = threadTime();
+  const start = performance.now();
   const egraphs = workload.run();
-  const ownThread = threadTime() - start;
+  const waited = performance.now() - start;
   const { user, system } = process.cpuUsage(before);
   const sizes = egraphs.map(({ nodeCount: nodes, classCount: classes }) => ({
     milliseconds: 0,
     nodes,
     classes,
   }));
-  return { ...total(sizes), milliseconds: (user + system) / 1000, ownThread };
+  return { ...total(sizes), milliseconds: (user + system) / 1000, waited };
 }
 
 /** Where our code goes, beside what cargo builds. */
@@ -235,7 +235,7 @@ function compare(workload: Workload, times: number): readonly (readonly (string 
     Math.round(timeOf(runs)),
     Math.round(timeOf(here)),
     (timeOf(here) / timeOf(runs)).toFixed(2),
-    (median(here.map(({ ownThread = 0 }) => ownThread)) / timeOf(runs)).toFixed(2),
+    (median(here.map(({ waited = 0 }) => waited)) / timeOf(runs)).toFixed(2),
   ]);
 }
 
@@ -248,14 +248,19 @@ if (first === 'run') {
     'workload',
     'beside',
     'e-nodes / e-classes',
-    'here',
+    'ours',
     'ms',
-    'here',
+    'our ms',
     'ratio',
-    'own thread',
+    'by the clock',
   ];
-  console.log(headerLines(columns));
+  if (!isJson) console.log(headerLines(columns));
+  const rows: object[] = [];
   for (const workload of workloads.filter(({ name }) => name.includes(second))) {
-    for (const row of compare(workload, Number(first))) console.log(tableLine(row));
+    for (const row of compare(workload, Number(first))) {
+      rows.push(Object.fromEntries(columns.map((column, place) => [column, row[place]])));
+      if (!isJson) console.log(tableLine(row));
+    }
   }
+  if (isJson) console.log(JSON.stringify({ schema: 'compart/egg-bench@1', rows }));
 }

@@ -40,7 +40,7 @@ const cases: readonly Judged[] = [
   { name: 'quota', machines: 12, isOurs: true },
   { name: 'blob-store', machines: 15, isOurs: true },
   { name: 'tickets', machines: 6, isOurs: true },
-  { name: 'abd', machines: 20, scope: { retries: 0 } },
+  { name: 'abd', machines: 20, scope: { statesMax: 100_000, statesPerSearchMax: 20_000 } },
   { name: 'chain', machines: 20 },
   { name: 'corfu', machines: 20, scope: { retries: 0 } },
 ];
