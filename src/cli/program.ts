@@ -4,6 +4,7 @@ import { Command, type CommanderError, Option } from 'commander';
 import { VERSION } from '../plan/document.ts';
 import { benchDefinition } from './bench-definition.ts';
 import type { Context } from './context.ts';
+import { compileSparingly } from './engine-flags.ts';
 import type { ExitStatus } from './exit-status.ts';
 import { filled, helpLayout } from './help-layout.ts';
 import { runDefinition } from './run-definition.ts';
@@ -114,6 +115,7 @@ function optimizeDefinition(program: Command, context: Context, ran: Ran): void 
       const { startEarly } = await import('../smt/z3-thread.ts');
       startEarly();
       const { optimizeCommand } = await import('./commands/optimize.ts');
+      compileSparingly();
       await ran(optimizeCommand(context, file, flags));
     });
 }

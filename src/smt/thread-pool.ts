@@ -1,6 +1,6 @@
 /**
  * The queue of questions and the threads that take from it. The first question starts a thread; another
- * one is worth its start-up only when many questions wait.
+ * one is worth its start-up only when several questions wait.
  */
 
 import { setMaxListeners } from 'node:events';
@@ -18,8 +18,8 @@ export interface PoolOptions {
   readonly wallMs: number;
 }
 
-/** A thread takes about as long to start as this many small questions take to be answered. */
-const waitingPerThread = 32;
+/** A second thread finds its code compiled, and the first questions of a search are the large ones, about its rules. */
+const waitingPerThread = 4;
 
 const forbidden: Reply = { kind: 'stopped', reason: 'no solver thread is allowed' };
 

@@ -1,7 +1,6 @@
 /** A solver thread seen from outside: started, tried, asked one question at a time, killed when stuck. */
 
 import { createRequire } from 'node:module';
-import { setFlagsFromString } from 'node:v8';
 import { Worker } from 'node:worker_threads';
 import { lines, mainMark, printOptions, printVacuity } from './script.ts';
 
@@ -87,8 +86,6 @@ const canary: Job = {
 const canaryAnswer = '#vacuity\nsat\n#main\nunsat\n';
 
 function createThread(): Thread {
-  // The optimizing compiler never earns back what it costs on a module of this size.
-  setFlagsFromString('--liftoff-only');
   const url = new URL('../smt/z3-worker.mjs', import.meta.url);
   const glue = packages.resolve('z3-solver/build/z3-built.js');
   // The options of the parent, such as a loader for TypeScript, are none of its concern.

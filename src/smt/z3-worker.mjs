@@ -9,6 +9,7 @@
 
 import { readFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
+import { setFlagsFromString } from 'node:v8';
 import { parentPort, workerData } from 'node:worker_threads';
 
 const { glue, canary } = workerData;
@@ -25,6 +26,10 @@ parentPort.on('message', async (job) => {
 
 async function start() {
   const instantiate = createRequire(import.meta.url)(glue);
+  // The optimizing compiler never earns back what it costs on a module of this size, of which most never runs. Not said sooner:
+  // once a flag has changed, Node compiles its own modules anew.
+  setFlagsFromString('--liftoff-only');
+  setFlagsFromString('--wasm-lazy-validation');
   // For a second thread the engine remembers what it compiled of the same bytes.
   const module = await WebAssembly.compile(await readFile(glue.replace(/\.js$/, '.wasm')));
   const z3 = await instantiate({
