@@ -104,12 +104,19 @@ export function lookUp(
   to: number,
 ): void {
   for (const step of steps) {
-    const { slot, payload } = step;
+    const { slot, payload, isPair, first, second } = step;
     const constant = constants[step.constant] ?? 0;
     for (let offset = from; offset < to; offset += width) {
       const symbol =
         payload < 0 ? constant : symbols.symbolOfNumber(constant, registers[offset + payload] ?? 0);
-      registers[offset + slot] = probe(step, closure, symbol, registers, offset);
+      if (isPair) {
+        const left = registers[offset + first] ?? 0;
+        const right = registers[offset + second] ?? 0;
+        registers[offset + slot] =
+          left < 0 || right < 0 ? -1 : closure.probePair(symbol, left, right);
+      } else {
+        registers[offset + slot] = probe(step, closure, symbol, registers, offset);
+      }
     }
   }
 }
@@ -124,10 +131,7 @@ function probe(
   for (const child of step.children) {
     if (typeof child === 'number' && (registers[offset + child] ?? 0) < 0) return -1;
   }
-  const { isPair, first, second } = step;
-  return isPair
-    ? closure.probePair(symbol, registers[offset + first] ?? 0, registers[offset + second] ?? 0)
-    : closure.probe(symbol, passChildren(step, closure, registers, offset));
+  return closure.probe(symbol, passChildren(step, closure, registers, offset));
 }
 
 /** Writes the children to the closure's arguments and returns how many there are. */
