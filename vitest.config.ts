@@ -11,7 +11,7 @@ const config: ViteUserConfig = defineConfig({
     globalSetup: 'test/support/temporary-folder.ts',
     sequence: { shuffle: false },
     // Against tests that hang. How fast they are depends on what else the machine does, and is measured in bench/.
-    testTimeout: 300_000,
+    testTimeout: 900_000,
     hookTimeout: 300_000,
     projects: [
       {

@@ -105,7 +105,7 @@ test('what an external function returns is of the declared type, or a fault', ()
   const cases: readonly [type: string, fitting: readonly unknown[], others: readonly unknown[]][] =
     [
       ['int', [1], ['1', true, 0.5]],
-      ['p', [1], [-1, 'p:1']],
+      ['left', [1], [-1, 'left:1']],
       ['(int, string)', [[1, 'x']], [[1], [1, 2], ['x', 1], 1]],
       ['list<bool>', [[], [true]], [[1], true]],
       ['set<int>', [new Set([1]), new Set()], [new Set(['x']), [1], new Map([[1, 1]])]],
