@@ -128,15 +128,49 @@ function startAt(path: readonly Warmed[], original: readonly Warmed[]): Start {
 /** With fewer states a search by states gets further: its states take longer, but it leaves more out within a member. */
 const byMembersFrom = 100_000;
 
+/** States of the search that follows one by members which was cut off: some minutes. */
+const secondTryMax = 400_000;
+
 /**
  * A deep search goes member by member (members/walk.ts). Where it has few states, crashes are marked, or a role never settles, it
- * goes state by state, and leaves out what messages taken alone make superfluous (independence.ts).
+ * goes state by state, and leaves out what messages taken alone make superfluous (independence.ts). So it does after a walk
+ * that was cut off: one member that talks to itself may have used up all states before it has sent anything.
  */
 export function runSearch(
   systems: Systems,
   search: Search,
   scope: Scope,
   reach: 'shallow' | 'deep',
+): Exploration {
+  const { reductions } = scope;
+  const enabled = reductions === 'eager' || (reductions === 'all' && reach === 'deep');
+  const isLarge = reach === 'deep' && scope.statesPerSearchMax >= byMembersFrom;
+  const fits = search.mode !== 'marked' && systems.plan.restless.size === 0;
+  const isByMembers = fits && (reductions === 'all' ? isLarge : reductions === 'members');
+  const first = searched(systems, search, scope, { enabled, isByMembers });
+  if (!isByMembers || isConclusive(first)) return first;
+  const fewer = { ...scope, statesMax: Math.min(scope.statesMax, secondTryMax) };
+  const second = searched(systems, search, fewer, { enabled, isByMembers: false });
+  if (!isConclusive(second)) {
+    return {
+      ...first,
+      stall: first.stall ?? second.stall,
+      unknown: first.unknown ?? second.unknown,
+    };
+  }
+  return { ...second, stall: second.stall ?? first.stall };
+}
+
+function isConclusive({ complete, violation, broken }: Exploration): boolean {
+  return complete || violation !== null || broken !== null;
+}
+
+/** `enabled`: messages are taken alone, wherever it goes state by state. */
+function searched(
+  systems: Systems,
+  search: Search,
+  scope: Scope,
+  { enabled, isByMembers }: { readonly enabled: boolean; readonly isByMembers: boolean },
 ): Exploration {
   const { original, plan } = systems;
   const { assignment, from, mode } = search;
@@ -145,7 +179,6 @@ export function runSearch(
   const { bounds, crashes, choices } = policy;
   const planFree = lostWithParts(plan, assignment);
   const { reductions } = scope;
-  const enabled = reductions === 'eager' || (reductions === 'all' && reach === 'deep');
   const symmetry = new Symmetry(plan, { bounds, crashes, enabled: reductions !== 'none' });
   const independence = new Independence(plan, {
     bounds,
@@ -157,8 +190,6 @@ export function runSearch(
   });
   const referred = referredTo(systems, search, scope, { enabled });
   const watching = watchingOf(systems, search);
-  const isLarge = reach === 'deep' && scope.statesPerSearchMax >= byMembersFrom;
-  const isByMembers = (reductions === 'all' ? isLarge : reductions === 'members') && !marksCrashes;
   if (enabled && !isByMembers) rehearse(independence, plan, policy, from);
   const isStrict = mode !== 'plain';
   const widths = limitsOf(scope);
