@@ -299,7 +299,7 @@ export class EGraph<P = never> {
 
   childOf(id: NodeId, position: number): ClassId {
     const store = this.#store;
-    return classId(store.find(store.children[(store.starts[id] ?? 0) + position] ?? 0));
+    return this.find(classId(store.children[(store.starts[id] ?? 0) + position] ?? 0));
   }
 
   childrenOf(id: NodeId): readonly ClassId[] {

@@ -22,8 +22,8 @@ let slab = new ArrayBuffer(0);
 let slabUsed = 0;
 
 /**
- * So many zeros. Short arrays are cut from a common buffer, which goes when they all have: asking the system for each took a
- * tenth of the time of small e-graphs.
+ * So many zeros. Short arrays are cut from a common buffer, which goes when they all have: asking the system for each is
+ * dear for small e-graphs.
  */
 export function ints(length: number): Int32Array {
   const bytes = length * Int32Array.BYTES_PER_ELEMENT;

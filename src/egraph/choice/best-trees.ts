@@ -6,7 +6,7 @@
  * them has levels (Bellman and Ford).
  */
 import { at, invariant } from '../../base/assert.ts';
-import type { Comparator } from '../../base/order.ts';
+import { type Comparator, compareArrays } from '../../base/order.ts';
 
 /** Classes named by `K`, with nodes `N`. */
 export type TreeSpace<K, N> = {
@@ -32,6 +32,7 @@ export function bestTrees<K, N, T>(
   width: number,
 ): readonly T[] {
   const best = new Map<K, readonly T[]>();
+  const compareLists = compareArrays(costs.compare);
   const treesOf = (node: N, id: K, children: readonly T[], found: T[]): void => {
     const child = costs.childrenOf(node)[children.length];
     if (child === undefined) insert(found, costs.treeOf(node, children, id), costs.compare, width);
@@ -43,7 +44,7 @@ export function bestTrees<K, N, T>(
     for (const { id, nodes } of classes) {
       const found: T[] = [];
       for (const node of nodes) treesOf(node, id, [], found);
-      if (areEqual(found, best.get(id) ?? [], costs.compare)) continue;
+      if (compareLists(found, best.get(id) ?? []) === 0) continue;
       best.set(id, found);
       changed = true;
     }
@@ -57,11 +58,4 @@ function insert<T>(found: T[], tree: T | null, compare: Comparator<T>, width: nu
   if (place < 0) found.push(tree);
   else if (compare(tree, at(found, place)) < 0) found.splice(place, 0, tree);
   if (found.length > width) found.pop();
-}
-
-function areEqual<T>(some: readonly T[], others: readonly T[], compare: Comparator<T>): boolean {
-  return (
-    some.length === others.length &&
-    some.every((tree, place) => compare(tree, at(others, place)) === 0)
-  );
 }

@@ -60,7 +60,7 @@ export class Member {
 
   constructor(setting: Setting, post: Post, member: number) {
     const { system, policy } = setting;
-    const own = [...system.engine.places.keys()].filter((id) => system.place(id).group === member);
+    const own = at(system.engine.deployment.domains, member).processes;
     const crashes = policy.crashes.filter(({ processes }) => own.includes(at(processes, 0)));
     this.processes = own;
     this.#setting = setting;
