@@ -2,12 +2,12 @@
  * The compiled Paxos against one written by hand (`bench/handwritten`): user and system time per command, at the leader
  * and at the other roles. Both send the same messages, over the same transport and codec, and keep the same records on disk.
  *
- *     npx tsx bench/handwritten.ts [--json] [--repeats N] [--commands N] [--warm-up N] [--clients N] [--only steps|processes]
+ *     npx tsx bench/handwritten.ts [--json] [--repeats N] [--windows N] [--commands N] [--warm-up N] [--clients N] [--only steps|processes]
  *
  * `steps`: only what the code of a process does with its inputs, which were recorded in a run of all processes; nothing is
- * sent or written, and each has a process of its own. `processes`: real processes, whose time has the transport in it, over so many
- * `--commands` after those of the `--warm-up`: the engine that runs them compiles what is run often, and generated code is long.
- * Seconds would say little, as a busy machine answers a tenth as many commands in them. The two are interleaved, repeat by repeat.
+ * sent or written, and each has a process of its own. `processes`: real processes, whose time has the transport in it, in `--windows` of so many
+ * `--commands`, after those of the `--warm-up`: the engine that runs them compiles what is run often, and generated code is long.
+ * Seconds would say little, as a busy machine answers a tenth as many commands in them. The two take turns, window by window.
  */
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -16,11 +16,10 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { serialize } from 'node:v8';
-import { defaultDeploymentOptions } from '../src/runtime/deployment-options.ts';
-import { Supervisor } from '../src/runtime/supervisor.ts';
+import { median, spreadOf } from '../src/measure/statistics.ts';
 import { loadProgram } from '../src/syntax/load.ts';
-import { StoreLoad } from './handwritten/load.ts';
 import type { Played } from './handwritten/play.ts';
+import { type ProcessOptions, type Window, windowsInTurn } from './handwritten/processes.ts';
 import { type Recorded, recordInputs } from './recorded-inputs.ts';
 import { shippedText } from './whole-run.ts';
 
@@ -32,11 +31,12 @@ interface Row {
   readonly role: string;
   /** Closed loop: so many commands are under way. */
   readonly clients: number;
-  /** Microseconds of CPU per command, one for each repeat. */
+  /** Microseconds of CPU per command, one for each repeat or window. */
   readonly compiled: readonly number[];
   readonly byHand: readonly number[];
-  /** Of the medians. */
+  /** Median of the ratios of pairs; half of them are within `mad` of it. */
   readonly ratio: number;
+  readonly mad: number;
 }
 
 const roles = ['proposer', 'acceptor', 'replica'] as const;
@@ -74,66 +74,20 @@ function stepRows(repeats: number): readonly Row[] {
   );
 }
 
-interface ProcessOptions {
-  readonly clients: number;
-  /** Whose time is taken, and those before them. */
-  readonly commands: number;
-  readonly warmUp: number;
-}
-
-/** By role: CPU per command at the member that takes most. */
-async function measured(
-  kind: Kind,
-  { clients, commands, warmUp }: ProcessOptions,
-): Promise<ReadonlyMap<string, number>> {
-  const folder = mkdtempSync(join(tmpdir(), 'compart-bench-'));
-  const entry =
-    kind === 'compiled' ? null : fileURLToPath(new URL('handwritten/entry.ts', import.meta.url));
-  const supervisor = new Supervisor(program, {
-    ...defaultDeploymentOptions,
-    clients,
-    folder,
-    entry,
-    durability: 'none',
-    statusMs: 50,
-  });
-  try {
-    const problem = await supervisor.start();
-    if (problem !== null) throw new Error(problem.message);
-    const load = await StoreLoad.start(supervisor, clients);
-    const used = (): readonly number[] => supervisor.nodes.map(({ status }) => status?.cpuUs ?? 0);
-    await load.run(warmUp);
-    const before = { used: used(), answered: load.answered };
-    await load.run(commands);
-    const answered = load.answered - before.answered;
-    const after = used();
-    load.close();
-    if (supervisor.nodes.some(({ restarts }) => restarts > 0)) throw new Error('a process died');
-    const byRole = new Map<string, number>();
-    for (const [at, { place }] of supervisor.nodes.entries()) {
-      const us = ((after[at] ?? 0) - (before.used[at] ?? 0)) / answered;
-      byRole.set(place.role, Math.max(us, byRole.get(place.role) ?? 0));
-    }
-    return byRole;
-  } finally {
-    await supervisor.stop();
-    rmSync(folder, { recursive: true, force: true });
-  }
-}
-
 async function processRows(repeats: number, options: ProcessOptions): Promise<readonly Row[]> {
-  const all: Record<Kind, ReadonlyMap<string, number>[]> = { compiled: [], 'by hand': [] };
+  const entry = fileURLToPath(new URL('handwritten/entry.ts', import.meta.url));
+  const [compiled, byHand]: [Window[], Window[]] = [[], []];
+  // New processes each time: what the engine makes of the same code differs from start to start.
   for (let repeat = 0; repeat < repeats; repeat++) {
-    // Which one comes first changes, in case the machine gets slower or faster meanwhile.
-    for (const kind of repeat % 2 === 0 ? kinds : kinds.toReversed()) {
-      all[kind].push(await measured(kind, options));
-    }
+    const [ours = [], theirs = []] = await windowsInTurn(program, [null, entry], options);
+    compiled.push(...ours);
+    byHand.push(...theirs);
   }
   return roles.map((role) => {
-    const of = (kind: Kind): number[] => all[kind].map((each) => each.get(role) ?? 0);
+    const of = (windows: readonly Window[]): number[] => windows.map((each) => each.get(role) ?? 0);
     return rowOf('processes', role, options.clients, {
-      compiled: of('compiled'),
-      'by hand': of('by hand'),
+      compiled: of(compiled),
+      'by hand': of(byHand),
     });
   });
 }
@@ -145,18 +99,13 @@ function rowOf(
   times: Readonly<Record<Kind, readonly number[]>>,
 ): Row {
   const { compiled, 'by hand': byHand } = times;
-  const row = { what, role, clients, compiled, byHand, ratio: median(compiled) / median(byHand) };
+  const { median: ratio, mad } = spreadOf(compiled.map((us, at) => us / (byHand[at] ?? 0)));
+  const row = { what, role, clients, compiled, byHand, ratio, mad };
   if (!json) print(row);
   return row;
 }
 
-function median(values: readonly number[]): number {
-  const sorted = values.toSorted((a, b) => a - b);
-  const middle = sorted.length / 2;
-  return ((sorted[Math.floor(middle)] ?? 0) + (sorted[Math.ceil(middle) - 1] ?? 0)) / 2;
-}
-
-function print({ what, role, clients, compiled, byHand, ratio }: Row): void {
+function print({ what, role, clients, compiled, byHand, ratio, mad }: Row): void {
   const spread = (values: readonly number[]): string =>
     `${median(values).toFixed(2)} (${Math.min(...values).toFixed(2)}..${Math.max(...values).toFixed(2)})`;
   const cells = [
@@ -166,6 +115,7 @@ function print({ what, role, clients, compiled, byHand, ratio }: Row): void {
     spread(compiled).padStart(24),
     spread(byHand).padStart(24),
     ratio.toFixed(2).padStart(7),
+    `± ${mad.toFixed(2)}`,
   ];
   console.log(cells.join(' '));
 }
@@ -174,7 +124,8 @@ const { values: flags } = parseArgs({
   options: {
     json: { type: 'boolean', default: false },
     repeats: { type: 'string', default: '5' },
-    commands: { type: 'string', default: '80000' },
+    commands: { type: 'string', default: '30000' },
+    windows: { type: 'string', default: '10' },
     'warm-up': { type: 'string', default: '150000' },
     clients: { type: 'string', default: '64' },
     only: { type: 'string', default: '' },
@@ -194,6 +145,7 @@ const rows = [
     : await processRows(repeats, {
         clients: Number(flags.clients),
         commands: Number(flags.commands),
+        windows: Number(flags.windows),
         warmUp: Number(flags['warm-up']),
       })),
 ];

@@ -21,14 +21,19 @@ export class StoreLoad {
   readonly #supervisor: Supervisor;
   readonly #connection: ClientConnection;
   readonly #prng = Prng.fromSeed(1);
-  readonly #open: Open[] = [];
+  readonly #clients: number;
+  /** By client. */
+  readonly #open = new Map<number, Open>();
   /** The proposer that is asked. */
   #leader = 0;
-  answered = 0;
+  #issued = 0;
+  /** So many commands are issued before the clients pause. */
+  #last = 0;
 
   private constructor(supervisor: Supervisor, clients: number) {
     const { topology, plan } = supervisor;
     this.#supervisor = supervisor;
+    this.#clients = clients;
     this.#connection = new ClientConnection({
       topology,
       plan,
@@ -49,14 +54,14 @@ export class StoreLoad {
   static async start(supervisor: Supervisor, clients: number): Promise<StoreLoad> {
     const load = new StoreLoad(supervisor, clients);
     await load.#connection.ready();
-    for (let client = 0; client < clients; client++) load.#issue(client, 1);
     return load;
   }
 
-  /** Goes on until so many more commands are answered. */
+  /** Issues so many commands, and waits for their answers. */
   async run(commands: number): Promise<void> {
-    const last = this.answered + commands;
-    while (this.answered < last) {
+    this.#last += commands;
+    for (let client = 0; client < this.#clients; client++) this.#issue(client);
+    while (this.#open.size > 0) {
       await new Promise<void>((resolve) => void systemClock.after(50, resolve));
       this.#findLeader();
       this.#retry();
@@ -67,16 +72,22 @@ export class StoreLoad {
     this.#connection.close();
   }
 
-  #issue(client: number, id: number): void {
+  #issue(client: number): void {
+    if (this.#issued === this.#last) {
+      this.#open.delete(client);
+      return;
+    }
+    this.#issued += 1;
+    const id = this.#issued;
     const key = this.#prng.below(keys);
     const value = String(id).padStart(16, '0');
     const isPut = this.#prng.below(2) === 0;
-    this.#open[client] = { id, isPut, key, value, sentAt: systemClock.now() };
+    this.#open.set(client, { id, isPut, key, value, sentAt: systemClock.now() });
     this.#send(client);
   }
 
   #send(client: number): void {
-    const open = this.#open[client];
+    const open = this.#open.get(client);
     if (open === undefined) return;
     const { id, isPut, key, value } = open;
     if (isPut) this.#connection.send('put', this.#leader, [client, id, key, value]);
@@ -84,10 +95,9 @@ export class StoreLoad {
   }
 
   #onAnswer(client: number, id: unknown): void {
-    const open = this.#open[client];
+    const open = this.#open.get(client);
     if (open === undefined || open.id !== id) return;
-    this.answered += 1;
-    this.#issue(client, open.id + 1);
+    this.#issue(client);
   }
 
   /** Who sends most. Another proposer would pass each command on, which takes time and makes other batches. */
@@ -100,11 +110,8 @@ export class StoreLoad {
   /** Before a leader is elected, nobody answers. */
   #retry(): void {
     const now = systemClock.now();
-    const late = this.#open.flatMap((open, client) =>
-      now - open.sentAt > retryMs ? [{ open, client }] : [],
-    );
-    if (late.length === 0) return;
-    for (const { open, client } of late) {
+    for (const [client, open] of this.#open) {
+      if (now - open.sentAt <= retryMs) continue;
       open.sentAt = now;
       this.#send(client);
     }

@@ -234,7 +234,7 @@ export class Intake {
     payload.finish();
     if (sequenced) peer.sender.received += 1;
     counters.received += 1;
-    onMessage(channel.name, fact);
+    onMessage(found.name, fact);
   }
 
   #request(tag: number, payload: ByteReader, port: ClientPort): void {
@@ -248,7 +248,7 @@ export class Intake {
     const fact = found.codec.decode(payload);
     payload.finish();
     counters.fromClients += 1;
-    onMessage(channel.name, fact);
+    onMessage(found.name, fact);
   }
 
   #resume(sender: Sender, first: number): void {

@@ -106,9 +106,7 @@ export class Node {
       },
     });
     const codecs = programCodecs(topology);
-    this.#outlets = new Map(
-      codecs.map((codec) => [codec.place.channel.name, outletOf(topology, codec)]),
-    );
+    this.#outlets = new Map(codecs.map((codec) => [codec.name, outletOf(topology, codec)]));
     this.#intake = new Intake({
       ...options,
       codecs,

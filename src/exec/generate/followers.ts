@@ -175,11 +175,19 @@ export class Followers {
         const name = functionName(reader, `one${at}`);
         const writer = changeWriter(this.#context, reader, at, 'one');
         declared.push(...block(`function ${name}(e)`, this.#found(reader, writer)));
-        calls.push(`${name}(e);`);
+        calls.push(`if (${this.#othersFilled(reader, goal)}) ${name}(e);`);
       }
       if (keepsGroups(reader)) calls.push(...this.#flush(reader));
     }
     return { context: declared, calls };
+  }
+
+  /** Says that what else the clause joins has records. What only a rare phase fills costs the common one a comparison then. */
+  #othersFilled({ goals }: ClausePlan, changed: Goal): string {
+    const tests = goals.flatMap((goal) =>
+      goal !== changed && goal.kind === 'match' ? [this.#table(goal.slot).isFilled] : [],
+    );
+    return tests.join(' && ') || 'true';
   }
 
   /**

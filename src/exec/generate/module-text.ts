@@ -115,7 +115,8 @@ export function moduleText(context: ModuleContext): string {
     ...comment(`role ${context.plan.role.name}`),
     ...classes,
     `return ({ ${givenNames.join(', ')} }) => {`,
-    ...body,
+    // At each use of a `let` of another function the engine asks whether it has been reached; of a `var` it doesn't.
+    ...body.map((line) => line.replace(/^let /, 'var ')),
     '};',
     '',
   ].join('\n');

@@ -7,6 +7,8 @@ import { CHANNEL_0 } from './handshake.ts';
 
 export interface ChannelCodec {
   readonly place: ChannelPlace;
+  /** Of the channel, as code has it: see `interned`. */
+  readonly name: string;
   readonly codec: FactCodec;
 }
 
@@ -15,8 +17,14 @@ export function programCodecs(topology: Topology): readonly ChannelCodec[] {
   const { program, members } = topology;
   return Array.from(topology.channels.values(), (place) => ({
     place,
+    name: interned(place.channel.name),
     codec: factCodec(place.channel.columns, { program, members }),
   }));
+}
+
+/** The engine keeps one copy of each key and literal, and compares those by address; other texts letter by letter. */
+function interned(name: string): string {
+  return Object.keys({ [name]: true })[0] ?? name;
 }
 
 /** A whole frame; `client` is the receiver of an answer. Throws `EncodeFault` and leaves nothing behind. */

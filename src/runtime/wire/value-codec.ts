@@ -31,9 +31,11 @@ export function putInt(to: ByteWriter, value: Value | undefined): void {
 
 export function getInt(from: ByteReader): number {
   const value = from.f64();
+  // As a small integer where it is one, and never -0. The engine takes what is read from bytes for a fraction, and a single such
+  // value makes it keep that column of every record in a box of its own, and compare and hash it as a double, for good.
+  if ((value | 0) === value) return value | 0;
   if (!Number.isSafeInteger(value)) throw new WireFault('bad-value');
-  // Never -0, which has no text of its own.
-  return value + 0;
+  return value;
 }
 
 export function putId(to: ByteWriter, value: Value | undefined): void {

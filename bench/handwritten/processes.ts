@@ -1,0 +1,77 @@
+/**
+ * Processor time a command of several deployments of Paxos, side by side. The speed of a shared machine changes by a half within
+ * a minute, so all of them stay up and are given short windows in turn: neighbours in time can be compared, runs can't.
+ */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Program } from '../../src/ir/program.ts';
+import { defaultDeploymentOptions } from '../../src/runtime/deployment-options.ts';
+import { Supervisor } from '../../src/runtime/supervisor.ts';
+import { StoreLoad } from './load.ts';
+
+export interface ProcessOptions {
+  readonly clients: number;
+  /** Commands before the first window. */
+  readonly warmUp: number;
+  readonly windows: number;
+  /** Of one window. */
+  readonly commands: number;
+}
+
+/** By role: microseconds a command at the member that takes most. */
+export type Window = ReadonlyMap<string, number>;
+
+const statusMs = 100;
+/** Until the last commands of a window are forgotten, which is work of theirs, and every process has said what it took. */
+const afterMs = 300;
+
+/** `entries`: the module of the processes of each deployment, null for the runtime's own. Gives the windows of each. */
+export async function windowsInTurn(
+  program: Program,
+  entries: readonly (string | null)[],
+  { clients, warmUp, windows, commands }: ProcessOptions,
+): Promise<readonly (readonly Window[])[]> {
+  const folder = mkdtempSync(join(tmpdir(), 'compart-bench-'));
+  const options = { ...defaultDeploymentOptions, clients, durability: 'none', statusMs } as const;
+  const supervisors = entries.map(
+    (entry, at) => new Supervisor(program, { ...options, entry, folder: join(folder, `${at}`) }),
+  );
+  const sides: { supervisor: Supervisor; load: StoreLoad; windows: Window[] }[] = [];
+  try {
+    for (const supervisor of supervisors) {
+      const problem = await supervisor.start();
+      if (problem !== null) throw new Error(problem.message);
+      sides.push({ supervisor, load: await StoreLoad.start(supervisor, clients), windows: [] });
+    }
+    for (const { load } of sides) await load.run(warmUp);
+    for (let round = 0; round < windows; round++) {
+      for (const side of round % 2 === 0 ? sides : sides.toReversed()) {
+        side.windows.push(await windowOf(side.supervisor, side.load, commands));
+      }
+    }
+    return sides.map((side) => side.windows);
+  } finally {
+    for (const { load } of sides) load.close();
+    for (const supervisor of supervisors) await supervisor.stop();
+    rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+async function windowOf(
+  supervisor: Supervisor,
+  load: StoreLoad,
+  commands: number,
+): Promise<Window> {
+  const before = supervisor.nodes.map(({ status }) => status?.cpuUs ?? 0);
+  await load.run(commands);
+  await sleep(afterMs);
+  const byRole = new Map<string, number>();
+  for (const [at, { place, status, restarts }] of supervisor.nodes.entries()) {
+    if (restarts > 0) throw new Error('a process died');
+    const us = ((status?.cpuUs ?? 0) - (before[at] ?? 0)) / commands;
+    byRole.set(place.role, Math.max(us, byRole.get(place.role) ?? 0));
+  }
+  return byRole;
+}
