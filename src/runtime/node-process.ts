@@ -1,5 +1,6 @@
 /** The process of one node: started by the supervisor, told by it who the others are, gone when it is gone. */
 import { fileURLToPath } from 'node:url';
+import { setFlagsFromString } from 'node:v8';
 import { defined } from '../base/assert.ts';
 import { Prng } from '../base/prng.ts';
 import { compileRole, defaultCompileOptions } from '../exec/compile.ts';
@@ -191,6 +192,8 @@ function take(message: ToNode): void {
 }
 
 if (process.argv[2] === NODE_ROLE && process.send !== undefined) {
+  // Left alone, the engine lets garbage grow to three times what is alive, which takes a few hundred thousand commands.
+  setFlagsFromString('--heap-growing-percent=20');
   process.on('message', take);
   process.on('disconnect', () => process.exit(0));
   process.on('SIGTERM', stop);
