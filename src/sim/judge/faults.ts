@@ -72,7 +72,8 @@ export function originOf(system: System, assignment: FaultAssignment): readonly 
   const processes = [...system.engine.places.keys()].filter(
     (process) => system.engine.places[process]?.origin === origin,
   );
-  return [{ processes, how: target.how }];
+  // A member that the plan has added fails unseen.
+  return processes.length === 0 ? [] : [{ processes, how: target.how }];
 }
 
 /**

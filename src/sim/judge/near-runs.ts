@@ -8,6 +8,7 @@
 import { defined } from '../../base/assert.ts';
 import { compareNumbers } from '../../base/order.ts';
 import type { Violation } from '../invariants.ts';
+import type { Losing } from './completeness.ts';
 import { Delays } from './delays.ts';
 import type { EverId, Watching } from './invariant-watch.ts';
 import { packNumbers } from './packed-numbers.ts';
@@ -27,6 +28,8 @@ export interface NearOptions {
   readonly clients: WaitingClients;
   /** Nothing is on its way in the world; says whether timers, round after round, bring clients nothing new. */
   readonly isSilent: (world: WorldState) => boolean;
+  /** Messages that needn't arrive for that. */
+  readonly isLost: Losing['free'];
   /** The search ends when it has seen runs fall silent with all of these; null: it goes on. */
   readonly wanted: ReadonlySet<ViewKey> | null;
   readonly from: WorldState;
@@ -109,14 +112,15 @@ class NearSearch {
 
   /** Notes the view, and whether the run falls silent with it. */
   #listen(reached: Reached): void {
-    const { system, isSilent } = this.#options;
+    const { system, isSilent, isLost } = this.#options;
     const world = this.#worlds.at(reached.world);
     const view = `${world.sent} ${world.emitted.join(',')}`;
     const known = this.#views.get(view);
     if (known === undefined) this.#views.set(view, null);
     else if (known !== null) return;
-    if (world.flight.length + world.queued.length > 0 || system.hangs(world)) return;
-    if (!isSilent(world)) return;
+    const pending = [...world.flight, ...world.queued];
+    if (pending.some((id) => !isLost(system.input(id), world)) || system.hangs(world)) return;
+    if (!isSilent({ ...world, flight: [], queued: [] })) return;
     this.#views.set(view, this.#trail(reached, null));
     this.#wanted.delete(view);
   }

@@ -28,6 +28,7 @@ export function runNear(
     ...limits,
     watching: watchingOf(systems, search),
     isSilent: (world) => fairRun(plan, world, scope.stalledRounds) === 'quiet',
+    isLost: () => false,
     wanted: null,
     from: search.from,
   });
@@ -48,6 +49,9 @@ export function runNearOriginal(
     ...limits,
     watching: null,
     isSilent: (world) => fairRun(original, world, scope.quietRounds) !== 'no',
+    // A plan that asks fewer members has fewer answers on their way when their receiver restarts.
+    isLost: ({ process }, { used }) =>
+      used.crashes > 0 && crashes.some(({ processes }) => processes.includes(process)),
     from: defined(search.starts.at(-1), 'the original starts where the plan does'),
   });
 }

@@ -341,7 +341,7 @@ export class Reference {
 
   #policy(level: number): Policy {
     const bounds = defined(this.#options.levels[level], 'a level of the options');
-    return { bounds, crashes: this.#options.crashes, choices: [] };
+    return { bounds, crashes: this.#options.crashes, choices: [], free: this.#options.free };
   }
 
   #idOf(world: WorldState): number {

@@ -41,6 +41,8 @@ export interface Policy {
    * clients.
    */
   readonly losesInFlight?: boolean;
+  /** Messages that a lossy stream may lose without limit; they can't stay on their way, since others wait behind them. */
+  readonly free?: (message: InputInfo, world: WorldState) => boolean;
 }
 
 export type Move =
@@ -365,10 +367,10 @@ function lose(context: Context, input: number, from: 'flight' | 'queue'): void {
   const isDown = (target: CrashTarget): boolean =>
     target.processes.includes(info.process) &&
     !(info.internal && isWholeMember(system, target, info.from));
-  if (from === 'queue' && world.used.crashes > 0 && policy.crashes.some(isDown)) {
-    // No order survives the crash of the receiver: what was on its way may be lost.
-    const rest = withoutBatch(system, world, [{ input, from, choice: null }]);
-    context.list.push({ move: { kind: 'lose', input }, next: rest, sends: [] });
+  // No order survives the crash of the receiver: what was on its way may be lost.
+  const isCut = world.used.crashes > 0 && policy.crashes.some(isDown);
+  if (from === 'queue' && (isCut || (info.channel.flags.lossy && policy.free?.(info, world)))) {
+    leave(context, { input, from, choice: null }, true);
     return;
   }
   if (!info.channel.flags.lossy) return;
