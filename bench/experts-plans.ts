@@ -9,7 +9,11 @@
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { throughputModel } from '../cost-models/index.ts';
+import { provedRules, rules } from '../rules/index.ts';
+import { flexibleQuorums } from '../rules/normalize/flexible-quorums.ts';
+import { gridQuorums } from '../rules/normalize/grid-quorums.ts';
 import type { PlanDocument } from '../src/plan/document.ts';
+import type { Rule } from '../src/rewrite/rule.ts';
 import { busiestRole } from './fit.ts';
 import { workOfRoles } from './plan-load.ts';
 import { type Case, optimizeText, shippedText } from './whole-run.ts';
@@ -24,6 +28,8 @@ interface LoadProgram {
 export interface ExpertsCase extends Case {
   readonly label: string;
   readonly set: Parameters;
+  /** A rule that is used by name only. */
+  readonly with?: Rule;
   /** Its machines are counted by hand: idle coordinators and proposers that don't lead aren't in the program. */
   readonly experts: LoadProgram & { readonly machines: number };
   /** What was published, where that is another program: before and after. Its replicas aren't modelled. */
@@ -69,6 +75,18 @@ export const expertsCases: readonly ExpertsCase[] = [
   paxos('Paxos, 29 machines', { f: 1, machines: 29 }, { p2aProxies: 3, p2bProxies: 3, shards: 3 }),
   paxos('Paxos, f = 2', { f: 2, machines: 46 }, { p2aProxies: 3, p2bProxies: 3, shards: 3 }),
   {
+    ...paxos('Paxos, grid', { f: 1, machines: 20 }, { p2aProxies: 1, p2bProxies: 2, shards: 2 }),
+    with: gridQuorums,
+  },
+  {
+    ...paxos(
+      'Paxos, f = 2, flexible quorums',
+      { f: 2, machines: 46 },
+      { p2aProxies: 3, p2bProxies: 3, shards: 3 },
+    ),
+    with: flexibleQuorums,
+  },
+  {
     label: 'verified KVS',
     name: 'verified-kvs',
     machines: 20,
@@ -81,12 +99,16 @@ export const expertsCases: readonly ExpertsCase[] = [
   },
 ];
 
-export async function compareWithExperts(each: ExpertsCase): Promise<ExpertsRow> {
-  const { document } = await optimizeText(each, shippedText(each.name));
+export async function compareWithExperts(
+  each: ExpertsCase,
+): Promise<ExpertsRow & { readonly document: PlanDocument }> {
+  const using = rules.filter((rule) => rule === each.with || provedRules.includes(rule));
+  const { document } = await optimizeText(each, shippedText(each.name), undefined, using);
   const { plan, original } = document;
   const before = timeOf({ file: `protocols/${each.name}.ir`, set: each.set }, []);
   const after = timeOf(each.experts, []);
   return {
+    document,
     label: each.label,
     machines: each.machines,
     used: plan.machines,

@@ -3,7 +3,7 @@
  *
  *   load -> measure -> saturate, proving each rewrite -> measure the cuts -> extract -> document
  *
- * A second time without the program rules that may cost more than they save, if there were any.
+ * Once more without each program rule that may cost more than it saves, if there were any.
  */
 
 import { invariant } from './base/assert.ts';
@@ -16,11 +16,12 @@ import type { ExternalFunctions } from './exec/functions.ts';
 import type { CostModel } from './extract/cost.ts';
 import { documentOf } from './extract/document.ts';
 import { extractPlan } from './extract/extract.ts';
-import { isBetter, leavingOut, stepsIfCheaper } from './extract/if-cheaper.ts';
+import { onlyIfCheaper } from './extract/if-cheaper.ts';
 import { functionKeys, instrument } from './extract/instrument.ts';
 import { factsOf, rateOf } from './extract/measured-facts.ts';
 import { checkedPrediction } from './extract/predict.ts';
 import type { Program } from './ir/program.ts';
+import { machinesOf } from './ir/size.ts';
 import { planProblems } from './plan/check.ts';
 import type { Objective, PlanDocument } from './plan/document.ts';
 import { checkLaws } from './rewrite/laws.ts';
@@ -73,8 +74,7 @@ export async function optimize(
   say('load', request.source.name);
   const loaded = loadProgram(request.source, { set: request.set ?? {} });
   if (loaded.kind === 'err') return loaded;
-  // Lemmas speak of relations where they stand, and rewrites move these.
-  const base = { ...loaded.value.program, lemmas: [] };
+  const base = loaded.value.program;
 
   // It takes a second to start, while the program is measured.
   const solver = createSolver();
@@ -90,13 +90,9 @@ export async function optimize(
   if (hasErrors(laws)) return solver.dispose().then(() => err(laws));
   const found = await search(given, request, solver);
   if (found.kind === 'err') return found;
-  const doubtful = stepsIfCheaper(found.value.saturated);
-  if (doubtful.length === 0 || request.signal?.aborted === true) return found;
-  const names = new Set(doubtful.map(({ rule }) => rule.name));
-  const rules = request.rules.filter((rule) => !names.has(rule.name));
-  const without = await search(given, { ...request, rules }, createSolver());
-  if (without.kind === 'err' || !isBetter(without.value, found.value, request)) return found;
-  return ok({ ...without.value, document: leavingOut(without.value, found.value, doubtful) });
+  const without = (rules: readonly Rule[]): ReturnType<typeof search> =>
+    search(given, { ...request, rules }, createSolver());
+  return ok(await onlyIfCheaper(found.value, request, without));
 }
 
 /** The best plan that the rules of the request lead to. The solver is disposed of when nothing more is asked. */
@@ -123,6 +119,7 @@ async function search(
         const profile = slowly(after);
         return profile === null ? null : rateOf(profile, role, clause);
       },
+      fits: (after) => machinesOf(after) <= (request.machinesMax ?? Number.POSITIVE_INFINITY),
       isLatencyWanted: request.objective === 'latency',
     },
     ...(request.signal === undefined ? {} : { signal: request.signal }),

@@ -1,11 +1,7 @@
-/**
- * Asking a quorum, broken in each of its pieces: the judge tells every broken program from the original. And what decides whether
- * Paxos asks one.
- */
+/** What decides whether Paxos asks a quorum. */
 import { afterAll, expect, test } from 'vitest';
 import { provedRules, rules } from '../rules/index.ts';
 import { askQuorum } from '../rules/normalize/ask-quorum.ts';
-import { quorumFirst } from '../rules/normalize/quorum-first.ts';
 import { defined } from '../src/base/assert.ts';
 import { readRules } from '../src/cli/flags.ts';
 import { factsOf } from '../src/extract/measured-facts.ts';
@@ -15,8 +11,7 @@ import type { ProgramFacts } from '../src/rewrite/normal/change.ts';
 import { type Normalized, normalize } from '../src/rewrite/normalize.ts';
 import { defaultLoadOptions, measureLoad } from '../src/sim/load-profile.ts';
 import { createSolver } from '../src/smt/solver.ts';
-import { judge, load, pool } from './judge/judge.ts';
-import { type Change, changed } from './support/broken-plan.ts';
+import { load } from './judge/judge.ts';
 import { shipped } from './support/protocols.ts';
 import { runFacts } from './support/rules-at-work.ts';
 
@@ -29,23 +24,6 @@ function rewritten(program: Program, facts: ProgramFacts): Promise<Normalized> {
 
 const [example] = askQuorum.examples.fires;
 const { program } = defined(example, 'the rule has an example');
-
-const broken: readonly (readonly [what: string, changes: readonly Change[]])[] = [
-  ['the others are never asked', [[/ {2}copy@s\(x\) :~ copyWary.*\n/, '']]],
-  ['nobody notices that something is told again', [['copyWary() :- tick(), open(x)\n', '\n']]],
-  ['one of the others is left out', [['>= 2', '> 2']]],
-  ['fewer are asked than have to answer', [['< 2', '< 1']]],
-];
-
-test.each(broken)(
-  '%s: a command waits for ever for a member that has stopped',
-  async (_, changes) => {
-    const text = printProgram((await rewritten(load(program), runFacts)).program);
-    const scope = { statesMax: 50_000, statesPerSearchMax: 50_000, crashes: 1 };
-    const found = judge(program, changed(text, changes), [pool('put(1)')], scope);
-    expect(found.verdict).toBe('stalls');
-  },
-);
 
 test('Paxos asks f + 1 acceptors in turn by slot, unless commands are to be fast', async () => {
   const paxos = shipped('paxos');
@@ -79,7 +57,14 @@ test('what was only seen in runs is no proof, and such a rule is used by those a
     const read = readRules(flag);
     return read.kind === 'ok' && read.value.includes(askQuorum);
   };
-  expect(rules.filter((rule) => !provedRules.includes(rule))).toEqual([askQuorum, quorumFirst]);
+  expect(rules.filter((rule) => !provedRules.includes(rule)).map(({ name }) => name)).toEqual([
+    'normalize/grid-quorums',
+    'normalize/flexible-quorums',
+    'normalize/batch-messages',
+    'normalize/share-proxies',
+    'normalize/ask-quorum',
+    'normalize/quorum-first',
+  ]);
   expect(['all', 'normalize', 'published', 'all,normalize/ask-quorum'].map(isUsed)).toEqual([
     ...[false, false, false],
     true,

@@ -1,4 +1,4 @@
-/** What cuts and spread parts are made of, broken piece by piece: the judge tells each broken plan from the original. */
+/** What cuts, spread parts and steps of whole programs are made of, broken piece by piece: the judge tells each broken plan from the original. */
 import { afterAll, expect, test } from 'vitest';
 import { rules } from '../rules/index.ts';
 import { defined } from '../src/base/assert.ts';
@@ -6,22 +6,27 @@ import { createSolver } from '../src/smt/solver.ts';
 import { judge, pool } from './judge/judge.ts';
 import { brokenCuts } from './support/broken-cuts.ts';
 import { changed, planBy } from './support/broken-plan.ts';
+import { brokenSteps } from './support/broken-steps.ts';
 
 const solver = createSolver({ workersMax: 1 });
 afterAll(() => solver.dispose());
 
-const scope = { retries: 0, losses: 0, duplicates: 0, crashes: 0 };
+const faultless = { retries: 0, losses: 0, duplicates: 0, crashes: 0 };
 
-test.each(brokenCuts)('$rule: the plan refines, and what is broken of it does not', async (cut) => {
-  const rule = defined(
-    rules.find((each) => each.name === cut.rule),
-    'cases name rules',
-  );
-  const text = await planBy(rule, cut.program, solver)();
-  const found = cut.broken.map(([what, changes, commands]) => {
-    const pools = [pool(...commands)];
-    expect(judge(cut.program, text, pools, scope).verdict, what).toBe('refines');
-    return [what, judge(cut.program, changed(text, changes), pools, scope).verdict];
-  });
-  expect(found).toEqual(cut.broken.map(([what, , , verdict]) => [what, verdict]));
-});
+test.each([...brokenCuts, ...brokenSteps])(
+  '$rule: the plan refines, and what is broken of it does not',
+  async (cut) => {
+    const rule = defined(
+      rules.find((each) => each.name === cut.rule),
+      'cases name rules',
+    );
+    const text = await planBy(rule, cut.program, solver)();
+    const scope = { ...faultless, ...cut.scope };
+    const found = cut.broken.map(([what, changes, commands]) => {
+      const pools = [pool(...commands)];
+      expect(judge(cut.program, text, pools, scope).verdict, what).toBe('refines');
+      return [what, judge(cut.program, changed(text, changes), pools, scope).verdict];
+    });
+    expect(found).toEqual(cut.broken.map(([what, , , verdict]) => [what, verdict]));
+  },
+);

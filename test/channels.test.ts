@@ -3,7 +3,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { throughputModel } from '../cost-models/index.ts';
-import { rules } from '../rules/index.ts';
+import { provedRules as rules } from '../rules/index.ts';
+import { batchMessages } from '../rules/normalize/batch-messages.ts';
 import { optimize } from '../src/optimize.ts';
 import { planProblems } from '../src/plan/check.ts';
 import type { PlanDocument } from '../src/plan/document.ts';
@@ -16,13 +17,14 @@ async function compiled(
   name: string,
   using: readonly Rule[] = rules,
   change: (text: string) => string = (text) => text,
+  machinesMax = 9,
 ): Promise<PlanDocument> {
   const file = join(root, 'test/data/programs/channels', `${name}.ir`);
   const text = change(readFileSync(file, 'utf8'));
   const optimized = await optimize({
     source: { name: `${name}.ir`, text },
     objective: 'throughput',
-    machinesMax: 9,
+    machinesMax,
     target: null,
     rules: using,
     seed: 0,
@@ -199,4 +201,49 @@ test('a role that no key fits is cut in two, and each half has a key of its own'
   expect(spread.length).toBe(2);
   const plain = await compiled('credits', without('decouple/monotonic-parts'));
   expect(gain(plan)).toBeGreaterThan(1.25 * gain(plain));
+});
+
+test('an ordered broadcast leaves from as many branches as pay, or as there are machines for', async () => {
+  const branches = ({ plan }: PlanDocument): number | undefined =>
+    plan.roles.find(({ name }) => name === 'quoteBranch')?.instances;
+  const plan = await compiled('ticker', rules, undefined, 50);
+  expect([stepsOf(plan), branches(plan)]).toEqual([['normalize/broadcast-tree'], 6]);
+  expect(gain(plan)).toBeGreaterThan(2.2);
+  expect(branches(await compiled('ticker', rules, undefined, 40))).toBe(3);
+  expect(stepsOf(await compiled('ticker', rules, undefined, 38))).toEqual([]);
+  expect(gain(await compiled('ticker', without('normalize/broadcast-tree'), undefined, 50))).toBe(
+    1,
+  );
+});
+
+test('what was cut in the wrong places is put together, and cut anew', async () => {
+  const plan = await compiled('pipeline', rules, undefined, 4);
+  expect([...new Set(stepsOf(plan))]).toEqual([
+    'normalize/fuse-roles',
+    'relay',
+    'partition/co-hashing',
+  ]);
+  expect([plan.original.machines, plan.plan.machines]).toEqual([4, 3]);
+  expect(gain(plan)).toBeGreaterThan(1.3);
+  expect(gain(await compiled('pipeline', without('normalize/fuse-roles'), undefined, 4))).toBe(1);
+});
+
+test('the parts of a kit leave as one message; a message that is alone is not wrapped', async () => {
+  const plan = await compiled('picking', [batchMessages]);
+  expect(stepsOf(plan)).toEqual(['normalize/batch-messages']);
+  expect(gain(plan)).toBeGreaterThan(1.25);
+  const single = await compiled('picking', [batchMessages], (text) =>
+    text.replace('packer(p)', 'packer(p), part < 2'),
+  );
+  expect(single.declined.map(({ condition }) => condition)).toEqual(['sent-often']);
+});
+
+test('a role that the program has spread is not cut: what moved would be one process', async () => {
+  const spread = (text: string): string =>
+    text.replace('role shop', 'role shop parts 2').replace('key (c, id)', 'key (c, id) by (id)');
+  const plan = await compiled('picking', rules, spread);
+  expect(plan.plan.roles.filter(({ origin }) => origin === 'shop')).toHaveLength(1);
+  expect(plan.declined).toContainEqual(
+    expect.objectContaining({ rule: 'relay', condition: 'one-process' }),
+  );
 });

@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest';
 import { syntheticProgram } from '../bench/synthetic.ts';
 import { throughputModel } from '../cost-models/index.ts';
-import { rules } from '../rules/index.ts';
+import { provedRules as rules } from '../rules/index.ts';
 import { type Optimized, optimize } from '../src/optimize.ts';
 import { type SearchLimits, searchLimits } from '../src/rewrite/saturate.ts';
 import { defaultLoadOptions, measureInTurns, measureLoad } from '../src/sim/load-profile.ts';

@@ -29,6 +29,18 @@ function alone(command: ClientCommand): ClientPool {
 
 /** What each rule makes of its examples, in order. */
 const summaries: Readonly<Record<string, readonly string[]>> = {
+  'normalize/grid-quorums': [
+    'has 2 columns of 2 `store` in the place of 3: `copy` goes to one, in turn by `x`, and waits for 2 of one column; all else for 2 of one column and one each of 2 columns',
+  ],
+  'normalize/flexible-quorums': [
+    'has 2 columns of 2 `store` in the place of 3: `copy` goes to one, in turn by `x`, and waits for any 2; all else for any 3',
+  ],
+  'normalize/fuse-roles': ['runs `back` in `front`, and derives `passed` without a message'],
+  'normalize/batch-messages': ['sends all `line` of a tick as one `lineBatch` to each receiver'],
+  'normalize/broadcast-tree': ['feed.4 sends `copy` to its 4 receivers through 2 branches'],
+  'normalize/share-proxies': [
+    'sends `copy` by the proxies of all 2 `front`, in turn by `x`, and by its own while something must be told again',
+  ],
   'normalize/share-definitions': [
     'reads `seen` for `known`, which is derived in the same way',
     'reads `size` for `much`, which is derived in the same way',
@@ -58,8 +70,42 @@ const summaries: Readonly<Record<string, readonly string[]>> = {
   ],
 };
 
+const ofQuorumSystems = {
+  'hidden-members': 'clients know the members of `store` by `named`',
+  'only-majorities': '`front.18` asks more of `refusals` than whether it has a majority of `store`',
+  'invariants-kept':
+    '`onePlaced` is proved of majorities, and not where only quorums of different phases meet',
+};
+
 /** Why each condition stops the rule on its counterexample. */
 const reasons: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+  'normalize/grid-quorums': ofQuorumSystems,
+  'normalize/flexible-quorums': ofQuorumSystems,
+  'normalize/fuse-roles': {
+    'one-process': "`back` is spread over processes, whose facts don't meet",
+    redirectable: 'clients send `ask` to `back`',
+    'owns-its-state': '`front` and `back` each have a `held` of their own',
+    'said-in-one-place': 'both send `size`, and what they say in one tick would be one message',
+  },
+  'normalize/batch-messages': {
+    unwatched: 'the invariant `told` speaks of `line`',
+    'sent-together': '`shop.4` sends what has become true, and not all that it holds of',
+    'nothing-lost': '`line` may lose the one message that stands for all',
+    'repeats-harmless': 'clients count the repetitions of `packed`, a `bag`',
+  },
+  'normalize/broadcast-tree': {
+    unwatched: 'the invariant `told` speaks of `copy`',
+    'sent-together': '`feed.4` sends what has become true, and not all that it holds of',
+    'may-be-lost':
+      '`copy` is declared to lose nothing, and a crash loses what is on its way to a branch',
+    'said-in-one-place': '`feed.5` sends `copy` too, and not through the tree',
+  },
+  'normalize/share-proxies': {
+    unwatched: 'the invariant `told` speaks of `copy`',
+    'keeps-order': '`copy` is declared `ordered`, and what is sent would change places',
+    'may-be-lost': '`copy` is declared to lose or to repeat nothing',
+    'told-again': 'nothing tells `copy` again after a time, if one of those asked has stopped',
+  },
   'normalize/push-aggregation': {
     unwatched: 'the invariant `told` speaks of `copy`',
     'read-as-present': '`store.3` asks for more than that a message is there',
@@ -152,9 +198,10 @@ for (const rule of programRules) {
       // With timers two commands and a fault are too many states for a test.
       const hasTimers = base.roles.some(({ timers }) => timers.length > 0);
       const pools = hasTimers ? commandsOf(base).map(alone) : pairsOf(base);
-      expect(judgeTiny(base, plan, pairsOf(base)).verdict).toBe('refines');
+      const scope = hasTimers ? { statesMax: 400_000, statesPerSearchMax: 200_000 } : {};
+      expect(judgeTiny(base, plan, pairsOf(base), scope).verdict).toBe('refines');
       for (const fault of [{ crashes: 1 }, { losses: 1 }, { duplicates: 1 }]) {
-        expect(judgeTiny(base, plan, pools, fault).verdict).toBe('refines');
+        expect(judgeTiny(base, plan, pools, { ...scope, ...fault }).verdict).toBe('refines');
       }
     }
     expect(found).toEqual(summaries[rule.name]);

@@ -36,11 +36,7 @@ export interface Applied {
 
 export function appliedIn({ applications, normalized }: Saturated): readonly Applied[] {
   return [
-    ...normalized.steps.map(({ rule, match, proofs }) => ({
-      rule,
-      proofs,
-      ask: () => asked(rule, match),
-    })),
+    ...normalized.steps.map((step) => ({ ...step, ask: () => step.asked })),
     ...[...applications.values()].map(({ rule, match, proofs }) => ({
       rule,
       proofs,

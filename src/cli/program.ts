@@ -240,6 +240,7 @@ Or proves invariants that a program declares, for every run and any number of no
     .argument('[plan]', 'a plan, a program, or latest; the rules when there is none')
     .optionsGroup('What to prove:')
     .option('--rules', 'the rules themselves', false)
+    .option('--programs <n>', 'generated programs for each rule, besides its examples', '5')
     .option('--invariants', 'what the program declares to hold', false)
     .option('--smt2 <folder>', 'write the obligations for another solver')
     .option('--json', 'print JSON', false)

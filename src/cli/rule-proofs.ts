@@ -1,6 +1,9 @@
-/** What a rule's own examples show: where it applies with which obligations, and which condition stops it. */
+/** What a rule's examples show, and a family of programs that is generated from them: where it applies with which obligations, and which condition stops it. */
 
+import { groupBy } from '../base/order.ts';
+import { Prng } from '../base/prng.ts';
 import type { DeclinedRewrite } from '../base/search-record.ts';
+import { printProgram } from '../ir/print.ts';
 import type { Program } from '../ir/program.ts';
 import { NO_FACTS, type ProgramFacts } from '../rewrite/normal/change.ts';
 import type { ProgramRule, RefinementRule, Rule } from '../rewrite/rule.ts';
@@ -9,6 +12,7 @@ import { answersDiffer } from '../sim/compare-answers.ts';
 import type { Obligation } from '../smt/obligation.ts';
 import type { Solver } from '../smt/solver.ts';
 import { loadProgram } from '../syntax/load.ts';
+import { changedAtRandom } from '../syntax/random-programs.ts';
 import { appliedIn } from './plan-obligations.ts';
 import type { ProvedObligation } from './proofs.ts';
 
@@ -21,6 +25,8 @@ export interface RuleCases {
   readonly asked: readonly RuleCase[];
   /** What no solver is asked: decided by names, argued on paper, or an example that didn't do what it says. */
   readonly others: readonly ProvedObligation[];
+  /** Generated programs to which the rule has applied. */
+  readonly generated: number;
 }
 
 /** A shipped program, for rules that bring no example of their own. */
@@ -38,6 +44,8 @@ export async function ruleCases(
   context: {
     readonly solver: Solver;
     readonly specimens: readonly Specimen[];
+    /** Generated programs that the rule is to apply to. */
+    readonly programs: number;
     readonly signal: AbortSignal;
   },
 ): Promise<RuleCases> {
@@ -57,6 +65,13 @@ export async function ruleCases(
     const saturated = program === null ? null : await search(program);
     const cases = casesOf(saturated, rule, at);
     if (cases === null) others.push(failed(rule, at, 'the rule does not apply to its own example'));
+    found.push(...(cases ?? []));
+  }
+  let generated = 0;
+  for (const program of variantsOf(rule, triesMax * context.programs)) {
+    if (generated === context.programs || signal.aborted) break;
+    const cases = casesOf(await search(program), rule, `generated ${generated + 1}`);
+    if (cases !== null) generated += 1;
     found.push(...(cases ?? []));
   }
   if (rule.examples.fires.length === 0) {
@@ -85,7 +100,23 @@ export async function ruleCases(
     claim: rule.theorem,
     verdict: 'proved',
   });
-  return { asked: distinct(found), others };
+  return { asked: distinct(found), others, generated };
+}
+
+/** Programs that are drawn for each one that is wanted: most changes leave a rule nothing to do, or break a condition. */
+const triesMax = 10;
+
+/** Different programs, each an example with a few random changes; the same ones every time. */
+function* variantsOf({ examples }: Proven, tries: number): Iterable<Program> {
+  const starts = examples.fires.flatMap(({ program }) => programOf(program) ?? []);
+  const seen = new Set(starts.map((program) => printProgram(program)));
+  const prng = Prng.fromSeed(0);
+  for (let left = starts.length === 0 ? 0 : tries; left > 0; left--) {
+    const program = changedAtRandom(prng.pick(starts), prng.between(1, 3), prng);
+    const text = printProgram(program);
+    if (!seen.has(text)) yield program;
+    seen.add(text);
+  }
 }
 
 function programOf(text: string): Program | null {
@@ -106,7 +137,9 @@ function casesOf(
 }
 
 function distinct(cases: readonly RuleCase[]): readonly RuleCase[] {
-  return [...new Map(cases.map((each) => [each.obligation.id, each])).values()];
+  return [...groupBy(cases, ({ obligation }) => obligation.id).values()].flatMap((same) =>
+    same.slice(0, 1),
+  );
 }
 
 /** Refuted by the solver, or decided by names. */

@@ -6,6 +6,7 @@ import type { Source } from '../base/source.ts';
 import { atOnce } from '../base/turns.ts';
 import { printProgram } from '../ir/print.ts';
 import type { Program } from '../ir/program.ts';
+import { partsOf } from '../ir/size.ts';
 import { describeChannels, describeRoles } from '../plan/describe.ts';
 import {
   type BrokenDependency,
@@ -21,7 +22,6 @@ import {
 } from '../plan/document.ts';
 import { lowerPlacement } from '../plan/lower.ts';
 import { whyLost } from '../plan/runner-up.ts';
-import { partsOf } from '../plan/size.ts';
 import type { ProgramStep } from '../rewrite/normalize.ts';
 import type { Application, Saturated } from '../rewrite/saturate.ts';
 import { splitsOf } from '../rewrite/split.ts';

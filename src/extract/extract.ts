@@ -66,11 +66,11 @@ export function* extractPlan(
 ): Turns<Extracted> {
   const table = yield* planTable(searched, measured, request.model);
   const original = originalForest(table);
-  const machinesMax = request.machinesMax ?? DEFAULT_CAP_FACTOR * original.machines;
+  const written = yield* asWritten(given, request.model);
+  const machinesMax = request.machinesMax ?? DEFAULT_CAP_FACTOR * written.forest.machines;
   const swept = sweep(table, FRONT_FACTOR * machinesMax);
   const { points, complete } = yield* frontInTurns(swept, FRONT_FACTOR * machinesMax, machinesMax);
   const path = commandPath(measured);
-  const written = yield* asWritten(given, request.model);
   const question = {
     table,
     request,

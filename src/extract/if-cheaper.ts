@@ -3,8 +3,11 @@
  * differs: each has its own, and here their plans are compared.
  */
 
+import type { Result } from '../base/result.ts';
+import type { DeclinedRewrite } from '../base/search-record.ts';
 import type { PlanDocument } from '../plan/document.ts';
 import type { ProgramStep } from '../rewrite/normalize.ts';
+import type { Rule } from '../rewrite/rule.ts';
 import type { Saturated } from '../rewrite/saturate.ts';
 import type { CostModel } from './cost.ts';
 import type { ExtractRequest } from './extract.ts';
@@ -15,8 +18,31 @@ interface Found {
   readonly reached: boolean;
 }
 
-export function stepsIfCheaper({ normalized }: Saturated): readonly ProgramStep[] {
-  return normalized.steps.filter(({ rule }) => rule.taken === 'if-cheaper');
+interface Searched extends Found {
+  readonly document: PlanDocument;
+  readonly saturated: Saturated;
+}
+
+/** Searches once more without each such rule that the best plan so far was made with, and goes on with the better plan. */
+export async function onlyIfCheaper(
+  found: Searched,
+  request: ExtractRequest & { readonly rules: readonly Rule[]; readonly signal?: AbortSignal },
+  search: (rules: readonly Rule[]) => Promise<Result<Searched, unknown>>,
+): Promise<Searched> {
+  let [best, rules] = [found, request.rules];
+  const leftOut: DeclinedRewrite[] = [];
+  for (const rule of request.rules) {
+    if (rule.kind !== 'program' || rule.taken !== 'if-cheaper') continue;
+    const steps = best.saturated.normalized.steps.filter((step) => step.rule === rule);
+    if (steps.length === 0 || request.signal?.aborted === true) continue;
+    const others = rules.filter((each) => each !== rule);
+    const without = await search(others);
+    if (without.kind === 'err' || !isBetter(without.value, best, request)) continue;
+    leftOut.push(...notCheaper(best, steps));
+    [best, rules] = [without.value, others];
+  }
+  const declined = [...best.document.declined, ...leftOut];
+  return { ...best, document: { ...best.document, declined } };
 }
 
 /** By the objective; of plans that are as good by it, the one with fewer machines. */
@@ -40,15 +66,14 @@ export function isBetter(
   return plan.machines < known.machines;
 }
 
-/** The plan without the steps, which says why they aren't there. */
-export function leavingOut(
-  { document }: { readonly document: PlanDocument },
-  other: Found,
+/** Why the steps that led to this plan aren't taken. */
+function notCheaper(
+  { document }: Found,
   steps: readonly ProgramStep[],
-): PlanDocument {
-  const { machines, predicted } = other.document.plan;
+): readonly DeclinedRewrite[] {
+  const { machines, predicted } = document.plan;
   const figures = `${Math.round(predicted.throughput / 1000)} k/s @ ${machines}`;
-  const declined = steps.map(({ rule, at, summary }) => ({
+  return steps.map(({ rule, at, summary }) => ({
     rule: rule.name,
     at,
     condition: 'if-cheaper',
@@ -56,5 +81,4 @@ export function leavingOut(
     verdict: 'not-applicable' as const,
     counterexample: [],
   }));
-  return { ...document, declined: [...document.declined, ...declined] };
 }

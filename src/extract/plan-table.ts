@@ -10,7 +10,7 @@ import { canonicalJson } from '../base/order.ts';
 import type { Turns } from '../base/turns.ts';
 import type { ClassId, NodeId } from '../egraph/ids.ts';
 import type { Channel } from '../ir/program.ts';
-import { membersOf, partsOf } from '../plan/size.ts';
+import { membersOf, partsOf } from '../ir/size.ts';
 import type { Forward, Policy } from '../rewrite/language.ts';
 import type { PartView } from '../rewrite/part.ts';
 import { type CostModel, timeOf } from './cost.ts';

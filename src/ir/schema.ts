@@ -3,7 +3,7 @@
 import { memoized } from '../base/memoized.ts';
 import { groupBy } from '../base/order.ts';
 import type { Channel, Dependency, Program, Role } from './program.ts';
-import type { Column } from './type.ts';
+import { type Column, printType } from './type.ts';
 
 export interface Visible {
   readonly kind: 'relation' | 'channel' | 'timer' | 'members' | 'static';
@@ -51,6 +51,16 @@ export function outboundChannels(program: Program, role: string): readonly Chann
   const own = channelsFrom(channels).get(role) ?? [];
   if (own.length === 0 || base === role) return channelsFrom(channels).get(base) ?? [];
   return channels.filter(({ from }) => from === role || from === base);
+}
+
+/** A channel by which clients know of the role's members: it leads to or from them, or carries their ids. */
+export function shownBy(program: Program, role: string): Channel | undefined {
+  return program.channels.find(({ from, to, columns }) => {
+    const ends = [from, to].map((end) => baseRole(program, end));
+    const named = columns.flatMap(({ type }) => printType(type).split(/\W+/));
+    const isOuter = ends.some((end) => roleNamed(program, end)?.external === true);
+    return isOuter && [...ends, ...named].includes(role);
+  });
 }
 
 /** Names by what they stand for; those of roles are the same for every role, and come last. */

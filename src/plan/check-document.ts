@@ -5,11 +5,11 @@
 
 import type { Diagnostic } from '../base/diagnostic.ts';
 import type { Program } from '../ir/program.ts';
+import { machinesOf } from '../ir/size.ts';
 import { planProblems, structureProblems } from './check.ts';
 import { codecMessages } from './codec-messages.ts';
 import { describeChannels, describeRoles, type RoleDescription } from './describe.ts';
 import type { Deployment, PlanDocument } from './document.ts';
-import { machinesOf } from './size.ts';
 
 export interface DocumentPrograms {
   /** `program.text` under `program.parameters`, loaded. */

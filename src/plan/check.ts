@@ -7,7 +7,8 @@
 import { groupBy } from '../base/order.ts';
 import { atomOf, type Clause } from '../ir/clause.ts';
 import type { Parameter, Program, Role } from '../ir/program.ts';
-import { partsOf } from './size.ts';
+import { baseRole, shownBy } from '../ir/schema.ts';
+import { membersOf, partsOf } from '../ir/size.ts';
 
 /** Phrases; none when the plan is well formed. What clients can see must be as it was. */
 export function planProblems(base: Program, plan: Program): readonly string[] {
@@ -61,7 +62,7 @@ function isSame(a: unknown, b: unknown): boolean {
 
 /**
  * Channels keep their flags, and between roles of the program no column is new; those to and from clients keep their
- * columns, and those from clients their addresses.
+ * columns, and those from clients their addresses. One between roles may have become a relation of its receiver.
  */
 function changedChannels(base: Program, plan: Program): readonly string[] {
   const external = new Set(base.roles.filter((role) => role.external).map((role) => role.name));
@@ -69,8 +70,12 @@ function changedChannels(base: Program, plan: Program): readonly string[] {
   return base.channels.flatMap((channel) => {
     const { name, columns, flags, from, to } = channel;
     const now = planned.get(name);
-    if (now === undefined) return [`it has no channel \`${name}\``];
     const isInner = !external.has(from) && !external.has(to);
+    if (now === undefined) {
+      return isInner && isDerivedBy(plan, baseRole(base, to), name)
+        ? []
+        : [`it has no channel \`${name}\``];
+    }
     const known = columns.filter((each) => now.columns.some((other) => isSame(each, other)));
     if (!isSame([now.columns, now.flags], [isInner ? known : columns, flags])) {
       return [`channel \`${name}\` has other columns or flags`];
@@ -81,13 +86,22 @@ function changedChannels(base: Program, plan: Program): readonly string[] {
   });
 }
 
-/** Every role of the original is there under its name, with as many members. */
+function isDerivedBy({ roles }: Program, member: string, name: string): boolean {
+  return roles.some(
+    (role) => memberOf(role) === member && role.relations.some((each) => each.name === name),
+  );
+}
+
+/** Every role of the original that is no part is there under its name, with as many members; with more only where no client can tell. */
 function lostRoles(base: Program, plan: Program): readonly string[] {
   const planned = byName(plan.roles);
-  return base.roles.flatMap((role) => {
-    const now = planned.get(role.name);
-    if (now === undefined) return [`the plan has no \`${role.name}\``];
-    return isSame(now.size, role.size) ? [] : [`\`${role.name}\` has another number of members`];
+  return base.roles.flatMap(({ name, of, size }) => {
+    const now = planned.get(name);
+    if (now === undefined) return of === null ? [`the plan has no \`${name}\``] : [];
+    if (isSame(now.size, size)) return [];
+    const hasGrown =
+      membersOf(plan, name) > membersOf(base, name) && shownBy(base, name) === undefined;
+    return hasGrown ? [] : [`\`${name}\` has another number of members`];
   });
 }
 
@@ -95,13 +109,16 @@ function lostRoles(base: Program, plan: Program): readonly string[] {
 function lostClauses(base: Program, plan: Program): readonly string[] {
   const written = new Set(base.roles.map((role) => role.name));
   const members = groupBy(plan.roles, memberOf);
+  const [planned, channels] = [byName(plan.roles), byName(plan.channels)];
   return base.roles.flatMap((role) => {
+    const home = planned.has(role.name) ? role.name : memberOf(role);
     const parts = (members.get(memberOf(role)) ?? []).filter(
-      ({ name }) => name === role.name || !written.has(name),
+      ({ name }) => name === home || !written.has(name),
     );
     const heads = new Set(parts.flatMap((part) => part.clauses.map(headOf)));
     const lost = role.clauses.filter(
-      (clause) => clause.kind === 'send' && !heads.has(headOf(clause)),
+      (clause) =>
+        clause.kind === 'send' && channels.has(clause.head.relation) && !heads.has(headOf(clause)),
     );
     return lost.map((clause) => `no part of \`${role.name}\` sends \`${clause.head.relation}\``);
   });

@@ -5,8 +5,8 @@ import { printClause } from '../ir/print-clause.ts';
 import { printExpression } from '../ir/print-expression.ts';
 import type { Channel, Program } from '../ir/program.ts';
 import { channelNamed, inboundChannels } from '../ir/schema.ts';
+import { membersOf, partsOf } from '../ir/size.ts';
 import type { PlanChannel, PlanRole } from './document.ts';
-import { membersOf, partsOf } from './size.ts';
 
 /** What a program itself says of a role; `by` and `utilization` are what a search and a model add. */
 export type RoleDescription = Omit<PlanRole, 'by' | 'utilization'>;

@@ -1,7 +1,16 @@
 /** Short ways to write the clauses that a construction adds; ids are those that loads are counted under. */
 
 import type { Atom, Clause, ClauseKind, HeadArgument, Literal } from '../ir/clause.ts';
-import { type Expression, int, ME, variable, WILDCARD } from '../ir/expression.ts';
+import {
+  type BinaryOperator,
+  type Expression,
+  int,
+  ME,
+  variable,
+  WILDCARD,
+} from '../ir/expression.ts';
+import type { Relation, Role } from '../ir/program.ts';
+import type { Column } from '../ir/type.ts';
 
 type Args = readonly (Expression | HeadArgument)[];
 
@@ -23,6 +32,28 @@ export function next(
   id: string = relation,
 ): Clause {
   return clause('next', id, relation, args, body);
+}
+
+/** `channel@destination(args) :~ body`. */
+export function send(
+  channel: string,
+  destination: Expression,
+  args: Args,
+  body: readonly Literal[],
+): Clause {
+  const told = tell(channel, args, body);
+  return { ...told, head: { ...told.head, destination } };
+}
+
+/** `role name of member { clauses }`. */
+export function partOf(member: string, name: string, clauses: readonly Clause[]): Role {
+  const nothing = { relations: [], statics: [], timers: [], initial: [] };
+  return { name, external: false, size: null, of: member, parts: null, ...nothing, clauses };
+}
+
+/** A relation in memory, of which nothing is declared. */
+export function volatile(name: string, columns: readonly Column[]): Relation {
+  return { name, columns, dependencies: [], durable: false };
 }
 
 /** `channel@me(args) :~ body`: to the other part of the same member. */
@@ -82,12 +113,12 @@ export function is(expression: Expression): Literal {
   return { kind: 'condition', expression };
 }
 
-export function binary(
-  left: Expression,
-  operator: '+' | '<=' | '!=' | '||',
-  right: Expression,
-): Expression {
+export function binary(left: Expression, operator: BinaryOperator, right: Expression): Expression {
   return { kind: 'binary', operator, left, right };
+}
+
+export function call(name: string, ...args: readonly Expression[]): Expression {
+  return { kind: 'call', function: name, args };
 }
 
 /** How many facts; of columns that a relation doesn't have, there is one fact or none. */

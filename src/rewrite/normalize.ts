@@ -7,6 +7,7 @@
 import { defined } from '../base/assert.ts';
 import type { DeclinedRewrite, ProofRecord } from '../base/search-record.ts';
 import type { Program } from '../ir/program.ts';
+import type { Obligation } from '../smt/obligation.ts';
 import type { Solver } from '../smt/solver.ts';
 import { NO_FACTS, type ProgramFacts } from './normal/change.ts';
 import { decide, type RuleVerdicts } from './prove.ts';
@@ -31,6 +32,8 @@ export interface ProgramStep {
   readonly at: string;
   readonly summary: string;
   readonly proofs: readonly ProofRecord[];
+  /** What the solver has proved for it. */
+  readonly asked: readonly Obligation[];
 }
 
 export interface Normalized {
@@ -75,7 +78,7 @@ export async function normalize(base: Program, options: NormalizeOptions): Promi
         if (outcome.kind === 'declined') {
           const { condition, reason, verdict, counterexample } = outcome;
           declined.set(key, { rule: rule.name, at, condition, reason, verdict, counterexample });
-        } else taken ??= { rule, match, at, summary, proofs: outcome.proofs };
+        } else taken ??= { rule, match, at, summary, proofs: outcome.proofs, asked: outcome.asked };
       }
       if (taken !== null) break;
     }
@@ -120,7 +123,9 @@ function* candidatesIn(
   for (const rule of rules) {
     for (const { at, change, after, summary } of rule.choose(before)) {
       const key = JSON.stringify([rule.name, summary]);
-      yield { rule, match: { before, after, change, facts }, at, summary, key };
+      // Lemmas speak of relations where they stand, and rewrites move these.
+      const match = { before, after: { ...after, lemmas: [] }, change, facts };
+      yield { rule, match, at, summary, key };
     }
   }
 }

@@ -20,7 +20,11 @@ export interface Decided<R, M> {
 }
 
 export type Outcome =
-  | { readonly kind: 'proved'; readonly proofs: readonly ProofRecord[] }
+  | {
+      readonly kind: 'proved';
+      readonly proofs: readonly ProofRecord[];
+      readonly asked: readonly Obligation[];
+    }
   | {
       readonly kind: 'declined';
       readonly condition: string;
@@ -54,7 +58,7 @@ export async function decide<M, R extends ProvenRule<M>>(
   const asked = new Map<Obligation, Promise<Verdict>>();
   for await (const { rule, match } of candidates) {
     await nextTurn();
-    const conditions = signal?.aborted === true ? null : judge(rule, match);
+    const conditions = signal?.aborted === true ? null : await judge(rule, match, solver, signal);
     judged.push({ rule, match, conditions });
     for (const obligation of conditions === null ? [] : questionsOf(rule, conditions)) {
       if (aboutRules.has(obligation) || asked.has(obligation)) continue;
@@ -76,19 +80,28 @@ export async function decide<M, R extends ProvenRule<M>>(
 }
 
 /** Nothing, where names alone decide that a condition fails. */
-function questionsOf<M>(rule: ProvenRule<M>, conditions: readonly Judged[]): readonly Obligation[] {
+function questionsOf(
+  rule: Pick<ProvenRule<never>, 'bounded'>,
+  conditions: readonly Judged[],
+): readonly Obligation[] {
   if (conditions.some(({ holds }) => holds.kind === 'no')) return [];
   const own = conditions.flatMap(({ holds }) => (holds.kind === 'ask' ? holds.obligations : []));
   return [...boundedOf(rule), ...own];
 }
 
-/** Conditions in order, up to the first that fails by names alone. */
-function judge<M>(rule: ProvenRule<M>, match: M): readonly Judged[] {
+/** Conditions in order, up to the first that fails without a question. */
+async function judge<M>(
+  rule: ProvenRule<M>,
+  match: M,
+  solver: Solver,
+  signal: AbortSignal | undefined,
+): Promise<readonly Judged[]> {
   const judged: Judged[] = [];
   for (const condition of rule.where) {
-    const holds = condition.holds(match);
-    judged.push({ condition: condition.name, holds });
-    if (holds.kind === 'no') break;
+    const said = condition.holds(match);
+    const found = said.kind === 'inquiry' ? await said.run(solver, signal) : [said];
+    judged.push(...found.map((holds) => ({ condition: condition.name, holds })));
+    if (found.some(({ kind }) => kind === 'no')) break;
   }
   return judged;
 }
@@ -131,7 +144,7 @@ function outcomeOf(
     proofs.push(proofOf(obligation.lemma, obligation, verdict, engine));
   }
   proofs.push(record(rule.name, rule.theorem, [], 'argued'));
-  return { kind: 'proved', proofs };
+  return { kind: 'proved', proofs, asked: questionsOf(rule, judged) };
 }
 
 function record(
@@ -175,6 +188,18 @@ function refusal(
     reason: `${obligation.title}: ${describeVerdict(verdict)}`,
     verdict: word === 'refuted' ? 'refuted' : 'unknown',
     counterexample: verdict.kind === 'refuted' ? printCounterexample(verdict.values) : [],
+  };
+}
+
+/** What a cut moves is one process, where facts would meet that the processes of a spread role keep apart. */
+export function spreadAlready(role: string): Outcome {
+  const reason = `\`${role}\` is partitioned already`;
+  return {
+    kind: 'declined',
+    condition: 'one-process',
+    reason,
+    verdict: 'not-applicable',
+    counterexample: [],
   };
 }
 

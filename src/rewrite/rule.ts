@@ -10,6 +10,7 @@ import type { Term } from '../egraph/term.ts';
 import type { Clause } from '../ir/clause.ts';
 import type { Channel, Program, Relation } from '../ir/program.ts';
 import type { Obligation } from '../smt/obligation.ts';
+import type { Solver } from '../smt/solver.ts';
 import type { HowDeclared } from './dependencies-in.ts';
 import type { Forward, Payload, Policy } from './language.ts';
 import type { ProgramChange, ProgramFacts, ProgramProposal } from './normal/change.ts';
@@ -129,6 +130,12 @@ export type Holds =
       readonly assumed?: readonly string[];
     };
 
+/** It takes the solver to find out what it has to be asked, as in an induction. Begun when names have decided nothing against the match. */
+export interface Inquiry {
+  readonly kind: 'inquiry';
+  readonly run: (solver: Solver, signal: AbortSignal | undefined) => Promise<readonly Holds[]>;
+}
+
 /** A side condition: one value that decides, is proved and explains itself, so a guard can't be left out. */
 export interface Condition {
   readonly name: string;
@@ -187,7 +194,7 @@ export interface ProgramMatch {
 
 export interface ProgramCondition {
   readonly name: string;
-  readonly holds: (match: ProgramMatch) => Holds;
+  readonly holds: (match: ProgramMatch) => Holds | Inquiry;
 }
 
 /** Rewrites the program before it is cut, where both ends of a channel change at once (docs/adr/0005). */
@@ -198,7 +205,7 @@ export interface ProgramRule {
   /**
    * `always`: it makes no plan dearer, whatever comes after it. `if-cheaper`: it may stand in the way of a cut, so the
    * program is searched without it as well. `on-request`, only by who asks for it: a condition of it is seen in runs
-   * and not proved, or its plans have more runs than can be searched.
+   * and not proved, its plans have more runs than can be searched, or the cost model can't tell what it is worth.
    */
   readonly taken: 'always' | 'if-cheaper' | 'on-request';
   readonly theorem: string;
@@ -213,7 +220,10 @@ export interface ProgramRule {
 export interface ProvenRule<M> {
   readonly name: string;
   readonly theorem: string;
-  readonly where: readonly { readonly name: string; readonly holds: (match: M) => Holds }[];
+  readonly where: readonly {
+    readonly name: string;
+    readonly holds: (match: M) => Holds | Inquiry;
+  }[];
   readonly bounded: () => readonly Obligation[];
 }
 

@@ -22,7 +22,7 @@ import type { Policy } from './language.ts';
 import { matchKey, matchOf } from './match.ts';
 import type { ProgramFacts } from './normal/change.ts';
 import { type Normalized, normalize, rateAfter } from './normalize.ts';
-import { type Candidate, type Decided, decide, type RuleVerdicts } from './prove.ts';
+import { type Candidate, type Decided, decide, type RuleVerdicts, spreadAlready } from './prove.ts';
 import type { EquationRule, Match, RefinementRule, Rule, Site, Tail } from './rule.ts';
 import { Space } from './space.ts';
 import { functionalTails } from './tail.ts';
@@ -263,7 +263,9 @@ class Search {
       const key = matchKey(rule.name, component, proposal);
       if (this.#asked.has(key)) continue;
       this.#asked.add(key);
-      found.push({ rule, match: matchOf(this.#space, site.view, proposal) });
+      const candidate = { rule, match: matchOf(this.#space, site.view, proposal) };
+      if (site.view.role.parts === null || proposal.kind === 'partition') found.push(candidate);
+      else this.#take({ ...candidate, outcome: spreadAlready(site.view.role.name) });
     }
     return found;
   }

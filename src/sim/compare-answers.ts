@@ -3,13 +3,18 @@
 import { sortedStrings } from '../base/order.ts';
 import type { ExternalFunctions } from '../exec/functions.ts';
 import type { Program } from '../ir/program.ts';
+import { membersOf } from '../ir/size.ts';
+import { defaultFaultRates } from './faults.ts';
 import { defaultSimulationOptions, type SimulationResult, simulate } from './simulate.ts';
 
 /** Commands of a run: one client's, one after the other, so that their answers don't depend on what took how long. */
 const commands = 30;
 
-/** Runs in which members stop for ever, each at another time. */
-const crashes = 4;
+/** Of each role so many members stop for ever, each in a run of its own. */
+const victimsMax = 3;
+
+/** Soon enough that most commands come after it. */
+const rates = { ...defaultFaultRates, betweenUs: 20_000 };
 
 /** What differs, in the names of the program; null when nothing does. */
 export function answersDiffer(
@@ -17,26 +22,44 @@ export function answersDiffer(
   after: Program,
   { seed, functions }: { readonly seed: number; readonly functions: ExternalFunctions },
 ): string | null {
-  const run = (program: Program, at: number): SimulationResult =>
+  const run = (program: Program, victim: string | null): SimulationResult =>
     simulate(program, {
       ...defaultSimulationOptions,
-      seed: seed + at,
+      seed,
+      rates,
+      victim,
       functions,
       commands,
       clients: 1,
-      faults: at === 0 ? [] : ['crash'],
+      faults: victim === null ? [] : ['crash'],
     });
-  const [old, now] = [answersOf(run(before, 0)), answersOf(run(after, 0))];
+  const [old, now] = [answersOf(run(before, null)), answersOf(run(after, null))];
   const missing =
     old.find((each) => !now.includes(each)) ?? now.find((each) => !old.includes(each));
   if (missing !== undefined) return `in one of two runs only, a client gets ${missing}`;
-  for (let at = 1; at <= crashes; at++) {
-    const { answered } = run(after, at).figures;
-    if (answered < run(before, at).figures.answered) {
-      return `${commands - answered} of ${commands} commands are not answered after a member has stopped`;
+  for (const victim of victimsOf(before)) {
+    const [was, is] = [run(before, victim), run(after, victim)];
+    const broken = violated(is).find((name) => !violated(was).includes(name));
+    if (broken !== undefined) return `a run violates \`${broken}\``;
+    const { answered } = is.figures;
+    if (answered < commands && was.figures.answered === commands) {
+      return `${commands - answered} of ${commands} commands are not answered after ${victim} has stopped`;
     }
   }
   return null;
+}
+
+function victimsOf(program: Program): readonly string[] {
+  return program.roles
+    .filter(({ external, of }) => !external && of === null)
+    .flatMap(({ name }) => {
+      const length = Math.min(victimsMax, membersOf(program, name));
+      return Array.from({ length }, (_, member) => `${name}:${member}`);
+    });
+}
+
+function violated({ invariants }: SimulationResult): readonly string[] {
+  return invariants.filter(({ violation }) => violation !== null).map(({ name }) => name);
 }
 
 function answersOf({ history }: SimulationResult): readonly string[] {

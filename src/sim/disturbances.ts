@@ -4,6 +4,7 @@ import type { Prng } from '../base/prng.ts';
 import type { Deployment, Domain } from './deployment.ts';
 import type { FaultDraws } from './fault-draws.ts';
 import { type FaultName, type FaultRates, restartsAlone } from './faults.ts';
+import type { WorldOptions } from './world-options.ts';
 
 export interface Strike {
   /** Processes that stop. */
@@ -21,6 +22,7 @@ const kinds: readonly FaultName[] = ['crash', 'restart', 'part-restart', 'partit
 
 export class Disturbances {
   readonly #deployment: Deployment;
+  readonly #exposed: readonly Domain[];
   readonly #faults: FaultDraws;
   readonly #rates: FaultRates;
   readonly #prng: Prng;
@@ -31,7 +33,15 @@ export class Disturbances {
   #isolated: ReadonlySet<number> = new Set();
   #healsAt = 0;
 
-  constructor(deployment: Deployment, faults: FaultDraws, rates: FaultRates, prng: Prng) {
+  constructor(
+    deployment: Deployment,
+    faults: FaultDraws,
+    { rates, victim }: Pick<WorldOptions, 'rates' | 'victim'>,
+    prng: Prng,
+  ) {
+    this.#exposed = deployment.domains.filter(
+      ({ role, member }) => victim === null || victim === `${role}:${member}`,
+    );
     this.#deployment = deployment;
     this.#faults = faults;
     this.#rates = rates;
@@ -84,7 +94,7 @@ export class Disturbances {
     const again = count < this.#rates.eachMax && (fault !== 'crash' || count < this.#crashesMax());
     const pause = 1 + this.#prng.below(2 * this.#rates.betweenUs);
     const againUs = again ? lastsUs + pause : null;
-    const whole = this.#deployment.domains.filter((domain) => domain.processes.every(isUp));
+    const whole = this.#exposed.filter((domain) => domain.processes.every(isUp));
     const hit = this.#hit(fault, whole);
     if (hit === null) return null;
     this.#tried.set(fault, count);

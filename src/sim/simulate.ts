@@ -23,6 +23,8 @@ export interface SimulationOptions {
   readonly faults: readonly FaultName[];
   /** Of the faults that come up, those that happen, by number; null: all of them. */
   readonly keptFaults: readonly number[] | null;
+  /** The one member that faults may hit, as `role:number`; null: any. */
+  readonly victim: string | null;
   readonly functions: ExternalFunctions;
   readonly rates: FaultRates;
   readonly limits: SimulationLimits;
@@ -54,6 +56,7 @@ export const defaultSimulationOptions: SimulationOptions = {
   clients: null,
   faults: [],
   keptFaults: null,
+  victim: null,
   functions: {},
   rates: defaultFaultRates,
   limits: defaultSimulationLimits,
@@ -136,6 +139,7 @@ export function* simulateInTurns(
       commands: options.commands,
       faults: options.faults,
       keptFaults: options.keptFaults,
+      victim: options.victim,
       rates: options.rates,
       batchUs: 500,
       traceMax: limits.traceMax,

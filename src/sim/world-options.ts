@@ -11,6 +11,8 @@ export interface WorldOptions {
   readonly faults: readonly FaultName[];
   /** Of the faults that come up, those that happen, by number; null: all of them. */
   readonly keptFaults: readonly number[] | null;
+  /** The one member that faults may hit, as `role:number`; null: any. */
+  readonly victim: string | null;
   readonly rates: FaultRates;
   /** How long a process may wait for more input before it ticks. */
   readonly batchUs: number;

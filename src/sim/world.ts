@@ -51,7 +51,7 @@ export class World {
     this.clients = new Clients(deployment.program, options, prng.split());
     this.trace = new Trace(options.traceMax);
     this.#network = new Network(prng.split(), faults, options.rates);
-    this.#disturbances = new Disturbances(deployment, faults, options.rates, prng.split());
+    this.#disturbances = new Disturbances(deployment, faults, options, prng.split());
     this.#live = deployment.processes.map(liveProcess);
   }
 

@@ -4,7 +4,7 @@ import { freshFolder, run } from './support.ts';
 
 test('every rule is proved on its own examples, with every condition needed', async () => {
   freshFolder();
-  const { status, out } = await run('prove', '--rules', '--json');
+  const { status, out, err } = await run('prove', '--rules', '--programs', '2', '--json');
   expect(status).toBe(0);
   const { obligations } = JSON.parse(out);
   for (const rule of rules) {
@@ -12,9 +12,13 @@ test('every rule is proved on its own examples, with every condition needed', as
     const kinds = new Set(own.map((each: { kind: string }) => each.kind));
     expect([rule.name, ...kinds]).toContain('argued');
     if (rule.kind === 'equation') continue;
+    expect(err).toContain(`${rule.name}: its examples and 2 generated programs`);
     expect([rule.name, ...kinds]).toContain('bounded');
     expect([rule.name, ...kinds]).toContain('syntactic');
   }
+  expect(
+    obligations.filter(({ at }: { at: string }) => at.startsWith('generated')).length,
+  ).toBeGreaterThan(20);
   for (const { kind, loadBearing } of obligations) {
     for (const each of loadBearing) expect(each.withoutIt).toBe('refuted');
     if (kind === 'bounded') expect(loadBearing.length).toBeGreaterThan(0);

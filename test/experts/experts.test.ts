@@ -12,6 +12,7 @@ const reached = [
   { label: 'voting', ratio: 2.44, experts: 2.44, used: 10 },
   { label: '2PC', ratio: 8.6, experts: 6.26, used: 23 },
   { label: 'Paxos, 20 machines', ratio: 2.16, experts: 2.16, used: 20 },
+  { label: 'Paxos, grid', ratio: 2.16, experts: 2.16, used: 15 },
   { label: 'Paxos, f = 2', ratio: 2.86, experts: 2.86, used: 35 },
   { label: 'verified KVS', ratio: 3.39, experts: 3.23, used: 11 },
 ];
@@ -28,7 +29,9 @@ for (const { label, ratio, experts, used } of reached) {
 }
 
 test('the published plan gains more over its own base than any plan of paxos.ir can with replicas as they are', () => {
-  const paxos = expertsCases.filter(({ published }) => published !== undefined);
+  const paxos = expertsCases.filter(
+    (each) => each.published !== undefined && each.with === undefined,
+  );
   const figures = paxos.map((each) => publishedRatio(each)?.toFixed(2));
   expect(figures).toEqual(['2.60', '2.60', '3.55']);
   const { proposer = 0, replica = 1 } = times('protocols/paxos.ir', {});

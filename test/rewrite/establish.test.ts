@@ -1,6 +1,6 @@
 /** What becomes of declared keys and dependencies: promised, inferred, proved, or left to the simulator. */
 import { afterAll, expect, test } from 'vitest';
-import { rules } from '../../rules/index.ts';
+import { provedRules as rules } from '../../rules/index.ts';
 import type { Program } from '../../src/ir/program.ts';
 import { establishDependencies } from '../../src/rewrite/establish.ts';
 import { createSolver } from '../../src/smt/solver.ts';

@@ -1,6 +1,6 @@
 /** Declared lattices: their laws are proved, or broken by values that are shown, or nobody can tell. */
 import { afterAll, expect, test } from 'vitest';
-import { rules } from '../../rules/index.ts';
+import { provedRules as rules } from '../../rules/index.ts';
 import { renderDiagnostics } from '../../src/base/render.ts';
 import { checkLaws, lawsOf } from '../../src/rewrite/laws.ts';
 import { createSolver } from '../../src/smt/solver.ts';

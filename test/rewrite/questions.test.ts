@@ -1,7 +1,7 @@
 /** What the analyses leave open and the solver decides: small programs, each beside one that differs in a word. */
 import { readFileSync } from 'node:fs';
 import { afterAll, expect, test } from 'vitest';
-import { rules } from '../../rules/index.ts';
+import { provedRules as rules } from '../../rules/index.ts';
 import type { Saturated } from '../../src/rewrite/saturate.ts';
 import { createSolver } from '../../src/smt/solver.ts';
 import { programOf } from '../analysis/support.ts';

@@ -16,11 +16,11 @@ import type { ClientPool } from '../../src/sim/judge/client-pool.ts';
 import type { Counterexample } from '../../src/sim/judge/counterexample.ts';
 import type { Scope } from '../../src/sim/judge/scope.ts';
 import type { Solver } from '../../src/smt/solver.ts';
+import { changedAtRandom, smaller } from '../../src/syntax/random-programs.ts';
 import { load } from '../judge/judge.ts';
 import { choosing, type PlanChoice, planProgram, randomChoices } from './choose-plan.ts';
 import { plantedProgramRules } from './planted-program-rules.ts';
 import { plantedRules } from './planted-rule-cases.ts';
-import { changedAtRandom, smaller } from './random-programs.ts';
 import { commandsOf, runFacts, tinyScope } from './rules-at-work.ts';
 import { ScheduleJudge } from './schedules.ts';
 import { tinyProgram } from './tiny-programs.ts';
@@ -67,6 +67,19 @@ export const attackScope: Scope = {
   statesPerWitnessMax: 10_000,
   originalStepsMax: 1_000_000,
 };
+
+/** Each firing sends again all that is open, and the states of the original multiply. */
+const timedScope: Scope = {
+  ...attackScope,
+  firings: 1,
+  levels: 2,
+  deadStatesMax: 100,
+  originalStepsMax: 200_000,
+};
+
+function hasTimers({ roles }: Program): boolean {
+  return roles.some(({ timers }) => timers.length > 0);
+}
 
 /** Each rule has its turn; what it is tried on is a program that was written for it, or one of the family, changed. */
 export async function attack(options: AttackOptions): Promise<Attack> {
@@ -140,7 +153,7 @@ async function attackOn(
     if (made.includes(target.name)) plans.set(printProgram(plan), { plan, rules: made });
   }
   const attacked: AttackedPlan[] = [];
-  const judge = new ScheduleJudge(program, attackScope);
+  const judge = new ScheduleJudge(program, hasTimers(program) ? timedScope : attackScope);
   for (const [text, { plan, rules: made }] of plans) {
     const pools = Array.from({ length: size.pools }, () => randomPool(program, prng));
     const judged = judge.judge(plan, pools, { schedules: size.schedules, prng });
@@ -211,10 +224,11 @@ function watching(
   };
 }
 
-/** Two to four commands of two clients, one of them sent again now and then. */
+/** Two to four commands of two clients (with timers one or two), one of them sent again now and then. */
 export function randomPool(program: Program, prng: Prng): ClientPool {
   const all = commandsOf(program);
-  const length = all.length === 0 ? 0 : prng.between(2, 4);
+  const least = hasTimers(program) ? 1 : 2;
+  const length = all.length === 0 ? 0 : prng.between(least, 2 * least);
   const commands = Array.from({ length }, () => ({ ...prng.pick(all), client: prng.below(2) }));
   return { commands, retries: prng.chance(0.2) ? 1 : 0 };
 }

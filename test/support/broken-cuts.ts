@@ -1,9 +1,12 @@
 /** Plans of cuts and spread parts with something broken: a message that goes astray, state that doesn't last, a part that isn't told. */
+import type { Scope } from '../../src/sim/judge/scope.ts';
 import type { BrokenPlan } from './broken-plan.ts';
 
-interface BrokenCut {
+export interface BrokenCut {
   readonly rule: string;
   readonly program: string;
+  /** Where it takes faults, or more or fewer timers, to show. */
+  readonly scope?: Partial<Scope>;
   readonly broken: readonly BrokenPlan[];
 }
 

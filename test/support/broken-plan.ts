@@ -22,6 +22,7 @@ export function planBy(rule: Rule, program: string, solver: Solver): () => Promi
   let made: Promise<string> | null = null;
   const make = async (): Promise<string> => {
     const saturated = await search(load(program), [rule], solver);
+    if (rule.kind === 'program') return printProgram(saturated.normalized.program);
     const [node] = [...saturated.applications.keys()];
     const chosen = choosing(saturated, defined(node, 'the rule applies'));
     return printProgram(planProgram(saturated, chosen));

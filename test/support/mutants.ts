@@ -16,11 +16,12 @@ import type { Solver } from '../../src/smt/solver.ts';
 import { judge, load, pool } from '../judge/judge.ts';
 import { attackedProgram, attackScope, randomPool } from './attack.ts';
 import { program as asymmetric, broken as brokenAsymmetric } from './broken-asymmetric.ts';
-import { brokenCuts } from './broken-cuts.ts';
+import { type BrokenCut, brokenCuts } from './broken-cuts.ts';
 import { broken as brokenKeyed, program as keyed } from './broken-keyed.ts';
 import { broken as brokenPartial, program as partial } from './broken-partial.ts';
-import { type BrokenPlan, changed, planBy } from './broken-plan.ts';
+import { changed, planBy } from './broken-plan.ts';
 import { broken as brokenSequenced, program as sequenced } from './broken-sequenced.ts';
+import { brokenSteps } from './broken-steps.ts';
 import { choosing, planProgram } from './choose-plan.ts';
 import { plantedProgramRules } from './planted-program-rules.ts';
 import { plantedRules } from './planted-rule-cases.ts';
@@ -66,13 +67,14 @@ export async function* weakenedRules(
   }
 }
 
-const constructions: readonly (readonly [string, string, readonly BrokenPlan[]])[] = [
-  ...brokenCuts.map((each) => [each.rule, each.program, each.broken] as const),
-  ['decouple/state-machine', sequenced, brokenSequenced],
-  ['decouple/asymmetric', asymmetric, brokenAsymmetric],
-  ['decouple/asymmetric-partitioned', keyed, brokenKeyed],
+const constructions: readonly BrokenCut[] = [
+  ...brokenSteps,
+  ...brokenCuts,
+  { rule: 'decouple/state-machine', program: sequenced, broken: brokenSequenced },
+  { rule: 'decouple/asymmetric', program: asymmetric, broken: brokenAsymmetric },
+  { rule: 'decouple/asymmetric-partitioned', program: keyed, broken: brokenKeyed },
   // The same construction, with a count that is sealed.
-  ['partition/sealing', partial, brokenPartial],
+  { rule: 'partition/sealing', program: partial, broken: brokenPartial },
 ];
 
 /** What a rule makes of a program, with something wrong in it. */
@@ -81,9 +83,9 @@ export async function* brokenPlans(
   isAsked: (rule: string) => boolean,
 ): AsyncGenerator<Mutant> {
   const faultless = { retries: 0, losses: 0, duplicates: 0, crashes: 0 };
-  const scope = { ...faultless, statesMax: 200_000, statesPerSearchMax: 200_000 };
-  for (const [name, program, broken] of constructions) {
+  for (const { rule: name, program, broken, scope: own } of constructions) {
     if (!isAsked(name)) continue;
+    const scope = { ...faultless, statesMax: 200_000, statesPerSearchMax: 200_000, ...own };
     const rule = defined(
       rules.find((each) => each.name === name),
       'cases name rules',

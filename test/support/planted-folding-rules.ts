@@ -77,7 +77,7 @@ export const plantedFoldingRules: readonly PlantedProgramRule[] = [
       server:
         'static all(x: int, k: int) { (1, 1), (2, 2), (3, 1) }  copy@n(x, k) :~ get(_), all(x, k), store(n)',
       store: `relation top(x: int, k: int)  top(max<x>, k) :- copy(x, k)  held(x) :- top(x, _)  persist held
-        got@c(x) :~ held(x), client(c)  small@c(0) :~ held(3), !held(2), client(c)`,
+        got@c(x) :~ held(x), client(c)  small@c(0) :~ held(2), !held(1), !held(3), client(c)`,
     }),
     commands: ['get(0)'],
     outcome: 'violated',
@@ -133,7 +133,7 @@ export const plantedFoldingRules: readonly PlantedProgramRule[] = [
     program: sending({
       ...adding,
       flags: 'reliable ordered',
-      store: `${adding.store}  held(x) :- added(x, _)  persist held  small@c(0) :~ held(4), !held(2), client(c)`,
+      store: `${adding.store}  held(x) :- added(x, _)  persist held  small@c(0) :~ held(2), !held(1), !held(4), client(c)`,
     }),
     commands: ['get(0)'],
     outcome: 'violated',

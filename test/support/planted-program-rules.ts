@@ -1,4 +1,5 @@
 /** As `planted-rule-cases.ts`, for the rules that rewrite the whole program before it is cut. */
+import { plantedExamples } from './planted-examples.ts';
 import { plantedFoldingRules } from './planted-folding-rules.ts';
 import { plantedKinds } from './planted-kinds.ts';
 import { plantedNews } from './planted-news.ts';
@@ -200,12 +201,12 @@ export const plantedProgramRules: readonly PlantedProgramRule[] = [
     rule: 'normalize/push-projection',
     without: 'keeps-order',
     program: sending({
-      copy: 'x: int, y: int',
+      copy: 'y: int, x: int',
       flags: 'reliable ordered',
       server:
-        'static all(y: int) { (1), (2), (3) }  copy@n(x, y) :~ get(_), all(y), x = y % 2, store(n)',
+        'static all(y: int) { (1), (2) }  copy@n(y, x) :~ get(_), all(y), x = y % 2, store(n)',
       store:
-        'got@c(x) :~ copy(x, _), client(c)  small@c(x) :~ copy(x, _), !held(_), client(c)  held(x) :+ copy(x, _)  persist held',
+        'got@c(x) :~ copy(_, x), client(c)  small@c(x) :~ copy(_, x), !held(_), client(c)  held(x) :+ copy(_, x)  persist held',
     }),
     commands: ['get(0)'],
     outcome: 'stalls',
@@ -274,6 +275,7 @@ export const plantedProgramRules: readonly PlantedProgramRule[] = [
     commands: ['put(0, 1)', 'get(0)', 'get(0)'],
     outcome: 'stalls',
   },
+  ...plantedExamples,
   ...plantedQuorums,
   ...plantedQuorumsFirst,
 ];

@@ -9,8 +9,8 @@ export const plantedQuorums: readonly PlantedProgramRule[] = [
   {
     rule: 'normalize/ask-quorum',
     without: 'unwatched',
-    program: asking({ tail: 'invariant everywhere: heard(_, x), store(s) => copy@s(x)' }),
-    commands: ['put(1)'],
+    program: asking({ tail: 'invariant everywhere: heard(_, x), x > 1000, store(s) => copy@s(x)' }),
+    commands: ['put(1001)'],
     outcome: 'violated',
   },
   {

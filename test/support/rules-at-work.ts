@@ -15,7 +15,7 @@ export function search(
   rules: readonly Rule[],
   solver: Solver,
 ): Promise<Saturated> {
-  return saturate(program, { rules, solver, limits: searchLimits, rate: () => 1 });
+  return saturate(program, { rules, solver, limits: searchLimits, rate: () => 1, facts: runFacts });
 }
 
 /** Nothing is known of costs; programs are run. */

@@ -11,7 +11,7 @@ import type { Context } from '../context.ts';
 import { EXIT, type ExitStatus } from '../exit-status.ts';
 import { type Failure, report, unusable } from '../failure.ts';
 import { readText, shippedNames, unwritable, writableFolder, writeWhole } from '../files.ts';
-import { readSettings } from '../flags.ts';
+import { readInteger, readSettings } from '../flags.ts';
 import { watchInterrupts } from '../interrupt.ts';
 import { invariantProofs } from '../invariant-proofs.ts';
 import { defaultJobFlags, type Finished, loadBounded, readJob, runJob } from '../job.ts';
@@ -33,6 +33,7 @@ import { readAsProgram } from '../runnable.ts';
 export interface ProveFlags extends MakingFlags {
   readonly rules: boolean;
   readonly invariants: boolean;
+  readonly programs: string;
   readonly smt2?: string;
   readonly json: boolean;
 }
@@ -47,6 +48,8 @@ export async function proveCommand(
   let placed: PlaceClauses = (text) => text;
   const idle = file === undefined && !flags.invariants ? fixedInRules(flags) : null;
   if (idle !== null) return report(terminal, idle, flags.json);
+  const programs = readInteger('--programs', flags.programs, 0);
+  if (programs.kind === 'err') return report(terminal, unusable(...programs.error), flags.json);
   if (flags.smt2 !== undefined) {
     const room = writableFolder(flags.smt2);
     if (room.kind === 'err') return report(terminal, room.error, flags.json);
@@ -62,7 +65,7 @@ export async function proveCommand(
     placed = placesOf(plan.value.document);
   }
   if (flags.rules || (file === undefined && !flags.invariants)) {
-    proofs.push(await proveRules(context));
+    proofs.push(await proveRules(context, programs.value));
   }
   const all: Proofs = {
     obligations: proofs.flatMap((each) => each.obligations),
@@ -230,7 +233,7 @@ function lost(rule: string, step: number, stop: StopReason): ProvedObligation {
   };
 }
 
-async function proveRules({ terminal }: Context): Promise<Asked> {
+async function proveRules({ terminal }: Context, programs: number): Promise<Asked> {
   const interrupt = watchInterrupts(terminal, null, 'what is proved so far');
   const solver = createSolver();
   const specimens = await shippedPrograms();
@@ -251,8 +254,13 @@ async function proveRules({ terminal }: Context): Promise<Asked> {
       });
       continue;
     }
-    terminal.err.write(`  ${rule.name}\n`);
-    const cases = await ruleCases(rule, allRules, { solver, specimens, signal: interrupt.signal });
+    const cases = await ruleCases(rule, allRules, {
+      solver,
+      specimens,
+      programs,
+      signal: interrupt.signal,
+    });
+    terminal.err.write(`  ${rule.name}: its examples and ${cases.generated} generated programs\n`);
     const proofs = await proveAll(solver, cases.asked, interrupt.signal);
     obligations.push(...proofs.obligations, ...cases.others);
     answered.push(...proofs.answered);

@@ -7,7 +7,7 @@ import type { Diagnostic } from '../../base/diagnostic.ts';
 import { compileRole, defaultCompileOptions } from '../../exec/compile.ts';
 import type { ExternalFunctions } from '../../exec/functions.ts';
 import type { Program } from '../../ir/program.ts';
-import { machinesOf } from '../../plan/size.ts';
+import { machinesOf } from '../../ir/size.ts';
 import type { DeploymentEvent } from '../../runtime/deployment-options.ts';
 import type { StartProblem } from '../../runtime/slots.ts';
 import { Supervisor } from '../../runtime/supervisor.ts';

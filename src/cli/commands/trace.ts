@@ -44,7 +44,10 @@ export async function traceCommand(
   else
     terminal.out.write(
       textOf(
-        { document: placedDocument(document), original: printProgram(plan.original) },
+        {
+          document: placedDocument(document),
+          original: printProgram({ ...plan.original, lemmas: [] }),
+        },
         flags,
         context,
       ),

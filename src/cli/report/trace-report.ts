@@ -1,6 +1,7 @@
 /** What `trace` prints: the steps, each with its diff, its proofs and what it bought; and what was declined. */
 
 import { FILE_HEADERS_ONLY, formatPatch, structuredPatch } from 'diff';
+import { provedRules, rules } from '../../../rules/index.ts';
 import { type DeclinedRewrite, isProof, type ProofRecord } from '../../base/search-record.ts';
 import type { PlanDocument, TraceStep } from '../../plan/document.ts';
 import { counted, percent, rate } from '../figures.ts';
@@ -142,6 +143,11 @@ export function whyNotReport(
     return `${usedText.map((line) => `${line}\n`).join('')}${declinedReport(declined, stream)}`;
   }
   if (used.length > 0) return `${usedText.join('\n')}\n`;
+  const isByName = rules.some((each) => each.name === rule && !provedRules.includes(each));
+  if (isByName) {
+    const text = `not refused: ${rule} is tried only by name, \`--rules all,${rule}\`; if it was, nothing${where} has the shape that it looks for`;
+    return `${wrapped(text, stream.columns).join('\n')}\n`;
+  }
   const times = Object.entries(document.search.rules).filter(([name]) => isRule(name));
   const applied = times.reduce((sum, [, count]) => sum + count, 0);
   const text =

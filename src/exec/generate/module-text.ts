@@ -15,7 +15,7 @@ import type { ModuleContext } from './module-context.ts';
 import { reactionsText } from './reactions.ts';
 import { keysOf, recursiveUnit } from './recursion-text.ts';
 import { isPersist, type UnitPlan } from './role-plan.ts';
-import { outFunctions, sendParts } from './send-text.ts';
+import { orderText, outFunctions, sendParts } from './send-text.ts';
 import type { Table } from './table.ts';
 import { block, comment, factOf, indent, type Lines, literal, range } from './text.ts';
 import { willBeCarried } from './turn-text.ts';
@@ -352,6 +352,7 @@ function endFunction(context: ModuleContext, tables: readonly Table[], sites: Li
       tables,
       new Map(),
     ),
+    ...orderText(context),
     'CHANGES = written(); FIRST = false; RAN = true;',
   ]);
 }

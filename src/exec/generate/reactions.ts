@@ -7,6 +7,7 @@ import { eachOnce, Followers, maskedWords } from './followers.ts';
 import { clauseFunction, JoinWriter } from './join-text.ts';
 import { type ModuleContext, orderOf } from './module-context.ts';
 import { Reaction } from './reaction.ts';
+import { orderText } from './send-text.ts';
 import type { Table } from './table.ts';
 import { block, indent, type Lines, literal, range } from './text.ts';
 
@@ -75,6 +76,7 @@ export function reactionsText(context: ModuleContext): ReactionsText {
           ...registers.map(({ table, all }) => `${all} if (r.q === 1) touch_${table.id}(r);`),
         ]),
         ...block('function turnOver()', [
+          ...orderText(context),
           'T += 1; CHANGED = false; LATE = true;',
           'SAID = null; BEFORE = SINCE; SINCE = OUT.length;',
           'if (ALSO.length !== 0) { SAID = said().concat(ALSO); ALSO = []; }',
@@ -95,6 +97,7 @@ export function reactionsText(context: ModuleContext): ReactionsText {
             'TAKEN += 1;',
             'if (CUT === -1 && WROTE) CUT = SINCE;',
             reasons.length > 0 ? 'rest();' : `if (${isTouched}) rest();`,
+            ...orderText(context),
             'LATE = false; DONE = OUT.length;',
             'if (BEGUN || from + TAKEN === inputs.length) return;',
             'T += 1; SINCE = DONE;',

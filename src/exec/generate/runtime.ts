@@ -1,11 +1,12 @@
 /** What generated code calls: hashes, comparisons, exact arithmetic, and the ways out of a tick. */
-import { invariant } from '../../base/assert.ts';
+import { defined, invariant } from '../../base/assert.ts';
 import { floorModulo } from '../expression.ts';
 import { FactSet } from '../fact-set.ts';
 import { EvaluationAbort } from '../fault.ts';
 import { type HeadPlan, headFacts } from '../head.ts';
 import type { Outgoing } from '../node-state.ts';
 import {
+  compareFacts,
   compareValues,
   equalValues,
   type Fact,
@@ -109,6 +110,8 @@ export interface Runtime {
     destination: number,
     fact: Fact,
   ) => boolean;
+  /** Sorts the messages of the channel from that place on, among themselves. */
+  readonly inOrder: (sent: Outgoing[], from: number, channel: string) => void;
   readonly distinct: (facts: readonly Fact[]) => readonly Fact[];
   readonly runnersUp: (first: 'least' | 'greatest') => RunnersUp;
   readonly tooManySteps: () => never;
@@ -179,6 +182,13 @@ export const runtime: Runtime = {
       (each) =>
         each.clause === clause && each.destination === destination && equalValues(each.fact, fact),
     ),
+  inOrder: (sent, from, channel) => {
+    const own = sent.slice(from).filter((each) => each.channel === channel);
+    own.sort((a, b) => compareFacts(a.fact, b.fact));
+    for (let at = sent.length - 1; own.length > 0; at--) {
+      if (sent[at]?.channel === channel) sent[at] = defined(own.pop(), 'as many as places');
+    }
+  },
   distinct: (facts) => (facts.length < 2 ? facts : FactSet.of(facts).values()),
   runnersUp: (first) => new RunnersUp(first),
   tooManySteps: () => {

@@ -148,3 +148,10 @@ export function outFunctions(context: ModuleContext): Lines {
     ];
   });
 }
+
+/** At the end of a tick: its messages of an `ordered` channel leave in the order of their columns, however they were derived. */
+export function orderText({ plan, out }: ModuleContext): Lines {
+  return plan.program.channels
+    .filter(({ name, flags }) => flags.ordered && out.has(name))
+    .map(({ name }) => `if (OUT.length > SINCE + 1) inOrder(OUT, SINCE, ${literal(name)});`);
+}

@@ -32,9 +32,14 @@ export function constantsOf(program: Program): readonly Said[] {
     .filter(({ external }) => !external)
     .map(({ name, size }): Said => {
       const members = size === null ? integer(1) : encodeIn(scope, size);
-      return { name: `two sets of ${name}`, formula: overlap(namedSort(name), members) };
+      return { name: overlapName(name), formula: overlap(namedSort(name), members) };
     });
   return [...defined, ...members];
+}
+
+/** Of the hypothesis that sets of the role's members meet if they are large enough. */
+export function overlapName(role: string): string {
+  return `two sets of ${role}`;
 }
 
 /** What was there by now is there at any later moment. */

@@ -2,6 +2,7 @@
 
 import type { Expression } from '../../ir/expression.ts';
 import type { Program, StaticRelation } from '../../ir/program.ts';
+import type { Substitution } from '../quorums/system.ts';
 
 export type ProgramChange =
   /** Only messages for which the expression over the channel's columns holds are sent. */
@@ -59,7 +60,21 @@ export type ProgramChange =
       readonly again: string | null;
       /** Where all are told, and the others take the message late: the relations of what is taken, and of what waits. */
       readonly late?: { readonly taken: string; readonly held: string };
+      /** Where other quorums than majorities are waited for: `members` are columns then, and one of them is asked. */
+      readonly substitution?: Substitution;
     }
+  /** The clause sends to the processes of the role `branch`, and each of them to its share of the receivers. */
+  | {
+      readonly kind: 'tree';
+      readonly channel: string;
+      readonly clause: string;
+      readonly branch: string;
+      readonly branches: number;
+    }
+  /** What the clause sends to one receiver in a tick is one message. */
+  | { readonly kind: 'batch'; readonly channel: string; readonly clause: string }
+  /** The clauses of `part` run in `role`, which it was a part of. */
+  | { readonly kind: 'fuse'; readonly role: string; readonly part: string }
   /** `name` is derived as `instead` is: who reads it reads `instead`. */
   | {
       readonly kind: 'share';
@@ -110,6 +125,8 @@ export interface ProgramFacts {
   readonly difference: ((before: Program, after: Program) => string | null) | null;
   /** As `rate`, of a changed program, in a run in which seconds pass; null when nothing was run. */
   readonly rateInTime: (after: Program, role: string, clause: string) => number | null;
+  /** Whether there are machines for all processes of a changed program. */
+  readonly fits: (after: Program) => boolean;
   /** Commands are to be fast, whatever they cost. */
   readonly isLatencyWanted: boolean;
 }
@@ -120,5 +137,6 @@ export const NO_FACTS: ProgramFacts = {
   repeated: () => null,
   difference: null,
   rateInTime: () => null,
+  fits: () => true,
   isLatencyWanted: false,
 };

@@ -9,8 +9,11 @@ import {
   type Clause,
   type HeadArgument,
   type Literal,
+  variablesIn,
 } from '../../ir/clause.ts';
+import { variablesOf } from '../../ir/expression.ts';
 import type { Channel, Program, Role } from '../../ir/program.ts';
+import { baseRole } from '../../ir/schema.ts';
 import { type PartView, viewPart } from '../part.ts';
 
 export interface Place {
@@ -69,6 +72,54 @@ const placesOf: (program: Program) => Places = memoized((program) => {
     read: new Map([...read].map(([name, found]) => [name, found.map(({ place }) => place)])),
   };
 });
+
+/** `ask@a(..) :~ .., acceptor(a)`, with nothing else about `a`. */
+export function isBroadcast(program: Program, clause: Clause, channel: Channel): boolean {
+  const { head, body } = clause;
+  if (head.destination?.kind !== 'variable') return false;
+  const { name } = head.destination;
+  const inHead = head.args.some((arg) =>
+    (arg.kind === 'plain' ? [arg.value] : arg.of).some((each) => variablesOf(each).includes(name)),
+  );
+  const [only, ...more] = body.filter((literal) => variablesIn([literal]).includes(name));
+  const isEach = only?.kind === 'atom' && only.atom.relation === baseRole(program, channel.to);
+  return !inHead && isEach && more.length === 0;
+}
+
+/** The body without what it says of the receiver. */
+export function unaddressed({ head: { destination }, body }: Clause): readonly Literal[] {
+  if (destination?.kind !== 'variable') return body;
+  return body.filter((literal) => !variablesIn([literal]).includes(destination.name));
+}
+
+/** Its messages are rows of its body as they are: nothing is folded, and no column merges. */
+export function sendsRows({ head }: Clause, { columns }: Channel): boolean {
+  return (
+    head.args.every(({ kind }) => kind === 'plain') &&
+    columns.every(({ type }) => type.kind !== 'lattice')
+  );
+}
+
+/** Variables named after the hints, which are different from each other and from the parameters. */
+export function freshVariables(
+  { parameters }: Program,
+  hints: readonly string[],
+): readonly string[] {
+  const taken = new Set(parameters.map(({ name }) => name));
+  return hints.map((hint) => {
+    const name = unusedName(hint, taken);
+    taken.add(name);
+    return name;
+  });
+}
+
+/** The program with another role in the place of the one that has this name. */
+export function changeRole(program: Program, name: string, change: (role: Role) => Role): Program {
+  return {
+    ...program,
+    roles: program.roles.map((role) => (role.name === name ? change(role) : role)),
+  };
+}
 
 export function sends(clause: Clause, channel: string): boolean {
   return clause.kind === 'send' && clause.head.relation === channel;

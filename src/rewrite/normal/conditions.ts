@@ -14,19 +14,21 @@ import { atomOf, type Literal } from '../../ir/clause.ts';
 import { variablesOf } from '../../ir/expression.ts';
 import type { Channel, Program } from '../../ir/program.ts';
 import { baseRole } from '../../ir/schema.ts';
+import { membersOf } from '../../ir/size.ts';
 import { no, yes } from '../conditions.ts';
 import type { Holds, ProgramCondition, ProgramMatch } from '../rule.ts';
 import {
   type ChannelUse,
   channelUse,
   columnArguments,
+  isBroadcast,
   isReadAsPresent,
   type Place,
 } from './channel-use.ts';
 
 /** The channel that the change is about, as it was. */
 export function usedBefore({ before, change }: ProgramMatch): ChannelUse {
-  const name = change.kind === 'share' ? null : change.channel;
+  const name = 'channel' in change ? change.channel : null;
   const channel = before.channels.find((each) => each.name === name);
   return channelUse(before, defined(channel, 'changes are about channels of the program'));
 }
@@ -47,12 +49,11 @@ function columnOf({ change }: ProgramMatch): number {
   return change.kind === 'project' ? change.column : -1;
 }
 
-/** The clause that is to fold what it sends. */
+/** The send clause that the change is about. */
 export function senderOf(match: ProgramMatch): Place {
   const { change } = match;
-  const isFold = change.kind === 'aggregate' || change.kind === 'total';
   const sender = usedBefore(match).senders.find(
-    ({ clause }) => isFold && clause.id === change.clause,
+    ({ clause }) => 'clause' in change && clause.id === change.clause,
   );
   return defined(sender, 'changes are about clauses of the program');
 }
@@ -280,3 +281,30 @@ export const keepsSpread: ProgramCondition = {
     return no(`\`${name}\` spreads \`${channel.name}\` better than every other column`);
   },
 };
+
+/** About cost: a rewrite that brings processes of its own needs machines for them. */
+export const hasMachines: ProgramCondition = {
+  name: 'has-machines',
+  holds: ({ after, facts }) =>
+    facts.fits(after)
+      ? yes('there are machines for the new processes')
+      : no('it takes more machines than there are'),
+};
+
+/** About cost: the clause sends each receiver at least so many messages a command. */
+export function sentOften(least: number): ProgramCondition {
+  return {
+    name: 'sent-often',
+    holds: (match) => {
+      const { role, clause } = senderOf(match);
+      const { channel } = usedBefore(match);
+      const rate = match.facts.rate(role.name, clause.id);
+      const receivers = isBroadcast(match.before, clause, channel)
+        ? membersOf(match.before, channel.to)
+        : 1;
+      if (rate === null || rate >= least * receivers)
+        return yes(`\`${clause.id}\` sends enough to be worth it`);
+      return no(`\`${clause.id}\` sends a receiver fewer than ${least} messages a command`);
+    },
+  };
+}

@@ -1,6 +1,7 @@
 /** What the examples of rules about quorums have in common: a front that goes on after some answers of its stores. */
 
 export interface QuorumExample {
+  readonly fronts?: number;
   readonly stores: number;
   /** Answers that are not enough yet: one more is. */
   readonly least: number;
@@ -15,6 +16,7 @@ export interface QuorumExample {
 }
 
 export function quorumExample({
+  fronts = 1,
   stores,
   least,
   again = 'asked(x) :- tick(), open(x)',
@@ -25,7 +27,7 @@ export function quorumExample({
 }: QuorumExample): string {
   return `
 role client external
-role front {
+role front${fronts === 1 ? '' : `[${fronts}]`} {
   relation asked(x: int)
   relation open(x: int)
   relation heard(s: store, x: int)

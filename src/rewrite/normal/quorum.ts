@@ -1,65 +1,75 @@
 /** Broadcasts to members of whom only some have to answer: a quorum is asked, the others when something must be told again. */
 
-import { atomOf, type Clause, type Literal, variablesIn } from '../../ir/clause.ts';
-import { evaluateInteger, parameterValues } from '../../ir/constant.ts';
-import {
-  type BinaryOperator,
-  type Expression,
-  int,
-  variable,
-  variablesOf,
-} from '../../ir/expression.ts';
+import { atomOf, type Clause, type Literal } from '../../ir/clause.ts';
+import { parameterValues } from '../../ir/constant.ts';
+import { type Expression, int, variable } from '../../ir/expression.ts';
 import type { Channel, Program, Role } from '../../ir/program.ts';
-import { baseRole, roleNamed } from '../../ir/schema.ts';
+import { baseRole } from '../../ir/schema.ts';
+import { membersOf } from '../../ir/size.ts';
 import { awaitedCounts } from '../awaited.ts';
-import { holds, lacks, next, now } from '../clauses.ts';
+import { binary, call, holds, is, lacks, next, now, volatile } from '../clauses.ts';
 import type { ProgramChange, ProgramProposal } from './change.ts';
-import { columnArguments, freshName, innerChannels } from './channel-use.ts';
+import {
+  changeRole,
+  columnArguments,
+  freshName,
+  innerChannels,
+  isBroadcast,
+  type Place,
+  unaddressed,
+} from './channel-use.ts';
 
 export type QuorumChange = Extract<ProgramChange, { kind: 'quorum' }>;
 
 /** How long everybody is asked after something had to be told again, in milliseconds. */
 const WARY_MS = 10_000;
 
-export function* quorums(program: Program): Iterable<ProgramProposal> {
-  const parameters = parameterValues(program);
-  const awaited = program.roles.flatMap((role) => awaitedCounts(role, parameters));
+/** A clause that sends to all members of `receiver`, and a column of its messages by which turns could be taken. */
+export interface Broadcast extends Place {
+  readonly channel: Channel;
+  readonly receiver: string;
+  readonly turn: number;
+}
+
+/** Not those by which something is told again. */
+export function* broadcasts(program: Program): Iterable<Broadcast> {
   for (const { channel, senders } of innerChannels(program)) {
     const receiver = baseRole(program, channel.to);
-    const size = roleNamed(program, receiver)?.size ?? int(1);
-    const members = evaluateInteger(size, parameters);
-    const counts = awaited.filter(({ roles }) => roles.has(receiver)).map(({ count }) => count);
-    const enough = Math.max(...counts);
-    if (members.kind === 'err' || counts.length === 0 || enough >= members.value) continue;
     for (const { role, clause } of senders) {
       const isAgain = clause.body.some((each) => each.kind === 'expired' || isTimer(role, each));
-      if (!isBroadcast(clause, receiver) || isAgain) continue;
-      const again = tellsAgain(role, clause)?.id ?? null;
-      for (const turn of integerColumns(clause, channel)) {
-        const sizes = { enough, members: members.value, turn };
-        const change = {
-          kind: 'quorum',
-          channel: channel.name,
-          clause: clause.id,
-          ...sizes,
-          again,
-        } as const;
-        yield asking(program, role, change);
-      }
+      if (!isBroadcast(program, clause, channel) || isAgain) continue;
+      for (const turn of integerColumns(clause, channel))
+        yield { role, clause, channel, receiver, turn };
     }
   }
 }
 
-/** `ask@a(..) :~ .., acceptor(a)`, with nothing else about `a`. */
-function isBroadcast({ head, body }: Clause, receiver: string): boolean {
-  if (head.destination?.kind !== 'variable') return false;
-  const { name } = head.destination;
-  const inHead = head.args.some((arg) =>
-    (arg.kind === 'plain' ? [arg.value] : arg.of).some((each) => variablesOf(each).includes(name)),
-  );
-  const about = body.filter((literal) => variablesIn([literal]).includes(name));
-  const [only] = about;
-  return !inHead && about.length === 1 && only?.kind === 'atom' && only.atom.relation === receiver;
+export function takingTurns(
+  { role, clause, channel, turn }: Broadcast,
+  enough: number,
+  members: number,
+): QuorumChange {
+  const again = tellsAgain(role, clause)?.id ?? null;
+  return { kind: 'quorum', channel: channel.name, clause: clause.id, enough, members, turn, again };
+}
+
+export function* quorums(program: Program): Iterable<ProgramProposal> {
+  const parameters = parameterValues(program);
+  const awaited = program.roles.flatMap((role) => awaitedCounts(role, parameters));
+  for (const broadcast of broadcasts(program)) {
+    const { role, channel, receiver, turn } = broadcast;
+    const members = membersOf(program, receiver);
+    const counts = awaited.filter(({ roles }) => roles.has(receiver)).map(({ count }) => count);
+    const enough = Math.max(...counts);
+    if (counts.length === 0 || enough >= members) continue;
+    const change = takingTurns(broadcast, enough, members);
+    yield {
+      at: role.name,
+      change,
+      after: asking(program, role.name, change),
+      summary: `sends \`${channel.name}\` to ${enough} of ${members} in turn by \`${channel.columns[turn]?.name}\`, and to all while something must be told again`,
+    };
+  }
 }
 
 function isTimer({ timers }: Role, literal: Literal): boolean {
@@ -103,27 +113,20 @@ function integerColumns(clause: Clause, channel: Channel): readonly number[] {
   );
 }
 
-function asking(program: Program, role: Role, change: QuorumChange): ProgramProposal {
-  const { channel, enough, members } = change;
-  const columns = program.channels.find(({ name }) => name === channel)?.columns ?? [];
-  const turn = columns[change.turn]?.name ?? '';
-  const telling = tellingAgain(program, role, change, channel);
-  const changed = {
-    ...telling,
-    clauses: telling.clauses.map((clause) => {
+/** The program in which the role asks those whose turn it is, and everybody while something must be told again. */
+export function asking(program: Program, role: string, change: QuorumChange): Program {
+  return changeRole(program, role, (before) => {
+    const telling = tellingAgain(program, before, change, change.channel);
+    const clauses = telling.clauses.map((clause) => {
       if (clause.id !== change.clause) return clause;
       return { ...clause, body: [...clause.body, isAsked(clause, change, '<')] };
-    }),
-  };
-  return {
-    at: role.name,
-    change,
-    after: { ...program, roles: program.roles.map((each) => (each === role ? changed : each)) },
-    summary: `sends \`${channel}\` to ${enough} of ${members} in turn by \`${turn}\`, and to all while something must be told again`,
-  };
+    });
+    return { ...telling, clauses };
+  });
 }
 
-function isAsked({ head }: Clause, change: QuorumChange, compared: Compared): Literal {
+/** Whether it is the turn of the one to whom the clause sends. */
+export function isAsked({ head }: Clause, change: QuorumChange, compared: Compared): Literal {
   const arg = head.args[change.turn];
   const value = arg?.kind === 'plain' ? arg.value : int(0);
   return isInTurn(head.destination ?? variable('_'), value, change, compared);
@@ -142,13 +145,9 @@ export function isInTurn(
   { enough, members }: QuorumChange,
   compared: Compared,
 ): Literal {
-  const binary = (operator: BinaryOperator, left: Expression, right: Expression): Expression => {
-    return { kind: 'binary', operator, left, right };
-  };
-  const member: Expression = { kind: 'call', function: 'ordinal', args: [of] };
-  const shifted = binary('+', value, binary('/', value, int(members)));
-  const place = binary('%', binary('+', member, shifted), int(members));
-  return { kind: 'condition', expression: binary(compared, place, int(enough)) };
+  const shifted = binary(value, '+', binary(value, '/', int(members)));
+  const place = binary(binary(call('ordinal', of), '+', shifted), '%', int(members));
+  return is(binary(place, compared, int(enough)));
 }
 
 /** The role telling the others as well, over the channel, from when something is told again until it has been calm. */
@@ -158,22 +157,32 @@ export function tellingAgain(
   change: QuorumChange,
   channel: string,
 ): Role {
+  return whileWary(program, role, change, (clause) => ({
+    ...clause,
+    head: { ...clause.head, relation: channel },
+    body: [...clause.body, isAsked(clause, change, '>=')],
+  }));
+}
+
+/** The role with a clause beside the one that changes, which sends from when something is told again until it has been calm. */
+export function whileWary(
+  program: Program,
+  role: Role,
+  change: QuorumChange,
+  beside: (clause: Clause) => Clause,
+): Role {
   const again = role.clauses.find(({ id }) => id === change.again);
   if (again === undefined) return role;
   const wary = freshName(program, `${change.channel}Wary`);
   const calm = freshName(program, `${change.channel}Calm`);
   return {
     ...role,
-    relations: [...role.relations, { name: wary, columns: [], dependencies: [], durable: false }],
+    relations: [...role.relations, volatile(wary, [])],
     timers: [...role.timers, { name: calm, periodMs: int(WARY_MS) }],
     clauses: role.clauses.flatMap((clause) => {
       if (clause.id !== change.clause) return [clause];
-      const others = {
-        ...clause,
-        id: `${clause.id}Others`,
-        head: { ...clause.head, relation: channel },
-        body: [holds(wary, []), ...clause.body, isAsked(clause, change, '>=')],
-      };
+      const made = beside(clause);
+      const others = { ...made, id: `${clause.id}Others`, body: [holds(wary, []), ...made.body] };
       return [clause, others, ...doubts(clause.id, again, wary, calm)];
     }),
   };
@@ -181,12 +190,8 @@ export function tellingAgain(
 
 /** `wary` holds from when something is told again until `calm`. */
 function doubts(id: string, again: Clause, wary: string, calm: string): readonly Clause[] {
-  const receiver = again.kind === 'send' ? again.head.destination : null;
-  const isAddressing = (literal: Literal): boolean =>
-    receiver?.kind === 'variable' && variablesIn([literal]).includes(receiver.name);
-  const body = again.body.filter((literal) => !isAddressing(literal));
   return [
-    now(wary, [], body, `${id}Doubts`),
+    now(wary, [], unaddressed(again), `${id}Doubts`),
     next(wary, [], [holds(wary, []), lacks(calm, [])], `${id}Doubting`),
   ];
 }

@@ -1,10 +1,10 @@
 /** How many members and processes the roles of a checked program have. */
 
 import { invariant } from '../base/assert.ts';
-import { evaluateInteger, parameterValues } from '../ir/constant.ts';
-import type { Expression } from '../ir/expression.ts';
-import type { Program } from '../ir/program.ts';
-import { baseRole, roleNamed } from '../ir/schema.ts';
+import { evaluateInteger, parameterValues } from './constant.ts';
+import type { Expression } from './expression.ts';
+import type { Program } from './program.ts';
+import { baseRole, roleNamed } from './schema.ts';
 
 /** Logical members of a role; of a part, those of the role that it is a part of. */
 export function membersOf(program: Program, role: string): number {

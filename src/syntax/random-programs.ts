@@ -2,15 +2,15 @@
  * Programs changed at random: clauses, literals, columns, flags and what is kept come and go. What a rule is tried on is then not
  * only what its author thought of. A change knows the types of columns and little else; whatever doesn't load is drawn anew.
  */
-import { defined } from '../../src/base/assert.ts';
-import type { Prng } from '../../src/base/prng.ts';
-import type { Atom, Clause, Head, HeadArgument, Literal } from '../../src/ir/clause.ts';
-import { type Expression, int, variable, WILDCARD } from '../../src/ir/expression.ts';
-import { printProgram } from '../../src/ir/print.ts';
-import type { Channel, Program, Relation, Role } from '../../src/ir/program.ts';
-import { outboundChannels, type Visible, visibleIn } from '../../src/ir/schema.ts';
-import { type Column, INT, printType, type Type } from '../../src/ir/type.ts';
-import { loadProgram } from '../../src/syntax/load.ts';
+import { defined } from '../base/assert.ts';
+import type { Prng } from '../base/prng.ts';
+import type { Atom, Clause, Head, HeadArgument, Literal } from '../ir/clause.ts';
+import { type Expression, int, variable, WILDCARD } from '../ir/expression.ts';
+import { printProgram } from '../ir/print.ts';
+import type { Channel, Program, Relation, Role } from '../ir/program.ts';
+import { outboundChannels, type Visible, visibleIn } from '../ir/schema.ts';
+import { type Column, INT, printType, type Type } from '../ir/type.ts';
+import { loadProgram } from './load.ts';
 
 /** The program after so many changes, printed and loaded again. */
 export function changedAtRandom(program: Program, changes: number, prng: Prng): Program {

@@ -1,0 +1,129 @@
+/** Where a program counts the members of a role, and where it waits for a majority of them. */
+
+import {
+  type Atom,
+  atomOf,
+  type Clause,
+  type Literal,
+  presentAtoms,
+  variablesIn,
+} from '../../ir/clause.ts';
+import { evaluateInteger, parameterValues } from '../../ir/constant.ts';
+import { type Expression, variablesOf } from '../../ir/expression.ts';
+import type { Program, Role } from '../../ir/program.ts';
+import { channelNamed } from '../../ir/schema.ts';
+import { typeOf, variableTypes } from '../../ir/typing.ts';
+import type { Place } from '../normal/channel-use.ts';
+
+/** `tally(count<a>, ..) :- ..` */
+export interface Tally extends Place {
+  /** The place of the count in the head. */
+  readonly column: number;
+  readonly member: Expression;
+}
+
+export function talliesOf(program: Program, counted: string): readonly Tally[] {
+  return program.roles.flatMap((role) =>
+    role.clauses.flatMap((clause) =>
+      clause.head.args.flatMap((arg, column) => {
+        if (arg.kind !== 'aggregate' || arg.aggregate !== 'count') return [];
+        const [member, ...more] = arg.of;
+        if (member === undefined || more.length > 0) return [];
+        const type = typeOf(member, {
+          program,
+          role,
+          types: variableTypes(program, role, clause.body),
+        });
+        return type?.kind === 'id' && type.role === counted
+          ? [{ role, clause, column, member }]
+          : [];
+      }),
+    ),
+  );
+}
+
+/** The channels whose messages name the members that are counted. */
+export function answersOf(program: Program, { role, clause, member }: Tally): ReadonlySet<string> {
+  const channels = new Set<string>();
+  const seen = new Set<Clause>();
+  const follow = (reader: Clause, value: Expression): void => {
+    if (seen.has(reader) || value.kind !== 'variable') return;
+    seen.add(reader);
+    for (const literal of reader.body) {
+      if (literal.kind !== 'atom') continue;
+      const { relation, args } = literal.atom;
+      const column = args.findIndex((arg) => isVariable(arg, value.name));
+      if (column >= 0 && channelNamed(program, relation) !== undefined) channels.add(relation);
+      for (const source of deriving(role, relation)) {
+        const arg = source.head.args[column];
+        if (arg?.kind === 'plain') follow(source, arg.value);
+      }
+    }
+  };
+  follow(clause, member);
+  return channels;
+}
+
+/** The channels that are sent by clauses which read this one. */
+export function repliesTo({ roles }: Program, channel: string): readonly string[] {
+  return roles
+    .flatMap(({ clauses }) => clauses)
+    .filter((clause) => clause.kind === 'send' && presentAtoms(clause, channel).length > 0)
+    .map(({ head }) => head.relation);
+}
+
+export function deriving({ clauses }: Role, relation: string): readonly Clause[] {
+  return clauses.filter(({ kind, head }) => kind !== 'send' && head.relation === relation);
+}
+
+/** `tally(k, ..), k > f` among some literals. */
+export interface Wait {
+  readonly atom: Atom;
+  readonly count: string;
+  readonly test: Literal;
+}
+
+/** Those of the literals that wait for more than `faults` of the tally. */
+export function waitsIn(
+  program: Program,
+  literals: readonly Literal[],
+  tally: Tally,
+  faults: number,
+): readonly Wait[] {
+  return literals.flatMap((literal) => {
+    if (literal.kind !== 'atom' || literal.atom.relation !== tally.clause.head.relation) return [];
+    const count = literal.atom.args[tally.column];
+    if (count?.kind !== 'variable') return [];
+    const test = literals.find((each) => leastOf(program, each, count.name) === faults + 1);
+    return test === undefined ? [] : [{ atom: literal.atom, count: count.name, test }];
+  });
+}
+
+/** 2 of `k > 1` and of `k >= 2`; null for any other literal. */
+export function leastOf(program: Program, literal: Literal, count: string): number | null {
+  if (literal.kind !== 'condition' || literal.expression.kind !== 'binary') return null;
+  const { operator, left, right } = literal.expression;
+  if (!isVariable(left, count) || (operator !== '>' && operator !== '>=')) return null;
+  const bound = evaluateInteger(right, parameterValues(program));
+  return bound.kind === 'ok' ? bound.value + (operator === '>' ? 1 : 0) : null;
+}
+
+/** Whether all that the literals, with these other variables, ask of the tally is that it has a majority. */
+export function onlyWaits(
+  waits: readonly Wait[],
+  literals: readonly Literal[],
+  tally: Tally,
+  others: readonly string[],
+): boolean {
+  const readings = literals.filter((each) => atomOf(each)?.relation === tally.clause.head.relation);
+  const isOwn = ({ atom, count, test }: Wait): boolean => {
+    const rest = literals.filter((each) => each !== test && atomOf(each) !== atom);
+    const group = atom.args.toSpliced(tally.column, 1).flatMap(variablesOf);
+    return ![...variablesIn(rest), ...group, ...others].includes(count);
+  };
+  return readings.length === waits.length && waits.every(isOwn);
+}
+
+function isVariable(expression: Expression, name: string): boolean {
+  return expression.kind === 'variable' && expression.name === name;
+}
