@@ -115,7 +115,7 @@ export const broken: readonly BrokenPlan[] = [
       ],
     ],
     keys,
-    'stalls',
+    'violated',
   ],
   [
     'an acknowledgement goes to any process',
