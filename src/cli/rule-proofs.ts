@@ -44,7 +44,7 @@ export async function ruleCases(
   context: {
     readonly solver: Solver;
     readonly specimens: readonly Specimen[];
-    /** Generated programs that the rule is to apply to. */
+    /** Programs are generated until so many have asked the solver something new. */
     readonly programs: number;
     readonly signal: AbortSignal;
   },
@@ -67,12 +67,14 @@ export async function ruleCases(
     if (cases === null) others.push(failed(rule, at, 'the rule does not apply to its own example'));
     found.push(...(cases ?? []));
   }
-  let generated = 0;
+  let [generated, telling] = [0, 0];
   for (const program of variantsOf(rule, triesMax * context.programs)) {
-    if (generated === context.programs || signal.aborted) break;
+    if (telling === context.programs || signal.aborted) break;
     const cases = casesOf(await search(program), rule, `generated ${generated + 1}`);
-    if (cases !== null) generated += 1;
-    found.push(...(cases ?? []));
+    if (cases === null) continue;
+    generated += 1;
+    if (isNews(cases, found)) telling += 1;
+    found.push(...cases);
   }
   if (rule.examples.fires.length === 0) {
     for (const { name, program } of context.specimens) {
@@ -103,6 +105,13 @@ export async function ruleCases(
   return { asked: distinct(found), others, generated };
 }
 
+/** Most changes are of clauses that no lemma reads. A rule whose conditions names decide has nothing new to ask of any program. */
+function isNews(cases: readonly RuleCase[], known: readonly RuleCase[]): boolean {
+  if (known.every(({ obligation }) => obligation.kind === 'bounded')) return true;
+  const asked = new Set(known.map(({ obligation }) => obligation.id));
+  return cases.some(({ obligation }) => !asked.has(obligation.id));
+}
+
 /** Programs that are drawn for each one that is wanted: most changes leave a rule nothing to do, or break a condition. */
 const triesMax = 10;
 
@@ -112,7 +121,7 @@ function* variantsOf({ examples }: Proven, tries: number): Iterable<Program> {
   const seen = new Set(starts.map((program) => printProgram(program)));
   const prng = Prng.fromSeed(0);
   for (let left = starts.length === 0 ? 0 : tries; left > 0; left--) {
-    const program = changedAtRandom(prng.pick(starts), prng.between(1, 3), prng);
+    const program = changedAtRandom(prng.pick(starts), prng.between(2, 6), prng);
     const text = printProgram(program);
     if (!seen.has(text)) yield program;
     seen.add(text);

@@ -12,7 +12,7 @@ test('every rule is proved on its own examples, with every condition needed', as
     const kinds = new Set(own.map((each: { kind: string }) => each.kind));
     expect([rule.name, ...kinds]).toContain('argued');
     if (rule.kind === 'equation') continue;
-    expect(err).toContain(`${rule.name}: its examples and 2 generated programs`);
+    expect(err).toMatch(new RegExp(`${rule.name}: its examples and [1-9]\\d* generated`));
     expect([rule.name, ...kinds]).toContain('bounded');
     expect([rule.name, ...kinds]).toContain('syntactic');
   }
