@@ -12,6 +12,7 @@ import { keyColumn } from '../ir/key.ts';
 import type { Channel, Program, Relation, Role } from '../ir/program.ts';
 import { roleNamed } from '../ir/schema.ts';
 import { typeOf } from '../ir/typing.ts';
+import { volatile } from '../rewrite/clauses.ts';
 import type { Introduced } from '../rewrite/part.ts';
 import type { Match } from '../rewrite/rule.ts';
 import type { ConstructionInfo, ForwardInfo } from '../rewrite/space.ts';
@@ -198,7 +199,7 @@ function observeClauses(
       introduced.channels.get(like) ??
       owner?.relations.find((each) => each.name === like);
     const { columns } = defined(found, 'constructions say what they introduce');
-    relations.set(name, { name, columns, dependencies: [], durable: false });
+    relations.set(name, volatile(name, columns));
   };
   for (const clause of clauses) {
     const { id, kind, head } = clause;

@@ -85,6 +85,12 @@ export function presentAtoms({ body }: Clause, relation: string): readonly Atom[
   );
 }
 
+/** Of what a head says or folds, and of its address. */
+export function headVariables({ head: { args, destination } }: Clause): readonly string[] {
+  const values = args.flatMap((arg) => (arg.kind === 'plain' ? [arg.value] : arg.of));
+  return [...values, ...(destination === null ? [] : [destination])].flatMap(variablesOf);
+}
+
 /** Each variable of a body once, in the order in which they come. */
 export function variablesIn(literals: readonly Literal[]): readonly string[] {
   const all = literals.flatMap((literal) => {

@@ -20,6 +20,7 @@ import type { Obligation } from '../smt/obligation.ts';
 import type { Solver } from '../smt/solver.ts';
 import { substitute, substitution } from '../smt/substitute.ts';
 import { describeVerdict } from '../smt/verdict.ts';
+import { volatile } from './clauses.ts';
 import { encodeClause } from './encode.ts';
 import { rewriteMessages } from './messages.ts';
 import { isOrder, ordersIn } from './orders.ts';
@@ -50,7 +51,7 @@ export function lawsOf(program: Program, declaration: LatticeDeclaration): reado
 function mergeTerm(program: Program, { element, parameters, merge }: LatticeDeclaration): Term {
   const [left, right] = parameters;
   const columns = [left, right].map((name) => ({ name, type: element }));
-  const pair = { name: 'pair', columns, dependencies: [], durable: false };
+  const pair = volatile('pair', columns);
   const whole = { ...pair, name: 'merged', columns: [{ name: 'value', type: element }] };
   const role: Role = {
     name: 'merge',

@@ -192,7 +192,7 @@ function take(message: ToNode): void {
 }
 
 if (process.argv[2] === NODE_ROLE && process.send !== undefined) {
-  // Left alone, the engine lets garbage grow to three times what is alive, which takes a few hundred thousand commands.
+  // Left alone, the engine lets garbage gather for a few hundred thousand commands, and resident memory grows with it.
   setFlagsFromString('--heap-growing-percent=20');
   process.on('message', take);
   process.on('disconnect', () => process.exit(0));

@@ -3,6 +3,7 @@
 import { unusedName } from '../../base/unused-name.ts';
 import type { Channel, Relation } from '../../ir/program.ts';
 import { type Column, INT } from '../../ir/type.ts';
+import { volatile } from '../clauses.ts';
 import type { Fresh } from '../rule.ts';
 
 /** What one part of a member tells another one, tick by tick. */
@@ -137,7 +138,7 @@ function sizeColumn(at: number): Column {
 }
 
 export function relation(name: string, columns: readonly Column[]): Relation {
-  return { name, columns: distinct(columns), dependencies: [], durable: false };
+  return volatile(name, distinct(columns));
 }
 
 /** Columns with names of their own. */

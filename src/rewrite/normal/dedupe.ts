@@ -2,7 +2,7 @@
 
 import { componentOfRole } from '../../analysis/component.ts';
 import { eventClause, roleEvents } from '../../analysis/events.ts';
-import type { Clause, HeadArgument, Literal } from '../../ir/clause.ts';
+import { type Clause, type HeadArgument, headVariables, type Literal } from '../../ir/clause.ts';
 import { variablesOf } from '../../ir/expression.ts';
 import type { Channel, Program, Role } from '../../ir/program.ts';
 import type { ProgramProposal } from './change.ts';
@@ -38,11 +38,6 @@ function repeatsState(program: Program, role: Role, clause: Clause, channel: Cha
       literal.kind === 'negated' && literal.atom.relation.startsWith(`${channel.name}Sent`),
   );
   return ofState.length > 0 && !isTold && headVariables(clause).every((name) => bound.has(name));
-}
-
-function headVariables({ head }: Clause): readonly string[] {
-  const values = head.args.flatMap((arg) => (arg.kind === 'plain' ? variablesOf(arg.value) : []));
-  return [...values, ...(head.destination === null ? [] : variablesOf(head.destination))];
 }
 
 function remembering(

@@ -5,6 +5,7 @@ import { type Clause, type HeadArgument, type Literal, variablesIn } from '../..
 import { type Expression, variable, variablesOf } from '../../ir/expression.ts';
 import type { Program } from '../../ir/program.ts';
 import type { Column } from '../../ir/type.ts';
+import { volatile } from '../clauses.ts';
 import { freshName } from './channel-use.ts';
 
 /**
@@ -25,7 +26,7 @@ export function foldingFirst(
   const name = freshName(program, `${head.relation}Folded`);
   const taken = new Set(variablesIn(receivers));
   const values = columns.map((column) => variable(unusedName(column.name, taken)));
-  const relation = { name, columns, dependencies: [], durable: false };
+  const relation = volatile(name, columns);
   const folding: Clause = {
     id: `${clause.id}Folds`,
     kind: 'now',

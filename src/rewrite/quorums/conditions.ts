@@ -1,8 +1,7 @@
 /** The side conditions under which another quorum system may stand in the place of majorities (docs/adr/0016). */
 
 import { defined } from '../../base/assert.ts';
-import { atomOf, type Clause, type Literal, variablesIn } from '../../ir/clause.ts';
-import { variablesOf } from '../../ir/expression.ts';
+import { atomOf, headVariables, type Literal, variablesIn } from '../../ir/clause.ts';
 import type { Program } from '../../ir/program.ts';
 import { shownBy } from '../../ir/schema.ts';
 import * as smt from '../../smt/build.ts';
@@ -86,11 +85,6 @@ function otherUse(program: Program, tally: Tally, faults: number): string | unde
       : !isWait(body, variablesIn(conclusion)) || !isWait(conclusion, variablesIn(body)),
   );
   return reader?.id ?? watching?.name;
-}
-
-function headVariables({ head: { args, destination } }: Clause): readonly string[] {
-  const values = args.flatMap((arg) => (arg.kind === 'plain' ? [arg.value] : arg.of));
-  return [...values, ...(destination === null ? [] : [destination])].flatMap(variablesOf);
 }
 
 /** A set of members that the solver chooses: by ordinal, whether the member is in it. */
