@@ -114,3 +114,13 @@ test('a plan may have more members only of a role that clients know nothing of, 
     '`front` has another number of members',
   ]);
 });
+
+test.each(['count<s, x>', 'count<ordinal(s)>', 'sum<1, s>'])(
+  '%s would keep its threshold over more members',
+  async (aggregate) => {
+    const front = `relation many(n: int)\n  many(${aggregate}) :- refusing(s, x)`;
+    const { steps, declined } = await rewritten(ordersExample({ front }), gridQuorums);
+    expect(steps).toEqual([]);
+    expect(declined).toMatchObject([{ condition: 'only-majorities' }]);
+  },
+);

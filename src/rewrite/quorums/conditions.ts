@@ -25,7 +25,7 @@ import {
 import { type Holds, type ProgramCondition, type ProgramMatch, RATE_MIN } from '../rule.ts';
 import { generalized } from './substitute.ts';
 import { atLeast, isQuorum, type Substitution } from './system.ts';
-import { deriving, onlyWaits, type Tally, talliesOf, waitsIn } from './tallies.ts';
+import { countsOtherwise, deriving, onlyWaits, type Tally, talliesOf, waitsIn } from './tallies.ts';
 
 function substitutionOf(match: ProgramMatch): Substitution {
   return defined(quorumOf(match).substitution, 'a condition of quorum systems');
@@ -47,6 +47,9 @@ const onlyMajorities: ProgramCondition = {
   name: 'only-majorities',
   holds: (match) => {
     const { role, faults } = substitutionOf(match);
+    const other = countsOtherwise(match.before, role);
+    if (other !== undefined)
+      return no(`\`${other.id}\` has a number that grows with the members of \`${role}\``);
     for (const tally of talliesOf(match.before, role)) {
       const place = otherUse(match.before, tally, faults);
       if (place === undefined) continue;

@@ -12,6 +12,7 @@ import { evaluateInteger, parameterValues } from '../../ir/constant.ts';
 import { type Expression, variablesOf } from '../../ir/expression.ts';
 import type { Program, Role } from '../../ir/program.ts';
 import { channelNamed } from '../../ir/schema.ts';
+import type { Type } from '../../ir/type.ts';
 import { typeOf, variableTypes } from '../../ir/typing.ts';
 import type { Place } from '../normal/channel-use.ts';
 
@@ -40,6 +41,23 @@ export function talliesOf(program: Program, counted: string): readonly Tally[] {
       }),
     ),
   );
+}
+
+/** A clause whose number grows with the members of the role and is no tally: `count<a, x>`, `count<ordinal(a)>`, `sum<w, a>`. */
+export function countsOtherwise(program: Program, counted: string): Clause | undefined {
+  const tallies = new Set(talliesOf(program, counted).map(({ clause }) => clause));
+  const names = (type: Type | undefined): boolean =>
+    type?.kind === 'tuple' ? type.items.some(names) : type?.kind === 'id' && type.role === counted;
+  const counts = (role: Role, { head, body }: Clause): boolean =>
+    head.args
+      .flatMap((arg) =>
+        arg.kind === 'aggregate' && ['count', 'sum'].includes(arg.aggregate) ? arg.of : [],
+      )
+      .flatMap(variablesOf)
+      .some((name) => names(variableTypes(program, role, body).get(name)));
+  return program.roles
+    .flatMap((role) => role.clauses.filter((clause) => counts(role, clause)))
+    .find((clause) => !tallies.has(clause));
 }
 
 /** The channels whose messages name the members that are counted. */
