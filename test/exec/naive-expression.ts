@@ -36,6 +36,8 @@ export function evaluate(
       return world.me;
     case 'tuple':
       return expression.items.map(of);
+    case 'component':
+      return (of(expression.of) as readonly Value[])[expression.index] as Value;
     case 'set':
       return makeSet(expression.items.map(of));
     case 'call':

@@ -3,115 +3,14 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { recordInputs } from '../../bench/recorded-inputs.ts';
 import { shippedText } from '../../bench/whole-run.ts';
-import { Machine } from '../../src/exec/machine.ts';
-import type { NodeCode } from '../../src/exec/node-code.ts';
-import type { DiskChange, NodeInput, Outgoing } from '../../src/exec/node-state.ts';
-import { keyOfFact } from '../../src/exec/value.ts';
+import type { NodeInput } from '../../src/exec/node-state.ts';
 import { loadProgram } from '../../src/syntax/load.ts';
-import type { ChannelInput } from './compare-runs.ts';
+import { compare, messages } from './both-ways.ts';
+import { type ChannelInput, compareRuns } from './compare-runs.ts';
 import { logInput, logOf } from './log-role.ts';
 import { randomRole } from './random-role.ts';
+import { reactiveRole, roleWith } from './reactive-role.ts';
 import { codeOf, programOf } from './role-runner.ts';
-import { stateKey } from './state-key.ts';
-
-const settleTicksMax = 30;
-
-/** By tick that sent anything, what it sent. */
-type Sent = readonly (readonly string[])[];
-
-function textsOf(outbox: readonly Outgoing[]): readonly string[] {
-  return outbox.map((m) => `${m.channel}@${m.destination} ${keyOfFact(m.fact)}`).sort();
-}
-
-/** Ticks until the machine is settled; null if one fails, or if it never is. */
-function settle(
-  machine: Machine,
-  inbox: readonly NodeInput[],
-  onTick: () => void = () => undefined,
-): Sent | null {
-  const sent: (readonly string[])[] = [];
-  let input = inbox;
-  for (let tick = 0; tick < settleTicksMax; tick++) {
-    const result = machine.tick(input);
-    if (result.kind === 'fault') return null;
-    onTick();
-    sent.push(textsOf(result.outbox));
-    if (machine.settled) return sent.filter((texts) => texts.length > 0);
-    input = [];
-  }
-  return null;
-}
-
-/** What a log says that is on disk, as recovery reads it: what was removed goes first. */
-class Replay {
-  readonly disk: readonly Set<string>[];
-
-  constructor(code: NodeCode) {
-    this.disk = code.durable.map(() => new Set());
-  }
-
-  add(changes: readonly DiskChange[]): void {
-    for (const [at, { added, removed }] of changes.entries()) {
-      for (const fact of removed) this.disk[at]?.delete(keyOfFact(fact));
-      for (const fact of added) this.disk[at]?.add(keyOfFact(fact));
-    }
-  }
-}
-
-/** A machine that takes as many inputs at once as have a short way, and all that it sent; the inputs can be taken. */
-function inRuns(
-  code: NodeCode,
-  member: number,
-  inputs: readonly NodeInput[],
-): { readonly machine: Machine; readonly sent: readonly string[]; readonly log: Replay } {
-  const machine = new Machine(code, member);
-  const log = new Replay(code);
-  const settled = (inbox: readonly NodeInput[]): Sent | null =>
-    settle(machine, inbox, () => log.add(machine.diskChanges()));
-  const sent = [settled([])];
-  for (let at = 0; at < inputs.length; ) {
-    const taken = machine.react(inputs, at);
-    if (taken > 0) {
-      log.add(machine.diskChangesBefore());
-      sent.push([textsOf(machine.sentBefore), machine.settled ? textsOf(machine.sent) : []]);
-    }
-    if (taken === 0 || !machine.settled) {
-      sent.push(settled(taken === 0 ? inputs.slice(at, at + 1) : []));
-    }
-    at += Math.max(taken, 1);
-  }
-  return { machine, sent: sent.flatMap((ticks) => ticks ?? []).flat(), log };
-}
-
-/** Both ways, input by input, then in runs; how many inputs had a short one. */
-function compare(code: NodeCode, member: number, inputs: readonly NodeInput[]): number {
-  const [short, long] = [new Machine(code, member), new Machine(code, member)];
-  let taken = 0;
-  const first = settle(long, []);
-  if (settle(short, []) === null || first === null) return taken;
-  const all = first.flat();
-  for (const input of inputs) {
-    const expected = settle(long, [input]);
-    if (expected === null) return taken;
-    let sent: Sent | null;
-    if (short.react([input], 0) === 1) {
-      taken += 1;
-      const before = textsOf(short.sentBefore);
-      const rest = short.settled ? [textsOf(short.sent)] : settle(short, []);
-      sent = [before, ...(rest ?? [])].filter((texts) => texts.length > 0);
-    } else sent = settle(short, [input]);
-    expect([input, sent]).toEqual([input, expected]);
-    expect([input, stateKey(short.save())]).toEqual([input, stateKey(long.save())]);
-    all.push(...expected.flat());
-  }
-  const { machine, sent, log } = inRuns(code, member, inputs);
-  expect([...sent].sort()).toEqual(all.sort());
-  const state = machine.save();
-  expect(stateKey(state)).toBe(stateKey(long.save()));
-  const disk = state.disk.map((facts) => facts.values().map(keyOfFact).sort());
-  expect(log.disk.map((facts) => [...facts].sort())).toEqual(disk);
-  return taken;
-}
 
 test.each(['proposer', 'acceptor', 'replica'])('most messages to a %s of Paxos', (role) => {
   const program = programOf(shippedText('paxos'));
@@ -138,10 +37,6 @@ const extras = [
   'seen@o(k) :~ counted(k), other(o)',
   'seen@o(x) :~ forget(x), !held(x), other(o)',
 ];
-
-function messages(inputs: readonly ChannelInput[]): readonly NodeInput[] {
-  return inputs.map(([channel, ...fact]) => ({ kind: 'message', channel, fact }));
-}
 
 test('messages to a log that is run slot by slot', () => {
   let taken = 0;
@@ -287,4 +182,63 @@ test('messages to random roles', () => {
   });
   fc.assert(property, { seed: 20261218, numRuns: 150, endOnFailure: true });
   expect(taken).toBeGreaterThan(50);
+});
+
+/** Whole ticks against the reference, and the short way against them. */
+function threeWays(text: string, inputs: readonly ChannelInput[]): number {
+  compareRuns(
+    text,
+    inputs.flatMap((input) => [[input], []]),
+  );
+  return compare(codeOf(programOf(text), 'n'), 0, messages(inputs));
+}
+
+test('messages to random roles that have short ways', () => {
+  let taken = 0;
+  const property = fc.property(fc.noBias(fc.nat()), (seed) => {
+    const { text, inputs } = reactiveRole(seed);
+    taken += threeWays(text, inputs);
+  });
+  fc.assert(property, { seed: 20261225, numRuns: 120, endOnFailure: true });
+  expect(taken).toBeGreaterThan(120 * 15);
+});
+
+/** Each was found among thousands of those, and made small. */
+test.each([
+  [
+    'a fact is carried in two ways by one clause',
+    'a(x) :- end(x); b(x, y) :- two(x, y); a(x) :+ a(x), !one(x), b(_, x); persist b',
+    'two 0 2, two 1 2, end 2, one 2',
+  ],
+  [
+    'a fact is carried for the sake of another of its kind',
+    'c(x, y) :- two(y, x); c(x, y) :+ c(x, y), !two(x, x), c(x, _)',
+    'two 3 2, two 0 2, two 2 2',
+  ],
+  [
+    'one clause stops carrying a fact as another begins',
+    'a(x) :- end(x); b(x, y) :- two(x, y); top(max<x>) :- a(x); a(x) :+ a(x), !flag(); a(x) :+ a(x), !c(x, x), flag(); b(x, y) :+ b(x, y), !end(_); flag() :- b(_, _), top(x)',
+    'end 3, two 3 0',
+  ],
+  [
+    'what goes has still spoken for the next tick',
+    'a(y) :- two(_, y); top(max<x>) :- a(x); reg(x) :+ one(x); reg(x) :+ reg(x), !one(_); a(x) :+ a(x), !one(_); reg(x) :+ top(x), a(x)',
+    'two 0 3, one 1',
+  ],
+  [
+    'a relation is joined with its stable view',
+    'c(x, y) :- two(y, x); persist c(x, y) until end(x); out@o(y, x) :~ c(x, x), stable c(y, y), y <= x, other(o)',
+    'two 2 2, end 2',
+  ],
+  [
+    'what is only negated has a variable of its own',
+    'a(x) :- one(x); persist a; b(x, y) :- two(x, y); persist b(x, y) until end(x); flag() :- b(z, _); d(x) :- a(x), !flag()',
+    'two 0 0, two 1 1, one 3, end 0',
+  ],
+])('%s', (_, clauses, given) => {
+  const inputs = given.split(', ').map((message): ChannelInput => {
+    const [channel = '', ...fact] = message.split(' ');
+    return [channel, ...fact.map(Number)];
+  });
+  threeWays(roleWith(clauses.split('; ')), inputs);
 });

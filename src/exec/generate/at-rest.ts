@@ -31,3 +31,17 @@ export function conditionsAtRest(plan: RolePlan): readonly number[] {
   );
   return [...new Set(read)];
 }
+
+/** Clauses that may say at rest what the next tick has of the slot. */
+export function carriersOf(plan: RolePlan, slot: number): readonly ClausePlan[] {
+  const ofState = plan.clauses.filter(
+    ({ clause, strategy }) => clause.kind === 'next' && strategy !== 'event',
+  );
+  return [...ofState, ...clausesAtRest(plan, 'next')].filter((each) => each.slot === slot);
+}
+
+/** How many goals of the clause read the slot or its stable view, which changes with it. */
+export function goalsAbout({ layout }: RolePlan, { goals }: ClausePlan, slot: number): number {
+  const slots = [slot, layout.stable.get(slot)];
+  return goals.filter((goal) => 'slot' in goal && slots.includes(goal.slot)).length;
+}

@@ -65,9 +65,7 @@ function sharedColumns(
     const arg = goal.args[column];
     return arg?.kind === 'variable' && others.has(arg.name);
   });
-  const { isEvent, groups } = join.tableOf(goal.slot).options;
-  const isFound = groups === null || groups.columns.every((column) => columns.includes(column));
-  return isFound && !isEvent ? columns : [];
+  return join.tableOf(goal.slot).options.isEvent ? [] : columns;
 }
 
 /** Binds these columns of `e`; of several changes that have the same there, the first speaks for all. */

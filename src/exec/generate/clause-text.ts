@@ -3,7 +3,7 @@ import { defined } from '../../base/assert.ts';
 import { printClause } from '../../ir/print-clause.ts';
 import { changeWriter, ranked } from './change-text.ts';
 import type { ClausePlan } from './clause-plan.ts';
-import { countAll } from './count-text.ts';
+import { countAll, countFunctions, countsOnDemand } from './count-text.ts';
 import { always } from './dirty-text.ts';
 import { typeUnder } from './expression-text.ts';
 import { flushText, groupCall, groupText } from './group-text.ts';
@@ -97,7 +97,8 @@ export function activeText(
       ? plan.overs.map((over) => over.slot)
       : plan.goals.flatMap((goal) => (goal.kind === 'match' ? [goal.slot] : []));
   const tables = [...new Set(slots)].map((slot) => {
-    const { isFilled } = context.join.tableOf(slot);
+    const votes = context.join.tableOf(slot).options.groups?.votes;
+    const { isFilled } = context.join.tableOf(votes?.slot ?? slot);
     const when = coming(slot);
     return when === undefined ? isFilled : `(${isFilled} || ${when})`;
   });
@@ -219,6 +220,9 @@ function deltaClause(context: ModuleContext, plan: ClausePlan): ClauseText {
 /** An aggregate that keeps its groups: rows come and go, and groups that changed have new heads. */
 function groupClause(context: ModuleContext, plan: ClausePlan): ClauseText {
   const { index } = plan;
+  const { groups } = targetOf(context, plan).options;
+  const counts = groups === null ? [] : countFunctions(context, plan, groups);
+  if (countsOnDemand(context, plan)) return { declared: counts, run: [], wipe: [] };
   const kind = groupKind(context, plan);
   if (kind !== null) {
     const rows = deltaFunctions(context, plan, (writer) => {
@@ -227,7 +231,7 @@ function groupClause(context: ModuleContext, plan: ClausePlan): ClauseText {
     });
     const flush = flushText(plan, kind);
     return {
-      declared: [...groupText(context, plan, kind), ...rows.declared],
+      declared: [...groupText(context, plan, kind), ...counts, ...rows.declared],
       run: [
         ...rows.run,
         ...(flush === null ? [] : [guarded(plan, flush.condition, flush.statement)]),

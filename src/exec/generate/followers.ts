@@ -6,17 +6,20 @@
 import { defined } from '../../base/assert.ts';
 import type { Goal } from '../goal.ts';
 import { isTotal, totalFunctions } from '../total.ts';
-import { clausesAtRest, isFleeting } from './at-rest.ts';
+import { carriersOf, clausesAtRest, goalsAbout, isFleeting } from './at-rest.ts';
 import { testsOf } from './bounds.ts';
+import { calm, calmTogether, eachOnce } from './calm-text.ts';
 import { changeWriter, ranked } from './change-text.ts';
 import type { ClausePlan } from './clause-plan.ts';
 import { activeText, type Coming, emitRows, functionName } from './clause-text.ts';
+import { countsOnDemand } from './count-text.ts';
 import { flushText, groupCall } from './group-text.ts';
 import type { JoinWriter } from './join-text.ts';
 import { groupKind, keepsGroups } from './kept-groups.ts';
 import { type ModuleContext, supportOf } from './module-context.ts';
-import { carriedGoal, ownRecord } from './own-goal.ts';
-import { linked, made, same, unlinked } from './record-text.ts';
+import { carriedGoal, ownGoal, ownRecord } from './own-goal.ts';
+import { isReplaced } from './passing.ts';
+import { linked, made, released, replaceFunction, same } from './record-text.ts';
 import { becomesTrue, isKnownFromState } from './send-text.ts';
 import type { Table } from './table.ts';
 import { block, type Lines, list, range } from './text.ts';
@@ -43,11 +46,29 @@ export class Followers {
       ({ clause, slot: head, strategy }) =>
         head !== slot || clause.kind !== 'now' || strategy === 'event',
     );
+    // Facts come and go one by one: whether one is carried must not hang on the others.
+    const isApart = carriersOf(plan, slot).every(
+      (each) => goalsAbout(plan, each, slot) === (ownGoal(this.#context, each) === null ? 0 : 1),
+    );
     return (
+      isApart &&
       options.carry !== 'none' &&
       isOnlyCarried &&
       slots[slot]?.derived === slots[slot]?.holds &&
       !this.blocks(slot).includes('true')
+    );
+  }
+
+  /** Whether `replace_` may be called: all that follows from a fact of the slot would follow from any other one. */
+  canReplace(slot: number): boolean {
+    const { plan } = this.#context;
+    const carries = (clause: ClausePlan): boolean => clause.slot === slot && isReplaced(clause);
+    const isBlind = (goal: Goal): boolean =>
+      !('slot' in goal) || goal.slot !== slot || goal.args.every(({ kind }) => kind === 'wildcard');
+    return (
+      plan.passing.registers.has(slot) &&
+      !plan.layout.stable.has(slot) &&
+      this.#readers(slot).every((reader) => carries(reader) || reader.goals.every(isBlind))
     );
   }
 
@@ -59,8 +80,14 @@ export class Followers {
     const isTimed = plan.layout.sites.some(({ source }) => source === slot);
     if (isOther || isTimed || plan.isLattice[slot] === true) return ['true'];
     const isTotalFunction = totalFunctions(plan.program);
-    return this.#readers(slot).flatMap((reader) => {
-      if (reader.strategy === 'again') return [activeText(this.#context, reader, coming)];
+    const stable = plan.layout.stable.get(slot);
+    const readers = [
+      ...this.#readers(slot),
+      ...(stable === undefined ? [] : this.#readers(stable)),
+    ];
+    const withView: Coming = (each) => coming?.(each === stable ? slot : each);
+    return readers.flatMap((reader) => {
+      if (reader.strategy === 'again') return [activeText(this.#context, reader, withView)];
       const isRecursive = plan.units.some(
         (unit) => unit.recursive && unit.clauses.includes(reader),
       );
@@ -107,7 +134,8 @@ export class Followers {
         return [...text, ...(this.#isBound(slot) ? calmTogether(table) : calm(table))];
       }
       const fade = this.#fades(slot) ? this.#fade(slot, table) : [];
-      return [...text, ...this.#come(slot, table), ...this.#go(slot, table), ...fade];
+      const replace = this.canReplace(slot) ? replaceFunction(table) : [];
+      return [...text, ...this.#come(slot, table), ...this.#go(slot, table), ...replace, ...fade];
     });
   }
 
@@ -158,7 +186,11 @@ export class Followers {
 
   #readers(slot: number): readonly ClausePlan[] {
     return this.#context.plan.clauses.filter(
-      ({ reads, strategy }) => reads.includes(slot) && strategy !== 'event' && strategy !== 'view',
+      (plan) =>
+        plan.reads.includes(slot) &&
+        plan.strategy !== 'event' &&
+        plan.strategy !== 'view' &&
+        !countsOnDemand(this.#context, plan),
     );
   }
 
@@ -175,7 +207,9 @@ export class Followers {
         const name = functionName(reader, `one${at}`);
         const writer = changeWriter(this.#context, reader, at, 'one');
         declared.push(...block(`function ${name}(e)`, this.#found(reader, writer)));
-        calls.push(`if (${this.#othersFilled(reader, goal)}) ${name}(e);`);
+        // A fact that goes isn't carried on.
+        const holds = ownRecord(this.#context, reader, writer) === 'e' ? 'e.n === 1 && ' : '';
+        calls.push(`if (${holds}${this.#othersFilled(reader, goal)}) ${name}(e);`);
       }
       if (keepsGroups(reader)) calls.push(...this.#flush(reader));
     }
@@ -232,7 +266,7 @@ export class Followers {
     // The fact itself, which the clause carries on.
     if (ownRecord(context, reader, writer) === 'e') {
       const counted = `${this.#table(reader.slot).support('e', supportOf(context, reader))} += 1;`;
-      return ['if (e.n === 0) return;', ...writer.text([counted])];
+      return writer.text([counted]);
     }
     if (!keepsGroups(reader)) return emitRows(context, reader, writer, 'signed');
     const row = reader.head.row.map((expression) => writer.expression(expression));
@@ -264,9 +298,9 @@ export class Followers {
       ...made(table),
       ...linked(table),
       `r.n = 1; r.q = 1; Q_${id} += 1; F_${id} = T;`,
-      ...this.#flips(slot, table, 'come'),
       `follow_${id}(r);`,
       'r.o = 1;',
+      ...this.#flips(slot, table, 'come'),
       ...(isKept ? [] : [`if (!${willBeCarried(table, 'true')}) touch_${id}(r);`]),
       'return r;',
     ]);
@@ -280,11 +314,10 @@ export class Followers {
       // It is looked at again: nothing carries it.
       `if (r.l === T) { ${counts.map((field) => `r.${field} = 0;`).join(' ')} return; }`,
       `r.n = 0; r.q = 0; Q_${id} -= 1; F_${id} = T;`,
-      ...this.#flips(slot, table, 'go'),
       `follow_${id}(r);`,
       `r.o = 0; ${counts.map((field) => `r.${field} = 0;`).join(' ')}`,
-      ...unlinked(table),
-      ...(table.isPooled ? [`${table.blank} r.w = P_${id}; P_${id} = r;`] : []),
+      ...this.#flips(slot, table, 'go'),
+      ...released(table),
     ]);
   }
 
@@ -292,6 +325,7 @@ export class Followers {
     return this.#table(slot).options.carry === 'next' && !this.#registers.has(slot);
   }
 
+  /** The disk and the stable view follow once the change itself is followed: who joins the two sees one change at a time. */
   #flips(slot: number, table: Table, verb: 'come' | 'go'): Lines {
     const { plan } = this.#context;
     const stable = plan.layout.stable.get(slot);
@@ -346,54 +380,4 @@ export function maskedWords(
     const bits = tables.reduce((sum, { word, bit }) => (word === at ? sum | bit : sum), 0);
     return bits === 0 ? `${name}${at}` : `(${name}${at} & ~${bits})`;
   });
-}
-
-/** Decides what holds of a derived relation, and follows what changed. */
-function calm(table: Table): Lines {
-  const { id } = table;
-  const counts = table.supports.map((field) => `r.${field} === 0`);
-  return block(`function calm_${id}()`, [
-    ...eachOnce(table, [
-      `const n = ${table.supported(['t', 's'], null)} ? 1 : 0;`,
-      `if (n !== r.n) { r.n = n; F_${id} = T; follow_${id}(r); r.o = n; }`,
-      ...block(`if (${['n === 0', ...counts].join(' && ')})`, [
-        ...unlinked(table),
-        ...(table.isPooled ? [`${table.blank} r.w = P_${id}; P_${id} = r;`] : []),
-      ]),
-    ]),
-  ]);
-}
-
-/** As `calm`, for all changes at once. */
-function calmTogether(table: Table): Lines {
-  const { id } = table;
-  const counts = table.supports.map((field) => `r.${field} === 0`);
-  return block(`function calm_${id}()`, [
-    ...eachOnce(table, [
-      `r.n = ${table.supported(['t', 's'], null)} ? 1 : 0;`,
-      // A record that is listed is looked at below.
-      table.listChange('r'),
-    ]),
-    `F_${id} = T; follow_${id}();`,
-    `next = E_${id}; E_${id} = null; ET_${id} = null;`,
-    ...block('while (next !== null)', [
-      'const r = next; next = r.v; r.v = null; r.o = r.n;',
-      ...block(`if (${['r.n === 0', ...counts].join(' && ')})`, [
-        ...unlinked(table),
-        ...(table.isPooled ? [`${table.blank} r.w = P_${id}; P_${id} = r;`] : []),
-      ]),
-    ]),
-  ]);
-}
-
-/** A loop over the touched records, which aren't any more. */
-export function eachOnce(table: Table, body: Lines): Lines {
-  const { id, word, bit } = table;
-  return [
-    `let next = L_${id}; L_${id} = null; LT_${id} = null; D${word} &= ~${bit};`,
-    ...block('while (next !== null)', [
-      'const r = next; next = r.w; r.w = null; r.l = 0;',
-      ...body,
-    ]),
-  ];
 }

@@ -11,8 +11,10 @@ import {
   type ExpressionContext,
   equalText,
   expressionText,
+  isName,
   typeUnder,
 } from './expression-text.ts';
+import { countedFact } from './group-table.ts';
 import { soughtColumns } from './readings.ts';
 import type { Table } from './table.ts';
 import { block, identifier, type Lines } from './text.ts';
@@ -53,6 +55,8 @@ export interface OrderedGoal {
 /** Part of a text: lines as they are, or a block that holds all that follows. */
 type Piece =
   | { readonly kind: 'lines'; readonly lines: Lines }
+  /** Reads a column, if anything that follows wants it. */
+  | { readonly kind: 'column'; readonly name: string; readonly text: string }
   | { readonly kind: 'open'; readonly head: string };
 
 type AbsentGoal = Extract<Goal, { readonly kind: 'absent' }>;
@@ -116,8 +120,10 @@ export class JoinWriter {
   }
 
   bind(name: string, text: string, type: Type | null): void {
-    const its = this.fresh(`v_${name}`);
-    this.line(`const ${its} = ${text};`);
+    // What has a name keeps it, so that equal values are known by their texts.
+    const its = /^\w+$/.test(text) ? text : this.fresh(`v_${name}`);
+    if (its !== text && isName(text)) this.#pieces.push({ kind: 'column', name: its, text });
+    else if (its !== text) this.line(`const ${its} = ${text};`);
     this.#texts.set(name, its);
     if (type !== null) this.#types.set(name, type);
   }
@@ -134,10 +140,10 @@ export class JoinWriter {
         this.#bindGoal(goal.variable, goal.value);
         break;
       case 'match':
-        this.#match(goal.slot, goal.args, mode);
+        this.#match(goal.slot, goal.args, this.#seen(goal, mode));
         break;
       case 'absent':
-        this.#absent(goal, mode);
+        this.#absent(goal, this.#seen(goal, mode));
         break;
     }
   }
@@ -175,9 +181,18 @@ export class JoinWriter {
   text(found: Lines): Lines {
     let inner = found;
     for (const piece of this.#pieces.toReversed()) {
-      inner = piece.kind === 'lines' ? piece.lines.concat(inner) : block(piece.head, inner);
+      if (piece.kind === 'open') inner = block(piece.head, inner);
+      else if (piece.kind === 'lines') inner = piece.lines.concat(inner);
+      else if (inner.some((line) => line.includes(piece.name)))
+        inner = [`const ${piece.name} = ${piece.text};`, ...inner];
     }
     return inner;
+  }
+
+  /** A count that is only asked for has no records to look at. */
+  #seen({ slot, args }: MatchGoal | AbsentGoal, mode: Mode): Mode {
+    const table = this.#context.tableOf(slot);
+    return mode === 'n' && !table.isSeekable ? countedFact(this, table, args) : mode;
   }
 
   #bindGoal(name: string, value: Expression): void {
@@ -197,7 +212,7 @@ export class JoinWriter {
     const record = this.fresh('r');
     this.records.set(args, record);
     const { columns, values } = this.#known(args, this.bound, table.options.isEvent);
-    if (columns.length === table.arity && table.isSeekable) {
+    if (columns.length === table.arity) {
       this.line(`const ${record} = ${table.seek}(${values.join(', ')});`);
       this.open(`if (${[`${record} !== null`, ...table.holds(record, mode)].join(' && ')})`);
       return;
@@ -206,7 +221,7 @@ export class JoinWriter {
     const isNear = moved !== null && moved.args === args && columns.length === 0;
     const { head, test } = isNear
       ? this.#near(moved, table, record)
-      : table.probe(record, columns, values);
+      : table.probeAll(record, columns, values);
     this.open(head);
     this.#countStep();
     const tests = [...table.holds(record, mode), ...test];
@@ -221,7 +236,8 @@ export class JoinWriter {
   /** Where as many bounds came as went, facts beyond all of them are on the side where they were. */
   #near({ between, column }: Moved, table: Table, record: string): ReturnType<Table['probe']> {
     for (const text of between) this.line(text);
-    this.line(`const isNear = count === 0 && high - low < N_${table.id};`);
+    // Chains are side by side in memory and records aren't: several empty ones cost less than one record.
+    this.line(`const isNear = count === 0 && high - low < 8 * N_${table.id};`);
     const { head, test } = table.probeNear(record, column);
     return { head, test: [test] };
   }
@@ -251,7 +267,7 @@ export class JoinWriter {
     const table = this.#context.tableOf(goal.slot);
     const record = this.fresh('r');
     const { columns, values } = this.#known(goal.args, this.bound);
-    if (columns.length === table.arity && goal.tests.length === 0 && table.isSeekable) {
+    if (columns.length === table.arity && goal.tests.length === 0) {
       this.line(`const ${record} = ${table.seek}(${values.join(', ')});`);
       const holds = table.holds(record, mode).map((test) => `!(${test})`);
       this.open(`if (${[`${record} === null`, ...holds].join(' || ')})`);
@@ -332,7 +348,8 @@ export class JoinWriter {
       return;
     }
     if (isKnown(arg, this.bound)) {
-      this.open(`if (${equalText(type, value, this.expression(arg))})`);
+      const known = this.expression(arg);
+      if (known !== value) this.open(`if (${equalText(type, value, known)})`);
       return;
     }
     invariant(arg.kind === 'tuple', 'orderGoals waits until an argument can be matched');

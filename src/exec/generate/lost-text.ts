@@ -3,11 +3,13 @@ import { defined } from '../../base/assert.ts';
 import { type Expression, substitute, variable, variablesOf } from '../../ir/expression.ts';
 import { printClause } from '../../ir/print-clause.ts';
 import { type Goal, orderGoals } from '../goal.ts';
-import { isFleeting } from './at-rest.ts';
+import { carriersOf, isFleeting } from './at-rest.ts';
 import { boundOf } from './bounds.ts';
 import type { ClausePlan } from './clause-plan.ts';
 import { type Brought, JoinWriter } from './join-text.ts';
 import type { ModuleContext } from './module-context.ts';
+import { ownGoal } from './own-goal.ts';
+import { solutionsDiffer } from './solutions.ts';
 import { comment, indent, type Lines } from './text.ts';
 
 type AbsentGoal = Extract<Goal, { readonly kind: 'absent' }>;
@@ -24,16 +26,31 @@ export interface Loss {
   readonly isReplaced: string;
 }
 
+/**
+ * Whether `lostText` can tell what the clause loses. It carries each fact in one way, and no other clause carries that fact on for
+ * being there; so a count says whether anything else speaks for it.
+ */
+export function knowsLosses(context: ModuleContext, plan: ClausePlan): boolean {
+  const isAlone = carriersOf(context.plan, plan.slot).every(
+    (each) => each === plan || ownGoal(context, each) === null,
+  );
+  return isAlone && solutionsDiffer(plan);
+}
+
 /** Some clause counts what is carried of the slot: several may carry one fact. */
-export function isCounted({ plan }: ModuleContext, slot: number): boolean {
+function isCounted({ plan }: ModuleContext, slot: number): boolean {
   return plan.clauses.some(
     ({ clause, slot: head, strategy }) =>
       clause.kind === 'next' && head === slot && strategy === 'delta',
   );
 }
 
-/** Takes away the facts that only this clause carried; `stays`: records of facts that begin to be carried. */
-export function lostText(context: ModuleContext, loss: Loss, stays: readonly string[]): Lines {
+/** Finds the facts that only this clause carried; `lose` is the statement for the record of each. */
+export function lostText(
+  context: ModuleContext,
+  loss: Loss,
+  lose: (record: string) => string,
+): Lines {
   const { plan, own, denied, brought, before, isReplaced } = loss;
   const table = context.join.tableOf(plan.slot);
   // It is too late to stop.
@@ -52,7 +69,8 @@ export function lostText(context: ModuleContext, loss: Loss, stays: readonly str
     writer.moved = { ...bound, between };
   }
   const goals = [...tests, ...others];
-  const isSmall = (slot: number): boolean => context.plan.isSmall[slot] === true;
+  // Its own facts are all that is searched, the others are looked up: a fact that goes may make their tables grow, and move records.
+  const isSmall = (slot: number): boolean => slot === plan.slot;
   for (const at of orderGoals(goals, { bound: writer.bound, first: null, isSmall })) {
     const goal = defined(goals[at], 'a goal');
     if (goal.kind === 'absent' && isFleeting(context.plan, goal.slot)) continue;
@@ -62,8 +80,7 @@ export function lostText(context: ModuleContext, loss: Loss, stays: readonly str
   const alone = isCounted(context, plan.slot)
     ? `${table.support(record, 'k')} === ${plan.strategy === 'delta' ? 1 : 0}`
     : 'true';
-  const conditions = [alone, ...stays.map((come) => `${record} !== ${come}`)];
-  const text = writer.text([`if (${conditions.join(' && ')}) go_${table.id}(${record});`]);
+  const text = writer.text([`if (${alone}) ${lose(record)}`]);
   return [...comment(printClause(plan.clause)), '{', ...indent(text), '}'];
 }
 

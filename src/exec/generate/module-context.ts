@@ -14,6 +14,7 @@ import { solutionsDiffer } from './solutions.ts';
 import { Table } from './table.ts';
 import type { Carry } from './table-options.ts';
 import { type Lines, list, literal } from './text.ts';
+import { isLog } from './walk-text.ts';
 
 /** The tables of a slot. */
 export interface SlotTables {
@@ -61,6 +62,7 @@ export function makeContext(plan: RolePlan, limits: ExecLimits, measure: boolean
       isRaw,
       groups,
       isRecursive,
+      isLog: extra.isLog ?? false,
       carry,
     });
   };
@@ -106,6 +108,7 @@ interface TableExtra {
   readonly isRaw: boolean;
   readonly groups: GroupsOfTable | null;
   readonly isRecursive: boolean;
+  readonly isLog: boolean;
 }
 
 type MakeTable = (title: string, slot: number, carry: Carry, extra?: Partial<TableExtra>) => Table;
@@ -139,7 +142,7 @@ function slotTables(plan: RolePlan, slot: number, make: MakeTable): SlotTables {
   const isRaw = mayRepeat && isWalkedOver(plan, slot);
   const groups = groupsOf(plan, slot);
   const extra = { isEvent, mayRepeat, isRaw, groups, isRecursive, keyColumns };
-  const table = make(name, slot, carry, extra);
+  const table = make(name, slot, carry, { ...extra, isLog: !isRecursive && isLog(plan, slot) });
   return { holds: table, derived: table, nextDerived: table, nextHolds: table };
 }
 

@@ -5,6 +5,7 @@
  */
 import { defined } from '../../base/assert.ts';
 import { clauseText, type ClauseText as Part } from './clause-text.ts';
+import { countsOnDemand } from './count-text.ts';
 import { behindBits, dirtyWords, wordCount } from './dirty-text.ts';
 import { diskFunctions } from './disk-text.ts';
 import { groupClass } from './group-text.ts';
@@ -19,6 +20,7 @@ import { orderText, outFunctions, sendParts } from './send-text.ts';
 import type { Table } from './table.ts';
 import { block, comment, factOf, indent, type Lines, literal, range } from './text.ts';
 import { willBeCarried } from './turn-text.ts';
+import { walkFunctions } from './walk-text.ts';
 
 const stateOfTicks: Lines = [
   'let T = 0, AT = -1, FIRST = true, CHANGED = false, FLUSHED = false, OUT = [];',
@@ -47,17 +49,17 @@ export function moduleText(context: ModuleContext): string {
     ...nextParts(context),
   ];
   const sites = siteTexts(context);
-  const handles = handleTexts(
-    context,
-    sites.map((site) => site.table),
-  );
+  const timers = sites.map((site) => site.table);
+  const handles = handleTexts(context, timers);
   const reactions = reactionsText(context);
   const given = giveText(context);
   const tables = allTables(context);
-  const declared = parts.flatMap((part) => part.declared);
-  const grouped = context.plan.clauses.filter(keepsGroups);
+  const withTimers = [...tables, ...timers];
+  const grouped = context.plan.clauses.filter(
+    (each) => keepsGroups(each) && !countsOnDemand(context, each),
+  );
   const sizes = [
-    ...[...tables, ...sites.map((site) => site.table)].map((table) => `N_${table.id}`),
+    ...withTimers.map((table) => `N_${table.id}`),
     ...grouped.map((each) =>
       hasRecords(each) ? `size_${each.index}()` : `GROUPS[${each.index}].size`,
     ),
@@ -67,19 +69,20 @@ export function moduleText(context: ModuleContext): string {
   const phases = inPhases(behindBits(run, tables, merged));
   const body: Lines = [
     ...stateOfTicks,
-    ...dirtyWords([...tables, ...sites.map((site) => site.table)]),
+    ...dirtyWords(withTimers),
     ...context.functions.texts,
     ...reactions.declared(),
     ...tables.flatMap((table) => table.text()),
     ...sites.flatMap((site) => site.declared),
+    ...walkFunctions(tables),
     ...outFunctions(context),
     ...diskFunctions(context),
     ...flipFunctions(context),
-    ...declared,
+    ...parts.flatMap((part) => part.declared),
     ...phases.declared,
     ...beginFunction(tables),
     ...given,
-    ...reactions.react([...tables, ...sites.map((site) => site.table)]),
+    ...reactions.react(withTimers),
     ...block('function run()', [...phases.run, 'AT = -1;']),
     ...endFunction(
       context,
@@ -104,12 +107,17 @@ export function moduleText(context: ModuleContext): string {
     '};',
   ];
   const classes = [
-    ...[...tables, ...sites.map((site) => site.table)].flatMap((table) => table.classText()),
+    ...withTimers.flatMap((table) => table.classText()),
     ...grouped.flatMap((plan) => {
       const kind = groupKind(context, plan);
       return kind === null ? [] : groupClass(plan, kind);
     }),
   ];
+  return wrapped(context, classes, body);
+}
+
+/** The classes, and the function that makes a machine. */
+function wrapped(context: ModuleContext, classes: Lines, body: Lines): string {
   return [
     "'use strict';",
     ...comment(`role ${context.plan.role.name}`),
@@ -160,7 +168,7 @@ function mergePart(context: ModuleContext, slot: number, from: Table, to: Table)
   const each = from.probe('r', keys, values);
   const old = to.probe('v', keys, values);
   const columns = range(to.arity);
-  const same = columns.map((column) => to.equal(column, `old.c${column}`, `f[${column}]`));
+  const same = columns.map((column) => to.equal('old', column, `f[${column}]`));
   const name = `merge_${to.id}`;
   return {
     declared: block(`function ${name}()`, [
@@ -326,6 +334,7 @@ function beginFunction(tables: readonly Table[]): Lines {
       : `if (${table.isChanged}${table.isPooled ? ` || FR_${table.id} !== null` : ''}) forget_changes_${table.id}();`,
   );
   return block('function begin()', [
+    'compact();',
     'if (BEGUN) { BEGUN = false; resume(); return; }',
     'T += 1; CHANGED = false; FLUSHED = false; OUT = []; SINCE = 0; OLDER = CHANGES; CHANGES = NOTHING;',
     'SENT = NOTHING; SAID = NOTHING; if (ALSO.length !== 0) ALSO = [];',

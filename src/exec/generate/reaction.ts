@@ -8,25 +8,21 @@ import { printClause } from '../../ir/print-clause.ts';
 import { type Goal, orderGoals } from '../goal.ts';
 import { isFleeting } from './at-rest.ts';
 import type { ClausePlan } from './clause-plan.ts';
-import { activeText, comingOf } from './clause-text.ts';
+import { activeText } from './clause-text.ts';
 import { Extrema } from './extrema.ts';
 import type { Followers } from './followers.ts';
+import { countedFact } from './group-table.ts';
 import { groupColumns } from './group-text.ts';
 import { type Brought, clauseFunction, JoinWriter, type Mode } from './join-text.ts';
 import { hasRecords } from './kept-groups.ts';
-import { isCounted, type Loss, lostText } from './lost-text.ts';
+import { giveUp, Locals } from './locals.ts';
+import { knowsLosses, type Loss } from './lost-text.ts';
 import { type ModuleContext, sendText } from './module-context.ts';
 import { ownGoal } from './own-goal.ts';
-import { isKnownFromState } from './send-text.ts';
+import { type Change, endText } from './reaction-end.ts';
+import { isKnownFromState, soleSend } from './send-text.ts';
 import { countsSolutions, solutionsDiffer } from './solutions.ts';
 import { comment, identifier, indent, type Lines, range } from './text.ts';
-
-/** A fact that the next tick begins with, as `Brought` is one of this tick. */
-interface Change extends Brought {
-  readonly slot: number;
-}
-
-const giveUp = 'return false;';
 
 export class Reaction {
   readonly #context: ModuleContext;
@@ -34,20 +30,23 @@ export class Reaction {
   readonly #slot: number;
   /** By slot: what this tick has beside the state. */
   readonly #brought = new Map<number, Brought>();
-  /** By slot of an aggregate: the group or record in whose place the brought fact is in this tick. */
+  /** By slot of an extremum: the record in whose place the brought fact is in this tick. */
   readonly #replaced = new Map<number, string>();
   readonly #extrema: Extrema;
-  readonly #variables: string[] = [];
+  readonly #parameters: readonly string[];
+  readonly #locals: Locals;
   readonly #lines: string[] = [];
   readonly #comes: Change[] = [];
-  /** By slot: facts that aren't carried on. */
-  readonly #losses = new Map<number, readonly Loss[]>();
+  readonly #losses: Loss[] = [];
 
   constructor(context: ModuleContext, followers: Followers, slot: number) {
     this.#context = context;
     this.#extrema = new Extrema(context);
     this.#followers = followers;
     this.#slot = slot;
+    const arity = context.plan.layout.columns[slot]?.length ?? 0;
+    this.#parameters = range(arity).map((column) => `c${column}`);
+    this.#locals = new Locals(this.#parameters);
   }
 
   /** The name of the function. */
@@ -57,25 +56,29 @@ export class Reaction {
 
   text(): Lines {
     const { plan } = this.#context;
-    const arity = plan.layout.columns[this.#slot]?.length ?? 0;
-    const columns = range(arity).map((column) => `c${column}`);
-    this.#brought.set(this.#slot, { when: 'true', values: columns });
+    this.#brought.set(this.#slot, { when: 'true', values: this.#parameters });
     for (const unit of plan.units) {
       for (const clause of unit.clauses) {
         if (unit.recursive) this.#refuse(clause, ` && ${this.#active(clause)}`);
         else this.#derive(clause);
       }
-      for (const slot of unit.slots) this.#compare(slot);
+      for (const slot of unit.slots) {
+        const brought = this.#brought.get(slot);
+        if (brought !== undefined) this.#brought.set(slot, this.#locals.propagated(brought));
+        this.#compare(slot);
+      }
     }
-    const sends = plan.clauses.filter(({ clause }) => clause.kind === 'send');
+    const sends = plan.clauses.filter(
+      (each) => each.clause.kind === 'send' && this.#concerns(each),
+    );
     const next = plan.clauses.filter(({ clause }) => clause.kind === 'next');
     for (const clause of next) this.#carry(clause);
-    for (const clause of sends) this.#send(clause);
-    const variables = this.#variables.length === 0 ? [] : [`let ${this.#variables.join(', ')};`];
-    return clauseFunction(this.name, columns.join(', '), this.#context.join, [
-      ...variables,
+    for (const clause of sends) this.#send(clause, sends);
+    const comes = this.#comes.map((come) => ({ ...come, ...this.#locals.propagated(come) }));
+    return clauseFunction(this.name, this.#parameters.join(', '), this.#context.join, [
+      ...this.#locals.text,
       ...this.#lines,
-      ...this.#changes(),
+      ...endText(this.#context, this.#followers, { comes, losses: this.#losses }),
       'return true;',
     ]);
   }
@@ -130,7 +133,7 @@ export class Reaction {
   #lookUp(plan: ClausePlan): Lines {
     const found = this.#extrema.find(plan);
     if (found === null) return [];
-    this.#variables.push(...found.variables);
+    this.#locals.declare(...found.variables);
     this.#replaced.set(plan.slot, found.replaced);
     return found.lines;
   }
@@ -177,38 +180,23 @@ export class Reaction {
       });
     if (groups === null)
       return [`if (${found} !== null) ${giveUp}`, ...this.#bring(slot, values('1'))];
-    const group = identifier(`g_${this.#context.plan.layout.names[slot]}`, slot);
-    this.#variables.push(`${group} = null`);
-    this.#replaced.set(slot, group);
-    return [
-      `${group} = ${found};`,
-      ...this.#bring(slot, values(`(${group} === null ? 1 : ${group}.count + 1)`)),
-    ];
+    return this.#bring(slot, values(`count_${index}(${names.join(', ')}) + 1`));
   }
 
   #bring(slot: number, values: readonly string[]): Lines {
-    const { when, values: names } = this.#variablesOf(slot);
-    return this.#set(when, names, values);
-  }
-
-  #set(when: string, names: readonly string[], values: readonly string[]): Lines {
-    const sets = names.map((name, column) => `${name} = ${values[column]};`);
-    return [`if (${when}) ${giveUp}`, [`${when} = true;`, ...sets].join(' ')];
+    return this.#locals.set(this.#variablesOf(slot), values);
   }
 
   #variablesOf(slot: number): Brought {
     const there = this.#brought.get(slot);
     if (there !== undefined) return there;
     const { names, columns } = this.#context.plan.layout;
-    const brought = this.#declare(identifier(names[slot] ?? '', slot), columns[slot]?.length ?? 0);
+    const brought = this.#locals.fact(
+      identifier(names[slot] ?? '', slot),
+      columns[slot]?.length ?? 0,
+    );
     this.#brought.set(slot, brought);
     return brought;
-  }
-
-  #declare(name: string, arity: number): Brought {
-    const values = range(arity).map((column) => `b${column}_${name}`);
-    this.#variables.push(`b_${name} = false`, ...values.map((value) => `${value} = null`));
-    return { when: `b_${name}`, values };
   }
 
   /** What the state says already isn't brought. */
@@ -223,13 +211,13 @@ export class Reaction {
     if (brought === undefined || isFleeting(this.#context.plan, slot) || !table.isSeekable) return;
     const { when, values } = brought;
     this.#lines.push(
-      `if (${when}) { const r = ${table.seek}(${values.join(', ')}); if (r !== null && r.n === 1) ${when} = false; }`,
+      `if (${when} && ${table.isFilled}) { const r = ${table.seek}(${values.join(', ')}); if (r !== null && r.n === 1) ${when} = false; }`,
     );
   }
 
   /** The body around `found`, once for each way in which it can hold with what is brought. */
   #solutions(
-    plan: ClausePlan,
+    plan: Pick<ClausePlan, 'goals'>,
     found: (writer: JoinWriter) => Lines,
     isIdle: (modes: readonly Mode[]) => boolean = () => false,
   ): Lines {
@@ -255,8 +243,12 @@ export class Reaction {
   }
 
   #meet(writer: JoinWriter, goals: readonly Goal[], modes: readonly Mode[]): void {
+    // The group of a count is known in time if goals are in the order of whole ticks.
+    const isCounting = goals.some(
+      (goal) => 'slot' in goal && !this.#context.join.tableOf(goal.slot).isSeekable,
+    );
     const ofBrought = goals.flatMap((goal, at) =>
-      goal.kind === 'match' && typeof modes[at] === 'object' ? [goal.slot] : [],
+      !isCounting && goal.kind === 'match' && typeof modes[at] === 'object' ? [goal.slot] : [],
     );
     const isSmall = (slot: number): boolean =>
       ofBrought.includes(slot) ||
@@ -264,37 +256,52 @@ export class Reaction {
     for (const at of orderGoals(goals, { bound: writer.bound, first: null, isSmall })) {
       const goal = defined(goals[at], 'a goal');
       const mode = defined(modes[at], 'a goal has a mode');
-      if (goal.kind !== 'absent') writer.goal({ goal, mode });
-      else this.#deny(writer, goal);
-      const group = goal.kind === 'match' ? this.#replaced.get(goal.slot) : undefined;
-      if (goal.kind === 'match' && group !== undefined && mode === 'n') {
-        writer.open(`if (${writer.records.get(goal.args)} !== ${group})`);
-      }
+      if (goal.kind === 'absent') this.#deny(writer, goal);
+      else if (goal.kind === 'match' && mode === 'n') this.#meetState(writer, goal);
+      else writer.goal({ goal, mode });
     }
+  }
+
+  /** Facts of the state, but for one whose place is taken in this tick. */
+  #meetState(writer: JoinWriter, goal: Extract<Goal, { readonly kind: 'match' }>): void {
+    writer.goal({ goal, mode: this.#stateOf(writer, goal) });
+    const replaced = this.#replaced.get(goal.slot);
+    if (replaced !== undefined)
+      writer.open(`if (${writer.records.get(goal.args)} !== ${replaced})`);
+  }
+
+  #stateOf(writer: JoinWriter, { slot, args }: Extract<Goal, { readonly slot: number }>): Mode {
+    const table = this.#context.join.tableOf(slot);
+    return table.isSeekable ? 'n' : countedFact(writer, table, args, this.#brought.get(slot));
   }
 
   /** Neither the state has it nor the message brings it. */
   #deny(writer: JoinWriter, goal: Extract<Goal, { readonly kind: 'absent' }>): void {
-    const mode = this.#extrema.before(goal.slot) ?? 'n';
+    const mode = this.#extrema.before(goal.slot) ?? this.#stateOf(writer, goal);
     if (!isFleeting(this.#context.plan, goal.slot)) writer.goal({ goal, mode });
     const brought = this.#brought.get(goal.slot);
     if (brought !== undefined) writer.goal({ goal, mode: brought });
   }
 
-  #send(plan: ClausePlan): void {
-    if (!this.#concerns(plan)) return;
-    const isKnown = plan.strategy === 'event' || isKnownFromState(this.#context, plan);
+  /** `sends`: all clauses that may send in this tick. */
+  #send(plan: ClausePlan, sends: readonly ClausePlan[]): void {
     if (plan.strategy === 'again') this.#refuse(plan, ` && ${this.#active(plan)}`);
     else if (plan.strategy === 'delta' && this.#isDenied(plan)) this.#refuse(plan);
     else {
       this.#refuseMoved(plan);
-      const found = (writer: JoinWriter): Lines => {
-        if (!isKnown || plan.head.shape !== 'plain') return [giveUp];
-        const values = plan.head.row.map((expression) => writer.expression(expression));
-        return [sendText(this.#context, plan, solutionsDiffer(plan), values)];
-      };
-      this.#add(plan, this.#solutions(plan, found));
+      this.#add(plan, this.#messages(plan, sends));
     }
+  }
+
+  #messages(plan: ClausePlan, sends: readonly ClausePlan[]): Lines {
+    const isNew = plan.strategy === 'event' || isKnownFromState(this.#context, plan);
+    if (!isNew || plan.head.shape !== 'plain') return this.#solutions(plan, () => [giveUp]);
+    const sole = soleSend(this.#context, plan, sends);
+    if (sole !== null) return this.#solutions(sole, sole.found);
+    return this.#solutions(plan, (writer) => {
+      const values = plan.head.row.map((expression) => writer.expression(expression));
+      return [sendText(this.#context, plan, solutionsDiffer(plan), values)];
+    });
   }
 
   /** What the next tick begins with, and what it doesn't any more. */
@@ -326,10 +333,10 @@ export class Reaction {
     if (!this.#followers.canChange(slot)) return [giveUp];
     const name = identifier(`next_${this.#context.plan.layout.names[slot]}`, index);
     const there = this.#comes.find(({ when }) => when === `b_${name}`);
-    const change = there ?? { slot, ...this.#declare(name, plan.head.row.length) };
+    const change = there ?? { slot, ...this.#locals.fact(name, plan.head.row.length) };
     if (there === undefined) this.#comes.push(change);
     const values = plan.head.row.map((expression) => writer.expression(expression));
-    return this.#set(change.when, change.values, values);
+    return this.#locals.set(change, values);
   }
 
   /** Facts that the clause would carry on, were it not for what is brought. */
@@ -337,12 +344,10 @@ export class Reaction {
     const { slot } = plan;
     const table = this.#context.join.tableOf(slot);
     if (table.options.carry === 'persist') return;
-    // Two clauses that carry the same fact would each leave it to the other one.
-    const isCovered = isCounted(this.#context, slot) && this.#losses.has(slot);
     for (const denied of plan.goals) {
       const brought = denied.kind === 'absent' ? this.#brought.get(denied.slot) : undefined;
       if (denied.kind !== 'absent' || brought === undefined) continue;
-      if (isCovered || !this.#followers.canChange(slot)) {
+      if (!knowsLosses(this.#context, plan) || !this.#followers.canChange(slot)) {
         this.#add(plan, [`if (${brought.when}) ${giveUp}`]);
         continue;
       }
@@ -351,49 +356,14 @@ export class Reaction {
         plan,
         blocks.map((reason) => `if (${brought.when} && ${reason}) ${giveUp}`),
       );
-      const loss: Loss = {
+      this.#losses.push({
         plan,
         own,
         denied,
         brought,
         before: this.#extrema.before(denied.slot),
         isReplaced: `${this.#replaced.get(denied.slot)} !== null`,
-      };
-      this.#losses.set(slot, [...(this.#losses.get(slot) ?? []), loss]);
+      });
     }
-  }
-
-  /** The end of the tick, and all that follows from it. */
-  #changes(): Lines {
-    const slots = new Set([...this.#losses.keys(), ...this.#comes.map(({ slot }) => slot)]);
-    const blocked = this.#comes.flatMap(({ slot, when }) => {
-      const reasons = this.#followers.blocks(slot, comingOf(this.#comes));
-      return reasons.map((reason) => `if (${when} && ${reason}) ${giveUp}`);
-    });
-    const isNew = (slot: number): boolean => this.#comes.some((change) => change.slot === slot);
-    const ordered = [...slots].sort(
-      (a, b) =>
-        Number(isNew(a)) - Number(isNew(b)) ||
-        Number(!this.#losses.has(a)) - Number(!this.#losses.has(b)),
-    );
-    for (const slot of ordered) this.#followers.follow(slot);
-    const changes = ordered.flatMap((slot) => {
-      const { id } = this.#context.join.tableOf(slot);
-      const comes = this.#comes.flatMap((change, at) =>
-        change.slot === slot ? [{ ...change, name: `come${at}` }] : [],
-      );
-      const losses = this.#losses.get(slot) ?? [];
-      return [
-        ...comes.map(
-          ({ name, when, values }) =>
-            `const ${name} = ${when} ? come_${id}(${values.join(', ')}) : null;`,
-        ),
-        ...losses.flatMap((loss) => {
-          const stays = comes.map(({ name }) => name);
-          return lostText(this.#context, loss, stays);
-        }),
-      ];
-    });
-    return [...blocked, 'turnOver();', ...changes];
   }
 }

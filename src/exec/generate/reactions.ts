@@ -1,9 +1,10 @@
 /** `react(input)` of a module: the reactions to single messages (reaction.ts) and what they have in common. */
 import { defined } from '../../base/assert.ts';
 import { clausesAtRest, conditionsAtRest, isFleeting, registersAtRest } from './at-rest.ts';
+import { eachOnce } from './calm-text.ts';
 import type { ClausePlan } from './clause-plan.ts';
 import { wordCount } from './dirty-text.ts';
-import { eachOnce, Followers, maskedWords } from './followers.ts';
+import { Followers, maskedWords } from './followers.ts';
 import { clauseFunction, JoinWriter } from './join-text.ts';
 import { type ModuleContext, orderOf } from './module-context.ts';
 import { Reaction } from './reaction.ts';
@@ -30,6 +31,17 @@ const noReactions: ReactionsText = {
   declared: () => [],
   react: () => ['function react() {}', 'function endOfRun() { return 0; }', 'function resume() {}'],
 };
+
+const endOfRun: Lines = block('function endOfRun()', [
+  'if (TAKEN === 0) return 0;',
+  // What was sent for an input that was refused in the end is void.
+  'if (OUT.length > DONE) OUT.length = DONE;',
+  'if (ALSO.length !== 0) ALSO = [];',
+  'said(); SENT = OUT; OUT = SINCE === SENT.length ? [] : SENT.splice(SINCE); SINCE = 0;',
+  'if (CUT === -1) CUT = SENT.length;',
+  'OLDER = written();',
+  'return TAKEN;',
+]);
 
 export function reactionsText(context: ModuleContext): ReactionsText {
   const { layout } = context.plan;
@@ -83,6 +95,7 @@ export function reactionsText(context: ModuleContext): ReactionsText {
         ]),
         ...block('function rest()', followers.settled(words, reasons)),
         ...takeFunction(messages, timers),
+        // The engine doesn't know that flags are booleans: to ask whether one is true costs less than whether it counts as true.
         ...block('function react(inputs, from)', [
           'TAKEN = 0;',
           `if (FIRST || (${left.join(' | ')}) !== 0) return;`,
@@ -91,58 +104,37 @@ export function reactionsText(context: ModuleContext): ReactionsText {
             ...registers.map(({ table }) => `forget_${table.id}();`),
             ...(anew.length > 0 ? ['if (passes()) return;'] : []),
           ]),
-          'else { T += 1; OUT = []; SINCE = 0; }',
+          'else { compact(); T += 1; OUT = []; SINCE = 0; }',
           'CUT = -1;',
-          ...block('while (take(inputs[from + TAKEN]))', [
-            'TAKEN += 1;',
-            'if (CUT === -1 && WROTE) CUT = SINCE;',
+          ...block('for (let at = from, end = inputs.length; take(inputs[at]) === true; )', [
+            'TAKEN = ++at - from;',
+            ...(layout.stable.size > 0 ? ['if (WROTE === true && CUT === -1) CUT = SINCE;'] : []),
             reasons.length > 0 ? 'rest();' : `if (${isTouched}) rest();`,
             ...orderText(context),
             'LATE = false; DONE = OUT.length;',
-            'if (BEGUN || from + TAKEN === inputs.length) return;',
+            'if (BEGUN === true || at === end) return;',
             'T += 1; SINCE = DONE;',
           ]),
         ]),
-        ...block('function endOfRun()', [
-          'if (TAKEN === 0) return 0;',
-          // What was sent for an input that was refused in the end is void.
-          'if (OUT.length > DONE) OUT.length = DONE;',
-          'if (ALSO.length !== 0) ALSO = [];',
-          'said(); SENT = OUT; OUT = SENT.splice(SINCE); SINCE = 0;',
-          'if (CUT === -1) CUT = SENT.length;',
-          'OLDER = written();',
-          'return TAKEN;',
-        ]),
+        ...endOfRun,
       ];
     },
   };
 }
 
-/** Takes one input. Most messages come in runs of one channel: its name is looked at once for each. */
+/** Takes one input. */
 function takeFunction(messages: readonly ReactionText[], timers: readonly ReactionText[]): Lines {
-  return [
-    'let CHANNEL = null, PLACE = -1;',
-    ...block('function placeOf(channel)', [
-      ...block('switch (channel)', [
-        ...messages.map(({ name }, place) => `case ${literal(name)}: return ${place};`),
-        'default: return -1;',
-      ]),
-    ]),
-    ...block('function take(input)', [
-      ...block("if (input.kind === 'message')", [
-        'const f = input.fact;',
-        'if (input.channel !== CHANNEL) { CHANNEL = input.channel; PLACE = placeOf(CHANNEL); }',
-        ...block('switch (PLACE)', [
-          ...messages.map(({ call }, place) => `case ${place}: return ${call};`),
-          'default: return false;',
-        ]),
-      ]),
-      ...block('switch (input.timer)', [
-        ...timers.map(({ name, call }) => `case ${literal(name)}: return ${call};`),
-        'default: return false;',
-      ]),
-    ]),
+  const cases = (texts: readonly ReactionText[]): Lines => [
+    ...texts.map(({ name, call }) => `case ${literal(name)}: return ${call};`),
+    'default: return false;',
   ];
+  return block('function take(input)', [
+    ...block("if (input.kind === 'message')", [
+      'const f = input.fact;',
+      ...block('switch (input.channel)', cases(messages)),
+    ]),
+    ...block('switch (input.timer)', cases(timers)),
+  ]);
 }
 
 /** Whether a clause that is run in each tick finds something in the state alone. */

@@ -1,15 +1,22 @@
 /** Records of a table: their class, the chains that find them, and how they come and go. */
 
-import type { Table } from './table.ts';
+import type { Index, Table } from './table.ts';
 import { betterHash, hashAgain, hashFunction } from './table-options.ts';
-import { block, type Lines, range } from './text.ts';
+import { block, type Lines, list, range } from './text.ts';
 
 export function recordClass(table: Table): Lines {
-  const links = table.indexes.flatMap(({ at, columns }) => [
+  // Most indexes that share chains never get their own. A record gets their links when it is first linked.
+  const inUse = table.indexes.filter(({ columns }) => !table.sharesChains(columns));
+  const links = inUse.flatMap(({ at, columns }) => [
     ...(columns.length > 0 ? [`this.h${at} = 0;`] : []),
     `this.x${at} = null; this.y${at} = null;`,
   ]);
-  const columns = range(table.arity).map((column) => `this.c${column} = c${column};`);
+  const tuples = range(table.arity)
+    .filter((column) => table.isSpread(column))
+    .map((column) => {
+      const items = table.fields(column, '').map(({ name }) => `this.${name}`);
+      return `get c${column}() { return ${list(items)}; }`;
+    });
   const state = table.options.isEvent
     ? 'this.n = 1; this.w = null;'
     : ['o', 'n', 'l', ...table.supports]
@@ -18,11 +25,12 @@ export function recordClass(table: Table): Lines {
         .join(' ');
   return block(`class R_${table.id}`, [
     ...block(`constructor(${withHash(table)})`, [
-      ...columns,
+      'this.x = null;',
+      filled(table, 'this'),
       state,
-      'this.h = h; this.x = null;',
       ...links,
     ]),
+    ...tuples,
   ]);
 }
 
@@ -79,17 +87,20 @@ function names(columns: readonly number[]): string {
 function find(table: Table): Lines {
   const { id, parameters, keyParameters } = table;
   const condition = same(table);
+  const first = `H_${id}[hash_${id}(${keyParameters}) & M_${id}]`;
   const touched = table.options.isEvent
     ? 'return r;'
     : `if (r.l !== T) { r.l = T; ${table.listTouched('r')} ${table.mark} } return r;`;
   return [
-    ...block(`function get_${id}(${parameters})`, [
-      ...block(
-        `for (let r = H_${id}[hash_${id}(${keyParameters}) & M_${id}]; r !== null; r = r.x)`,
-        [`if (${condition}) return r;`],
-      ),
-      'return null;',
-    ]),
+    ...block(
+      `function get_${id}(${parameters})`,
+      table.arity === 0
+        ? [`return ${first};`]
+        : [
+            `for (let r = ${first}; r !== null; r = r.x) if (${condition}) return r;`,
+            'return null;',
+          ],
+    ),
     ...block(`function put_${id}(${parameters})`, [
       `const h = hash_${id}(${keyParameters});`,
       ...block(`for (let r = H_${id}[h & M_${id}]; r !== null; r = r.x)`, [
@@ -128,9 +139,7 @@ function count(table: Table): Lines {
 
 /** Says that record `r` is the fact that the parameters are. */
 export function same(table: Table): string {
-  const columns = range(table.arity).map((column) =>
-    table.equal(column, `r.c${column}`, `c${column}`),
-  );
+  const columns = range(table.arity).map((column) => table.equal('r', column, `c${column}`));
   return columns.length === 0 ? 'true' : columns.join(' && ');
 }
 
@@ -147,9 +156,13 @@ function add(table: Table): Lines {
 /** Puts record `r` with hash `h` into all chains. */
 export function linked(table: Table): Lines {
   const { id } = table;
+  return [...link(table, table.indexes), `if (++N_${id} > M_${id}) grow_${id}();`];
+}
+
+function link({ id }: Table, indexes: readonly Index[]): Lines {
   return [
     `const at = h & M_${id}; r.x = H_${id}[at]; H_${id}[at] = r;`,
-    ...table.indexes.flatMap(({ at, columns }) =>
+    ...inEach(indexes, ({ at, columns }) =>
       columns.length === 0
         ? [
             `if (Z${at}_${id} === null) H${at}_${id} = r; else { Z${at}_${id}.x${at} = r; r.y${at} = Z${at}_${id}; }`,
@@ -157,8 +170,34 @@ export function linked(table: Table): Lines {
           ]
         : [`r.h${at} = hash_${id}_x${at}(${names(columns)});`, `link${at}_${id}(r);`],
     ),
-    `if (++N_${id} > M_${id}) grow_${id}();`,
   ];
+}
+
+/** Statements for each index that record `r` belongs in. */
+function inEach(indexes: readonly Index[], text: (index: Index) => Lines): Lines {
+  return indexes.flatMap((index) =>
+    index.has === null ? text(index) : block(`if (${index.has})`, text(index)),
+  );
+}
+
+/** `replace_id(r, ..)` makes a record say another fact, which has none; what supports it stays. */
+export function replaceFunction(table: Table): Lines {
+  const { id, parameters, keyParameters } = table;
+  return block(`function replace_${id}(r, ${parameters})`, [
+    ...unlink(table, hashed(table)),
+    `const h = hash_${id}(${keyParameters});`,
+    `${filled(table)} F_${id} = T;`,
+    ...link(table, hashed(table)),
+  ]);
+}
+
+/** Gives a record the hash `h` and the parameters. */
+function filled(table: Table, record = 'r'): string {
+  const fields = range(table.arity).flatMap((column) => table.fields(column, `c${column}`));
+  return [
+    `${record}.h = h;`,
+    ...fields.map(({ name, value }) => `${record}.${name} = ${value};`),
+  ].join(' ');
 }
 
 /** Record `r`, new or used again. What waits for use has nothing that supports it. */
@@ -166,14 +205,13 @@ export function made(table: Table): Lines {
   const { id } = table;
   const fresh = `new R_${id}(${withHash(table)})`;
   if (!table.isPooled) return [`const r = ${fresh};`];
-  const columns = range(table.arity).map((column) => `r.c${column} = c${column};`);
   const lists = table.indexes.flatMap(({ at, columns: its }) =>
     its.length === 0 ? [`r.x${at} = null; r.y${at} = null;`] : [],
   );
   return [
     `let r = P_${id};`,
     `if (r === null) r = ${fresh};`,
-    `else { P_${id} = r.w; r.w = null; r.h = h; ${[...columns, ...lists].join(' ')} }`,
+    `else { P_${id} = r.w; r.w = null; ${[filled(table), ...lists].join(' ')} }`,
   ];
 }
 
@@ -200,16 +238,19 @@ function resize(table: Table): Lines {
         ...block('while (head !== null)', [
           'const r = head; head = r.x;',
           ...hashAgain(id, hashes, 'h', valuesOf(options.keyColumns)),
-          ...indexes.flatMap(({ at, columns }) =>
-            hashAgain(`${id}_x${at}`, table.hashes(columns), `h${at}`, valuesOf(columns)),
-          ),
           `const at = r.h & M_${id}; r.x = H_${id}[at]; H_${id}[at] = r;`,
-          ...indexes.map(({ at }) => `link${at}_${id}(r);`),
+          ...inEach(indexes, ({ at, columns }) => [
+            `r.h${at} = hash_${id}_x${at}(${valuesOf(columns)}); link${at}_${id}(r);`,
+          ]),
         ]),
       ]),
     ]),
     ...block(`function grow_${id}()`, [
       ...betterHash(id, hashes, `H_${id}`, 'x'),
+      // The first hash has failed those that shared it, too.
+      ...indexes
+        .filter(({ columns }) => table.sharesChains(columns) && table.hashes(columns).length > 1)
+        .map(({ at }) => `if (W_${id} !== 0 && W_${id}_x${at} === 0) W_${id}_x${at} = 1;`),
       ...indexes.flatMap(({ at, columns }) =>
         betterHash(`${id}_x${at}`, table.hashes(columns), `H${at}_${id}`, `x${at}`),
       ),
@@ -227,10 +268,19 @@ function free(table: Table): Lines {
   ]);
 }
 
+/** Record `r` is gone, and may be used again at once. */
+export function released(table: Table): Lines {
+  const { id, blank, isPooled } = table;
+  return [...unlinked(table), ...(isPooled ? [`${blank} r.w = P_${id}; P_${id} = r;`] : [])];
+}
+
 /** Takes record `r` out of all chains. */
-export function unlinked(table: Table): Lines {
-  const { id } = table;
-  const links = table.indexes.flatMap(({ at, columns }) => {
+function unlinked(table: Table): Lines {
+  return [...unlink(table, table.indexes), `N_${table.id} -= 1;`];
+}
+
+function unlink({ id }: Table, indexes: readonly Index[]): Lines {
+  const links = inEach(indexes, ({ at, columns }) => {
     const first =
       columns.length === 0
         ? `H${at}_${id} = r.x${at};`
@@ -242,10 +292,9 @@ export function unlinked(table: Table): Lines {
     ];
   });
   return [
-    `const at = r.h & M_${id};`,
-    `if (H_${id}[at] === r) H_${id}[at] = r.x;`,
-    `else { let p = H_${id}[at]; while (p.x !== r) p = p.x; p.x = r.x; }`,
+    `const from = r.h & M_${id};`,
+    `if (H_${id}[from] === r) H_${id}[from] = r.x;`,
+    `else { let p = H_${id}[from]; while (p.x !== r) p = p.x; p.x = r.x; }`,
     ...links,
-    `N_${id} -= 1;`,
   ];
 }

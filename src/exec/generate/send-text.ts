@@ -1,6 +1,9 @@
 /** Send clauses: what is sent when, and what is remembered so that it isn't sent again. */
 import { defined } from '../../base/assert.ts';
+import { variablesOf } from '../../ir/expression.ts';
 import { printClause } from '../../ir/print-clause.ts';
+import type { Goal } from '../goal.ts';
+import type { MatchGoal } from './bounds.ts';
 import type { ClausePlan } from './clause-plan.ts';
 import {
   type ClauseText,
@@ -14,6 +17,7 @@ import { type ModuleContext, sendText } from './module-context.ts';
 import { solutionsDiffer } from './solutions.ts';
 import type { Table } from './table.ts';
 import { block, comment, type Lines, list, literal, range } from './text.ts';
+import { namesIn } from './views.ts';
 
 export function sendParts(context: ModuleContext): readonly ClauseText[] {
   const sends = context.plan.clauses.filter(({ clause }) => clause.kind === 'send');
@@ -105,6 +109,52 @@ function knownSend(context: ModuleContext, plan: ClausePlan, held: Table): Claus
 }
 
 /**
+ * A clause that sends no fact twice, and is the only one of a tick's `sends` on its channel, puts its messages into the outbox as they
+ * are: the goals to join, and what to do with a solution. A broadcast makes its fact once and counts through the members. Null
+ * for any other clause.
+ */
+export function soleSend(
+  context: ModuleContext,
+  plan: ClausePlan,
+  sends: readonly ClausePlan[],
+): { readonly goals: readonly Goal[]; readonly found: (writer: JoinWriter) => Lines } | null {
+  const { id, head } = plan.clause;
+  const isAlone = sends.every(
+    (each) => each === plan || each.clause.head.relation !== head.relation,
+  );
+  if (!isAlone || !solutionsDiffer(plan)) return null;
+  const [destination, ...columns] = plan.head.row;
+  const members = broadcastOf(context, plan);
+  // Not `push`: after one outbox of another kind of array, the engine would call it for good instead of inlining it.
+  const push = `OUT[OUT.length] = { channel: ${literal(head.relation)}, destination, fact, clause: ${literal(id)} };`;
+  return {
+    goals: plan.goals.filter((goal) => goal !== members),
+    found: (writer) => {
+      const fact = `const fact = ${list(columns.map((column) => writer.expression(column)))};`;
+      if (members === null) {
+        const to = writer.expression(defined(destination, 'a message has a destination'));
+        return [`const destination = ${to};`, addressText('destination'), fact, push];
+      }
+      const count = `N_${context.join.tableOf(members.slot).id}`;
+      return [fact, `for (let destination = 0; destination < ${count}; destination++) ${push}`];
+    },
+  };
+}
+
+/** The goal that lists the members of a role, where each of them is sent the same. */
+function broadcastOf({ plan }: ModuleContext, { head, goals }: ClausePlan): MatchGoal | null {
+  const [to, ...columns] = head.row;
+  if (to?.kind !== 'variable' || columns.flatMap(variablesOf).includes(to.name)) return null;
+  const [goal, ...others] = goals.filter((each) => namesIn(each).includes(to.name));
+  if (goal?.kind !== 'match' || others.length > 0) return null;
+  return plan.layout.members.some(({ slot }) => slot === goal.slot) ? goal : null;
+}
+
+function addressText(name: string): string {
+  return `if (typeof ${name} !== 'number') noAddress();`;
+}
+
+/**
  * A message is sent once, whoever derives it. While one clause alone sends on a channel, and no fact twice, nothing is looked
  * up (`post`); the table is filled when another one sends in the same tick.
  */
@@ -115,7 +165,7 @@ export function outFunctions(context: ModuleContext): Lines {
     const message = `{ channel: ${literal(channel)}, destination: c0, fact, clause: CLAUSES[by] }`;
     const same = ['last !== null', ...columns.map((column, at) => `last[${at}] === ${column}`)];
     const again = ['m.destination', ...columns.map((_, at) => `m.fact[${at}]`)].join(', ');
-    const address = "if (typeof c0 !== 'number') noAddress();";
+    const address = addressText('c0');
     return [
       `let B_${id} = -1, BT_${id} = -1, O_${id} = null;`,
       // What goes to several members is one fact.

@@ -30,6 +30,8 @@ export interface TableOptions {
   readonly groups: GroupsOfTable | null;
   /** What holds of it is derived by a recursive unit. */
   readonly isRecursive: boolean;
+  /** See walk-text.ts. */
+  readonly isLog: boolean;
   readonly carry: Carry;
 }
 

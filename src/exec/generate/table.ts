@@ -9,8 +9,9 @@
  * of the module writes. `l` is the tick that touched it last: only touched records are looked at when the tick ends, and
  * those that nothing supports are freed. `d` is what disk-text.ts knows it by.
  */
-import { defined, invariant } from '../../base/assert.ts';
-import { equalText, isPrimitive } from './expression-text.ts';
+import { invariant } from '../../base/assert.ts';
+import type { Type } from '../../ir/type.ts';
+import { equalText, isFlat, isPrimitive } from './expression-text.ts';
 import { listClass, listText, rawText } from './list-text.ts';
 import { recordClass, recordText } from './record-text.ts';
 import { type Hashes, hashesOf, type TableOptions } from './table-options.ts';
@@ -27,6 +28,37 @@ const tests: Readonly<Record<Support, string>> = {
   u: 'r.u === T',
 };
 
+/** Chains beside that of the whole fact; without columns, one list. */
+export interface Index {
+  /** From 1 on. */
+  readonly at: number;
+  readonly columns: readonly number[];
+  /** Says that record `r` is in it; null where all are. */
+  readonly has: string | null;
+}
+
+interface Field {
+  readonly name: string;
+  readonly type: Type | null;
+  readonly value: string;
+}
+
+/** `head {` wants the body, `test` narrows. */
+interface Loop {
+  readonly head: string;
+  readonly test: readonly string[];
+}
+
+/** Texts of the first record, and of the one after the loop's. */
+interface Chain {
+  readonly first: string;
+  readonly next: string;
+}
+
+function loopOver(record: string, { first, next }: Chain): string {
+  return `for (let ${record} = ${first}; ${record} !== null; ${record} = ${next})`;
+}
+
 export class Table {
   readonly id: string;
   readonly options: TableOptions;
@@ -34,7 +66,7 @@ export class Table {
   /** Where its bit is among the tables that a tick has touched (dirty-text.ts). */
   readonly word: number;
   readonly bit: number;
-  readonly #indexes: (readonly number[])[] = [];
+  readonly #indexes: Index[] = [];
   #flips: Lines = [];
   readonly #supports = new Set<Support>();
   readonly #counts = new Set<Support>();
@@ -90,12 +122,32 @@ export class Table {
 
   /** Statements that make record `r` forget what it said, so that what waits for use keeps no text alive. */
   get blank(): string {
-    const columns = range(this.arity).filter(
-      (column) =>
-        !isPrimitive(this.options.types[column] ?? null) ||
-        this.options.types[column]?.kind === 'string',
-    );
-    return columns.map((column) => `r.c${column} = null;`).join(' ');
+    return range(this.arity)
+      .flatMap((column) => this.fields(column, ''))
+      .flatMap(({ name, type }) => {
+        if (type?.kind === 'string') return [`r.${name} = '';`];
+        return isPrimitive(type) ? [] : [`r.${name} = null;`];
+      })
+      .join(' ');
+  }
+
+  /**
+   * A tuple in a log is kept item by item, in the record, and made anew for who reads the column. As an array it would be two young
+   * objects that an old one points to, which the collector has to find and copy.
+   */
+  isSpread(column: number): boolean {
+    return this.options.isLog && isFlat(this.options.types[column] ?? null);
+  }
+
+  /** The fields of a record that keep the column, each with its part of `value`. */
+  fields(column: number, value: string): readonly Field[] {
+    const type = this.options.types[column] ?? null;
+    if (!this.isSpread(column) || !isFlat(type)) return [{ name: `c${column}`, type, value }];
+    return type.items.map((item, at) => ({
+      name: `c${column}_${at}`,
+      type: item,
+      value: `${value}[${at}]`,
+    }));
   }
 
   get isCarried(): boolean {
@@ -112,11 +164,20 @@ export class Table {
   }
 
   /** The number of the index on these columns, ascending; made when it is first asked for. */
-  index(columns: readonly number[]): number {
+  #index(columns: readonly number[], has: string | null): number {
     invariant(!this.options.isRaw, 'nothing looks up what is only walked over');
     const key = columns.join();
-    const found = this.#indexes.findIndex((each) => each.join() === key);
-    return found === -1 ? this.#indexes.push(columns) : found + 1;
+    const found = this.#indexes.find((each) => each.columns.join() === key && each.has === has);
+    return found?.at ?? this.#indexes.push({ at: this.#indexes.length + 1, columns, has });
+  }
+
+  /**
+   * These columns begin with the same hash as the whole fact, a slot for instance. Their chains would be its chains, so they
+   * have none of their own until it takes a better one.
+   */
+  sharesChains(columns: readonly number[]): boolean {
+    const [quickest, ...better] = this.hashes(this.options.keyColumns);
+    return !this.options.isEvent && better.length > 0 && this.hashes(columns)[0] === quickest;
   }
 
   /** The name of the function that finds the record of a fact. */
@@ -140,74 +201,80 @@ export class Table {
     this.#flips = flips;
   }
 
-  /** A loop over the records whose columns have these values: `head {` wants the body, `test` narrows. */
-  probe(
-    record: string,
-    columns: readonly number[],
-    values: readonly string[],
-  ): { readonly head: string; readonly test: readonly string[] } {
+  /** A loop over the records whose columns have these values. */
+  probe(record: string, columns: readonly number[], values: readonly string[]): Loop {
     if (columns.length === 0 && this.options.isEvent) {
       return { head: this.eachTouched(record), test: [] };
     }
-    const { first, next } = this.chain(columns, values);
-    const head = `for (let ${record} = ${first}; ${record} !== null; ${record} = ${record}.${next})`;
+    const head = loopOver(record, this.#chain(record, columns, values));
     return { head, test: this.#tests(record, columns, values) };
+  }
+
+  /** As `probe`, for who goes on to the end: the first record may take as long to find as all of them. */
+  probeAll(record: string, columns: readonly number[], values: readonly string[]): Loop {
+    if (columns.length > 0 || this.options.isEvent) return this.probe(record, columns, values);
+    return { head: loopOver(record, this.#all(record)), test: [] };
+  }
+
+  #all(record: string): Chain {
+    const { id, options } = this;
+    if (!options.isLog) return this.#chain(record, [], []);
+    return {
+      first: `walk_${id}()`,
+      next: `(${record}.x ?? from_${id}((${record}.h & M_${id}) + 1))`,
+    };
   }
 
   /** A loop over the records whose column is between `low` and `high`; over all of them unless `isNear`. */
   probeNear(record: string, column: number): { readonly head: string; readonly test: string } {
-    const all = this.chain([], []);
-    const near = this.chain([column], ['near']);
+    const all = this.#all(record);
+    const near = this.#chain(record, [column], ['near']);
     const first = `isNear ? ${near.first} : ${all.first}`;
-    const step = `isNear ? ${record}.${near.next} : ${record}.${all.next}`;
+    const next = `isNear ? ${near.next} : ${all.next}`;
     return {
-      head: `for (let near = isNear ? low : 0, last = isNear ? high : 0; near <= last; near++) for (let ${record} = ${first}; ${record} !== null; ${record} = ${step})`,
+      head: `for (let near = isNear ? low : 0, last = isNear ? high : 0; near <= last; near++) ${loopOver(record, { first, next })}`,
       test: `(!isNear || ${this.column(record, column)} === near)`,
     };
   }
 
-  /** The records that may have these values: where they begin, and the field that leads on. */
-  chain(
-    columns: readonly number[],
-    values: readonly string[],
-  ): { readonly first: string; readonly next: string } {
+  /** The records that may have these values. */
+  #chain(record: string, columns: readonly number[], values: readonly string[]): Chain {
     const { id } = this;
-    const { groups, keyColumns } = this.options;
-    if (groups !== null) {
-      const { index } = groups;
-      const its = groups.columns.map((column) => values[columns.indexOf(column)]).join(', ');
-      return { first: `CH_${index}[hash_group_${index}(${its}) & CM_${index}]`, next: 'x' };
-    }
+    const { keyColumns } = this.options;
     if (columns.length > 0 && columns.join() === keyColumns.join()) {
       // Facts are found by the hash of their key anyway.
       this.#isSought = true;
-      return { first: `H_${id}[hash_${id}(${values.join(', ')}) & M_${id}]`, next: 'x' };
+      return { first: `H_${id}[hash_${id}(${values.join(', ')}) & M_${id}]`, next: `${record}.x` };
     }
-    const at = this.index(columns);
-    const first =
-      columns.length === 0
-        ? `H${at}_${id}`
-        : `H${at}_${id}[hash_${id}_x${at}(${values.join(', ')}) & M_${id}]`;
-    return { first, next: `x${at}` };
+    const isFixed = values.every((value) => value === 'true' || value === 'false');
+    if (columns.length === 0 || (isFixed && !this.options.isEvent)) {
+      // Who asks for flags alone, and always for the same, gets a partial index: a list of the records that have them.
+      const at = this.#index([], this.#tests('r', columns, values).join(' && ') || null);
+      return { first: `H${at}_${id}`, next: `${record}.x${at}` };
+    }
+    const isShared = this.sharesChains(columns);
+    const at = this.#index(columns, isShared ? `W_${id} !== 0` : null);
+    const bucket = `[hash_${id}_x${at}(${values.join(', ')}) & M_${id}]`;
+    if (!isShared) return { first: `H${at}_${id}${bucket}`, next: `${record}.x${at}` };
+    return {
+      first: `(W_${id} === 0 ? H_${id} : H${at}_${id})${bucket}`,
+      next: `(W_${id} === 0 ? ${record}.x : ${record}.x${at})`,
+    };
   }
 
   #tests(record: string, columns: readonly number[], values: readonly string[]): readonly string[] {
-    return columns.map((column, place) =>
-      this.equal(column, this.column(record, column), values[place] ?? ''),
-    );
+    return columns.map((column, place) => this.equal(record, column, values[place] ?? ''));
   }
 
   /** Text of a column of a record. */
   column(record: string, column: number): string {
-    const { groups, isRaw } = this.options;
-    if (groups !== null) return `${record}.${defined(groups.fields[column], 'a column')}`;
+    const { isRaw } = this.options;
     return isRaw ? `${record}[${column}]` : `${record}.c${column}`;
   }
 
   /** Says that a record holds in this tick, or held in the last one; nothing of events, which do. */
   holds(record: string, mode: 'n' | 'o'): readonly string[] {
-    const { groups, isEvent } = this.options;
-    return (groups !== null || isEvent) && mode === 'n' ? [] : [`${record}.${mode} === 1`];
+    return this.options.isEvent && mode === 'n' ? [] : [`${record}.${mode} === 1`];
   }
 
   /** A loop over the records that this tick touched; all of them, of events. */
@@ -260,8 +327,11 @@ export class Table {
     return `if (E_${id} === null) E_${id} = ${record}; else ET_${id}.v = ${record}; ET_${id} = ${record};`;
   }
 
-  equal(column: number, a: string, b: string): string {
-    return equalText(this.options.types[column] ?? null, a, b);
+  /** Says that a column of the record is this value. */
+  equal(record: string, column: number, value: string): string {
+    return this.fields(column, value)
+      .map((field) => equalText(field.type, `${record}.${field.name}`, field.value))
+      .join(' && ');
   }
 
   /** How these columns are hashed, as parameters of their names. */
@@ -300,8 +370,7 @@ export class Table {
     return [...comment(this.options.title), ...recordText(this), ...turnText(this), ''];
   }
 
-  /** Numbered from 1; the chain of the whole fact is no index. */
-  get indexes(): readonly { readonly at: number; readonly columns: readonly number[] }[] {
-    return this.#indexes.map((columns, place) => ({ at: place + 1, columns }));
+  get indexes(): readonly Index[] {
+    return this.#indexes;
   }
 }

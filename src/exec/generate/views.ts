@@ -5,7 +5,7 @@
  */
 import { invariant } from '../../base/assert.ts';
 import { type Expression, substitute, variable, variablesOf } from '../../ir/expression.ts';
-import type { Goal } from '../goal.ts';
+import { type Goal, isKnown } from '../goal.ts';
 import { isTotal } from '../total.ts';
 import { type ClausePlan, readsOf } from './clause-plan.ts';
 
@@ -137,7 +137,8 @@ function deny(
   if (fact.kind === 'match') {
     const names = new Set([...bound, ...fact.args.flatMap(variablesOf)]);
     const isClosed = tests.flatMap(variablesOf).every((name) => names.has(name));
-    return isClosed ? { kind: 'absent', slot: fact.slot, args: fact.args, tests } : null;
+    const args = tests.length > 0 ? fact.args : columnByColumn(fact.args, bound);
+    return isClosed && args !== null ? { kind: 'absent', slot: fact.slot, args, tests } : null;
   }
   if (fact.kind !== 'absent' || tests.length > 0 || fact.tests.length > 0) return null;
   // Not absent is there, where no variable may stand for several values.
@@ -145,6 +146,23 @@ function deny(
     (arg) => isConstant(arg) || (arg.kind === 'variable' && bound.has(arg.name)),
   );
   return isOne ? { kind: 'match', slot: fact.slot, args: fact.args } : null;
+}
+
+/**
+ * Arguments that are each known or `_`, as a change of what is negated needs them to start a join: a variable that is nowhere else
+ * stands for any value. Null where they say more, as `(z, z)` does.
+ */
+function columnByColumn(
+  args: readonly Expression[],
+  bound: ReadonlySet<string>,
+): readonly Expression[] | null {
+  const names = args.flatMap(variablesOf);
+  const isFree = (name: string): boolean =>
+    !bound.has(name) && names.indexOf(name) === names.lastIndexOf(name);
+  const said = args.map(
+    (arg): Expression => (arg.kind === 'variable' && isFree(arg.name) ? { kind: 'wildcard' } : arg),
+  );
+  return said.every((arg) => arg.kind === 'wildcard' || isKnown(arg, bound)) ? said : null;
 }
 
 function boundBy(goals: readonly Goal[]): ReadonlySet<string> {
@@ -156,7 +174,8 @@ function boundBy(goals: readonly Goal[]): ReadonlySet<string> {
   );
 }
 
-function namesIn(goal: Goal): readonly string[] {
+/** The variables of a goal. */
+export function namesIn(goal: Goal): readonly string[] {
   switch (goal.kind) {
     case 'match':
       return goal.args.flatMap(variablesOf);
