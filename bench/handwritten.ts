@@ -7,7 +7,8 @@
  * `steps`: only what the code of a process does with its inputs, which were recorded in a run of all processes; nothing is
  * sent or written, and each has a process of its own. `processes`: real processes, whose time has the transport in it, in `--windows` of so many
  * `--commands`, after those of the `--warm-up`: the engine that runs them compiles what is run often, and generated code is long.
- * Seconds would say little, as a busy machine answers a tenth as many commands in them. The two take turns, window by window.
+ * Seconds would say little, as a busy machine answers a tenth as many commands in them. They take turns, window by window.
+ * The runtime collects garbage early, for flat memory, and the code by hand leaves more of it: so that is also run with `late` collection.
  */
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -28,6 +29,8 @@ type Kind = (typeof kinds)[number];
 
 interface Row {
   readonly what: 'steps' | 'processes';
+  /** When the code by hand has its garbage collected: as the compiled code does, or as late as the engine likes. */
+  readonly collection: 'same' | 'late';
   readonly role: string;
   /** Closed loop: so many commands are under way. */
   readonly clients: number;
@@ -37,6 +40,8 @@ interface Row {
   /** Median of the ratios of pairs; half of them are within `mad` of it. */
   readonly ratio: number;
   readonly mad: number;
+  /** Ratio of the sums, which counts what is dear and seldom too. */
+  readonly inSum: number;
 }
 
 const roles = ['proposer', 'acceptor', 'replica'] as const;
@@ -68,54 +73,70 @@ function stepRows(repeats: number): readonly Row[] {
   return [1, 8, 64].flatMap((clients) =>
     roles.map((role) => {
       const recorded = recordInputs(program, { role, commands: recordedCommands, clients });
-      const [compiled, byHand] = kinds.map((kind) => playedUs(recorded, kind, repeats));
-      return rowOf('steps', role, clients, { compiled: compiled ?? [], 'by hand': byHand ?? [] });
+      const [compiled = [], byHand = []] = kinds.map((kind) => playedUs(recorded, kind, repeats));
+      return rowOf({ what: 'steps', collection: 'same', role, clients, compiled, byHand });
     }),
   );
 }
 
 async function processRows(repeats: number, options: ProcessOptions): Promise<readonly Row[]> {
-  const entry = fileURLToPath(new URL('handwritten/entry.ts', import.meta.url));
-  const [compiled, byHand]: [Window[], Window[]] = [[], []];
+  const entries = ['entry', 'late-entry'].map((name) =>
+    fileURLToPath(new URL(`handwritten/${name}.ts`, import.meta.url)),
+  );
+  const starts: (readonly (readonly Window[])[])[] = [];
   // New processes each time: what the engine makes of the same code differs from start to start.
   for (let repeat = 0; repeat < repeats; repeat++) {
-    const [ours = [], theirs = []] = await windowsInTurn(program, [null, entry], options);
-    compiled.push(...ours);
-    byHand.push(...theirs);
+    starts.push(await windowsInTurn(program, [null, ...entries], options));
   }
-  return roles.map((role) => {
-    const of = (windows: readonly Window[]): number[] => windows.map((each) => each.get(role) ?? 0);
-    return rowOf('processes', role, options.clients, {
-      compiled: of(compiled),
-      'by hand': of(byHand),
-    });
-  });
+  const { clients } = options;
+  return (['same', 'late'] as const).flatMap((collection, at) =>
+    roles.map((role) => {
+      const of = (side: number): number[] =>
+        starts.flatMap((sides) => sides[side] ?? []).map((window) => window.get(role) ?? 0);
+      return rowOf({
+        what: 'processes',
+        collection,
+        role,
+        clients,
+        compiled: of(0),
+        byHand: of(at + 1),
+      });
+    }),
+  );
 }
 
-function rowOf(
-  what: Row['what'],
-  role: string,
-  clients: number,
-  times: Readonly<Record<Kind, readonly number[]>>,
-): Row {
-  const { compiled, 'by hand': byHand } = times;
+function rowOf(measured: Omit<Row, 'ratio' | 'mad' | 'inSum'>): Row {
+  const { compiled, byHand } = measured;
   const { median: ratio, mad } = spreadOf(compiled.map((us, at) => us / (byHand[at] ?? 0)));
-  const row = { what, role, clients, compiled, byHand, ratio, mad };
+  const sum = (times: readonly number[]): number => times.reduce((all, us) => all + us, 0);
+  const row = { ...measured, ratio, mad, inSum: sum(compiled) / sum(byHand) };
   if (!json) print(row);
   return row;
 }
 
-function print({ what, role, clients, compiled, byHand, ratio, mad }: Row): void {
+function print({
+  what,
+  collection,
+  role,
+  clients,
+  compiled,
+  byHand,
+  ratio,
+  mad,
+  inSum,
+}: Row): void {
   const spread = (values: readonly number[]): string =>
     `${median(values).toFixed(2)} (${Math.min(...values).toFixed(2)}..${Math.max(...values).toFixed(2)})`;
   const cells = [
     what.padEnd(10),
+    collection.padEnd(10),
     role.padEnd(9),
     String(clients).padStart(8),
     spread(compiled).padStart(24),
     spread(byHand).padStart(24),
     ratio.toFixed(2).padStart(7),
     `± ${mad.toFixed(2)}`,
+    inSum.toFixed(2).padStart(7),
   ];
   console.log(cells.join(' '));
 }
@@ -134,7 +155,7 @@ const { values: flags } = parseArgs({
 const { json } = flags;
 if (!json) {
   console.log(
-    'what       role       clients     compiled, µs/command      by hand, µs/command   ratio',
+    'what       collection role       clients     compiled, µs/command      by hand, µs/command   ratio         in sum',
   );
 }
 const repeats = Number(flags.repeats);
