@@ -83,6 +83,18 @@ test('a register is replaced in place only where nobody follows its value', () =
   expect(inPlace.size).toBe(2);
 });
 
+test('a register that is replaced in place is found by its new flag', () => {
+  const clauses = [
+    'relation next(s: int, odd: bool)',
+    'next(s, x == 1) :+ add(s, x)',
+    'next(s, odd) :+ next(s, odd), !add(_, _)',
+    'seen@o(s, 1) :~ ask(_), next(s, true), other(o)',
+    'seen@o(s, 0) :~ ask(_), next(s, false), other(o)',
+  ];
+  const given = adds(6, (at) => [at, at % 2]).flatMap((add): ChannelInput[] => [add, ['ask', 0]]);
+  expect(check(clauses, given)).toContain('{ replace_next');
+});
+
 const log = [
   'relation log(s: int, x: (int, string), odd: bool)',
   'relation low(s: int)',

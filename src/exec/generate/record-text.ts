@@ -165,7 +165,8 @@ function link({ id }: Table, indexes: readonly Index[]): Lines {
     ...inEach(indexes, ({ at, columns }) =>
       columns.length === 0
         ? [
-            `if (Z${at}_${id} === null) H${at}_${id} = r; else { Z${at}_${id}.x${at} = r; r.y${at} = Z${at}_${id}; }`,
+            `r.x${at} = null; r.y${at} = Z${at}_${id};`,
+            `if (Z${at}_${id} === null) H${at}_${id} = r; else Z${at}_${id}.x${at} = r;`,
             `Z${at}_${id} = r;`,
           ]
         : [`r.h${at} = hash_${id}_x${at}(${names(columns)});`, `link${at}_${id}(r);`],
@@ -183,11 +184,12 @@ function inEach(indexes: readonly Index[], text: (index: Index) => Lines): Lines
 /** `replace_id(r, ..)` makes a record say another fact, which has none; what supports it stays. */
 export function replaceFunction(table: Table): Lines {
   const { id, parameters, keyParameters } = table;
+  const byValue = table.indexes.filter(({ columns, has }) => columns.length > 0 || has !== null);
   return block(`function replace_${id}(r, ${parameters})`, [
-    ...unlink(table, hashed(table)),
+    ...unlink(table, byValue),
     `const h = hash_${id}(${keyParameters});`,
     `${filled(table)} F_${id} = T;`,
-    ...link(table, hashed(table)),
+    ...link(table, byValue),
   ]);
 }
 
@@ -205,13 +207,10 @@ export function made(table: Table): Lines {
   const { id } = table;
   const fresh = `new R_${id}(${withHash(table)})`;
   if (!table.isPooled) return [`const r = ${fresh};`];
-  const lists = table.indexes.flatMap(({ at, columns: its }) =>
-    its.length === 0 ? [`r.x${at} = null; r.y${at} = null;`] : [],
-  );
   return [
     `let r = P_${id};`,
     `if (r === null) r = ${fresh};`,
-    `else { P_${id} = r.w; r.w = null; ${[filled(table), ...lists].join(' ')} }`,
+    `else { P_${id} = r.w; r.w = null; ${filled(table)} }`,
   ];
 }
 
