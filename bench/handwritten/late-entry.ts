@@ -1,4 +1,4 @@
-/** As `entry.ts`, and the engine collects garbage when it likes: memory isn't flat then, and the code by hand is at its quickest. */
+/** As `entry.ts`, and the engine collects garbage when it likes, so that the runtime's setting can't be what slows the code by hand. */
 import { setFlagsFromString } from 'node:v8';
 import './entry.ts';
 

@@ -1,8 +1,8 @@
 /** Counts that are only asked for: who reads one calls `count_i` with its group, so that no fact need be made of it. */
 import { defined } from '../../base/assert.ts';
-import { evaluateInteger, parameterValues } from '../../ir/constant.ts';
 import type { Expression } from '../../ir/expression.ts';
 import { roleNamed } from '../../ir/schema.ts';
+import { membersOf } from '../../ir/size.ts';
 import type { MatchGoal } from './bounds.ts';
 import type { ClausePlan } from './clause-plan.ts';
 import { equalText } from './expression-text.ts';
@@ -22,7 +22,7 @@ export interface GroupsOfTable {
   readonly votes: MatchGoal | null;
 }
 
-/** So many votes are walked over in about the time that it takes to make a group, find it and drop it. */
+/** A walk over the votes must stay short. It gained with three members; where it stops gaining isn't measured. */
 const votersMax = 5;
 
 /**
@@ -68,9 +68,8 @@ function votesOf(
     (arg) => arg.kind === 'variable' && arg.name === names[count.at],
   );
   const type = columnTypes[goal.slot]?.[column];
-  const size = type?.kind === 'id' ? (roleNamed(program, type.role)?.size ?? null) : null;
-  const voters = size === null ? null : evaluateInteger(size, parameterValues(program));
-  return voters?.kind === 'ok' && voters.value <= votersMax ? goal : null;
+  if (type?.kind !== 'id' || (roleNamed(program, type.role)?.size ?? null) === null) return null;
+  return membersOf(program, type.role) <= votersMax ? goal : null;
 }
 
 /**

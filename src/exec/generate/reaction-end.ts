@@ -55,12 +55,15 @@ function inTurn(
   ];
   const whenOf = comingOf(changes);
   const waiting = new Set(changes.map(({ slot }) => slot));
+  const carriers = [...waiting].flatMap((slot) => carriersOf(plan, slot));
+  const readers = new Map(
+    Array.from(waiting, (slot) => {
+      const its = carriers.filter((each) => each.slot !== slot && goalsAbout(plan, each, slot) > 0);
+      return [slot, [...new Set(its.map((each) => each.slot))]];
+    }),
+  );
   const readersOf = (slot: number): readonly number[] =>
-    [...waiting].filter(
-      (other) =>
-        other !== slot &&
-        carriersOf(plan, other).some((clause) => goalsAbout(plan, clause, slot) > 0),
-    );
+    (readers.get(slot) ?? []).filter((other) => waiting.has(other));
   const slots: number[] = [];
   const clashes: string[] = [];
   while (waiting.size > 0) {
