@@ -1,6 +1,6 @@
 /**
  * How facts are kept and found changes nothing of what a role does: registers that are replaced in place, indexes that share
- * chains or are partial, logs without a list, broadcasts. Each against the reference, and the short way against whole ticks.
+ * chains or are partial, logs that spread tuples, broadcasts. Each against the reference, and the short way against whole ticks.
  */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
@@ -132,7 +132,7 @@ test.each<[string, (at: number) => readonly number[]]>([
     ...questions,
     ...steps.flatMap((step) => [step, ...questions]),
   ]);
-  expect(text).toMatch(/= walk_log/);
+  expect(text).toMatch(/get c1\(\)/);
   expect(text).toMatch(/W_log_\d+ === 0 \? H_log/);
 });
 

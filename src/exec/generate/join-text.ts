@@ -221,7 +221,7 @@ export class JoinWriter {
     const isNear = moved !== null && moved.args === args && columns.length === 0;
     const { head, test } = isNear
       ? this.#near(moved, table, record)
-      : table.probeAll(record, columns, values);
+      : table.probe(record, columns, values);
     this.open(head);
     this.#countStep();
     const tests = [...table.holds(record, mode), ...test];

@@ -14,7 +14,6 @@ import { solutionsDiffer } from './solutions.ts';
 import { Table } from './table.ts';
 import type { Carry } from './table-options.ts';
 import { type Lines, list, literal } from './text.ts';
-import { isLog } from './walk-text.ts';
 
 /** The tables of a slot. */
 export interface SlotTables {
@@ -144,6 +143,19 @@ function slotTables(plan: RolePlan, slot: number, make: MakeTable): SlotTables {
   const extra = { isEvent, mayRepeat, isRaw, groups, isRecursive, keyColumns };
   const table = make(name, slot, carry, { ...extra, isLog: !isRecursive && isLog(plan, slot) });
   return { holds: table, derived: table, nextDerived: table, nextHolds: table };
+}
+
+/** `persist r(x, s) until bound(t), s < t`, however it is written. */
+function isLog({ clauses, isSmall }: RolePlan, slot: number): boolean {
+  return (
+    isSmall[slot] !== true &&
+    clauses.some(
+      ({ clause, slot: head, goals }) =>
+        clause.kind === 'next' &&
+        head === slot &&
+        goals.some((goal) => goal.kind === 'absent' && goal.tests.length > 0),
+    )
+  );
 }
 
 /** Whoever reads the events of the slot derives the same from two of a kind as from one. */

@@ -20,7 +20,6 @@ import { orderText, outFunctions, sendParts } from './send-text.ts';
 import type { Table } from './table.ts';
 import { block, comment, factOf, indent, type Lines, literal, range } from './text.ts';
 import { willBeCarried } from './turn-text.ts';
-import { walkFunctions } from './walk-text.ts';
 
 const stateOfTicks: Lines = [
   'let T = 0, AT = -1, FIRST = true, CHANGED = false, FLUSHED = false, OUT = [];',
@@ -74,7 +73,6 @@ export function moduleText(context: ModuleContext): string {
     ...reactions.declared(),
     ...tables.flatMap((table) => table.text()),
     ...sites.flatMap((site) => site.declared),
-    ...walkFunctions(tables),
     ...outFunctions(context),
     ...diskFunctions(context),
     ...flipFunctions(context),
@@ -334,7 +332,6 @@ function beginFunction(tables: readonly Table[]): Lines {
       : `if (${table.isChanged}${table.isPooled ? ` || FR_${table.id} !== null` : ''}) forget_changes_${table.id}();`,
   );
   return block('function begin()', [
-    'compact();',
     'if (BEGUN) { BEGUN = false; resume(); return; }',
     'T += 1; CHANGED = false; FLUSHED = false; OUT = []; SINCE = 0; OLDER = CHANGES; CHANGES = NOTHING;',
     'SENT = NOTHING; SAID = NOTHING; if (ALSO.length !== 0) ALSO = [];',

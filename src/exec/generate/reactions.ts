@@ -104,7 +104,7 @@ export function reactionsText(context: ModuleContext): ReactionsText {
             ...registers.map(({ table }) => `forget_${table.id}();`),
             ...(anew.length > 0 ? ['if (passes()) return;'] : []),
           ]),
-          'else { compact(); T += 1; OUT = []; SINCE = 0; }',
+          'else { T += 1; OUT = []; SINCE = 0; }',
           'CUT = -1;',
           ...block('for (let at = from, end = inputs.length; take(inputs[at]) === true; )', [
             'TAKEN = ++at - from;',

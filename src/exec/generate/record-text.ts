@@ -184,12 +184,11 @@ function inEach(indexes: readonly Index[], text: (index: Index) => Lines): Lines
 /** `replace_id(r, ..)` makes a record say another fact, which has none; what supports it stays. */
 export function replaceFunction(table: Table): Lines {
   const { id, parameters, keyParameters } = table;
-  const byValue = table.indexes.filter(({ columns, has }) => columns.length > 0 || has !== null);
   return block(`function replace_${id}(r, ${parameters})`, [
-    ...unlink(table, byValue),
+    ...unlink(table, hashed(table)),
     `const h = hash_${id}(${keyParameters});`,
     `${filled(table)} F_${id} = T;`,
-    ...link(table, byValue),
+    ...link(table, hashed(table)),
   ]);
 }
 

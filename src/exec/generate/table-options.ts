@@ -30,7 +30,7 @@ export interface TableOptions {
   readonly groups: GroupsOfTable | null;
   /** What holds of it is derived by a recursive unit. */
   readonly isRecursive: boolean;
-  /** See walk-text.ts. */
+  /** Its facts are kept until a bound has passed them, so most of them grow old. */
   readonly isLog: boolean;
   readonly carry: Carry;
 }

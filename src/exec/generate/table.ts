@@ -210,24 +210,9 @@ export class Table {
     return { head, test: this.#tests(record, columns, values) };
   }
 
-  /** As `probe`, for who goes on to the end: the first record may take as long to find as all of them. */
-  probeAll(record: string, columns: readonly number[], values: readonly string[]): Loop {
-    if (columns.length > 0 || this.options.isEvent) return this.probe(record, columns, values);
-    return { head: loopOver(record, this.#all(record)), test: [] };
-  }
-
-  #all(record: string): Chain {
-    const { id, options } = this;
-    if (!options.isLog) return this.#chain(record, [], []);
-    return {
-      first: `walk_${id}()`,
-      next: `(${record}.x ?? from_${id}((${record}.h & M_${id}) + 1))`,
-    };
-  }
-
   /** A loop over the records whose column is between `low` and `high`; over all of them unless `isNear`. */
   probeNear(record: string, column: number): { readonly head: string; readonly test: string } {
-    const all = this.#all(record);
+    const all = this.#chain(record, [], []);
     const near = this.#chain(record, [column], ['near']);
     const first = `isNear ? ${near.first} : ${all.first}`;
     const next = `isNear ? ${near.next} : ${all.next}`;
@@ -246,20 +231,24 @@ export class Table {
       this.#isSought = true;
       return { first: `H_${id}[hash_${id}(${values.join(', ')}) & M_${id}]`, next: `${record}.x` };
     }
-    const isFixed = values.every((value) => value === 'true' || value === 'false');
-    if (columns.length === 0 || (isFixed && !this.options.isEvent)) {
-      // Who asks for flags alone, and always for the same, gets a partial index: a list of the records that have them.
-      const at = this.#index([], this.#tests('r', columns, values).join(' && ') || null);
+    if (columns.length === 0) {
+      const at = this.#index([], null);
       return { first: `H${at}_${id}`, next: `${record}.x${at}` };
     }
     const isShared = this.sharesChains(columns);
-    const at = this.#index(columns, isShared ? `W_${id} !== 0` : null);
+    const at = this.#index(columns, isShared ? `W_${id} !== 0` : this.#partial(columns, values));
     const bucket = `[hash_${id}_x${at}(${values.join(', ')}) & M_${id}]`;
     if (!isShared) return { first: `H${at}_${id}${bucket}`, next: `${record}.x${at}` };
     return {
       first: `(W_${id} === 0 ? H_${id} : H${at}_${id})${bucket}`,
       next: `(W_${id} === 0 ? ${record}.x : ${record}.x${at})`,
     };
+  }
+
+  /** Who asks for flags alone, and always for the same, gets a partial index: of the records that have them. */
+  #partial(columns: readonly number[], values: readonly string[]): string | null {
+    const isFixed = values.every((value) => value === 'true' || value === 'false');
+    return isFixed && !this.options.isEvent ? this.#tests('r', columns, values).join(' && ') : null;
   }
 
   #tests(record: string, columns: readonly number[], values: readonly string[]): readonly string[] {
