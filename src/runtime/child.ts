@@ -19,6 +19,12 @@ export interface ChildOptions {
   readonly execArgv: readonly string[] | null;
 }
 
+/**
+ * The young generation keeps the size that the engine lets it grow to, in MiB. Left alone it shrinks in each pause, and grows again only
+ * as fast as objects survive: a leader then collects seven times as often, and what waits for a watermark is copied twice.
+ */
+const nursery = '--min-semi-space-size=16';
+
 export class Child {
   readonly #process: ChildProcess;
 
@@ -29,7 +35,7 @@ export class Child {
       this.#process = fork(options.entry ?? NODE_ENTRY, [NODE_ROLE], {
         stdio: ['ignore', log, log, 'ipc'],
         serialization: 'advanced',
-        execArgv: [...(options.execArgv ?? process.execArgv)],
+        execArgv: [nursery, ...(options.execArgv ?? process.execArgv)],
       });
     } finally {
       closeSync(log);
