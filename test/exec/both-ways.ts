@@ -4,7 +4,6 @@ import { Machine } from '../../src/exec/machine.ts';
 import type { NodeCode } from '../../src/exec/node-code.ts';
 import type { DiskChange, NodeInput, Outgoing } from '../../src/exec/node-state.ts';
 import { keyOfFact } from '../../src/exec/value.ts';
-import type { ChannelInput } from './compare-runs.ts';
 import { stateKey } from './state-key.ts';
 
 const settleTicksMax = 30;
@@ -104,8 +103,4 @@ export function compare(code: NodeCode, member: number, inputs: readonly NodeInp
   const disk = state.disk.map((facts) => facts.values().map(keyOfFact).sort());
   expect(log.disk.map((facts) => [...facts].sort())).toEqual(disk);
   return taken;
-}
-
-export function messages(inputs: readonly ChannelInput[]): readonly NodeInput[] {
-  return inputs.map(([channel, ...fact]) => ({ kind: 'message', channel, fact }));
 }

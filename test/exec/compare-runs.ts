@@ -8,8 +8,22 @@ import { NaiveNode } from './naive-node.ts';
 import { codeOf, programOf } from './role-runner.ts';
 import { stateKey } from './state-key.ts';
 
-/** A channel and the integers of a message on it. */
+/** A channel and the integers of a message on it; `tick` is a timer. */
 export type ChannelInput = readonly [channel: string, ...fact: readonly number[]];
+
+/** From `two 0 2, end 2`. */
+export function parseInputs(text: string): readonly ChannelInput[] {
+  return text.split(', ').map((message) => {
+    const [channel = '', ...fact] = message.split(' ');
+    return [channel, ...fact.map(Number)];
+  });
+}
+
+export function messages(inputs: readonly ChannelInput[]): readonly NodeInput[] {
+  return inputs.map(([channel, ...fact]) =>
+    channel === 'tick' ? { kind: 'timer', timer: channel } : { kind: 'message', channel, fact },
+  );
+}
 
 /** The role `n`: what it holds and sends, in place and from its states. */
 export function compareRuns(text: string, runs: readonly (readonly ChannelInput[])[]): void {
@@ -20,9 +34,7 @@ export function compareRuns(text: string, runs: readonly (readonly ChannelInput[
   const naive = new NaiveNode(program, role, 0, (name) => memberCount(program, name, 2));
   const machine = new Machine(code, 0);
   for (const inputs of runs) {
-    const inbox = inputs.map(
-      ([channel, ...fact]): NodeInput => ({ kind: 'message', channel, fact }),
-    );
+    const inbox = messages(inputs);
     const isQuiet = machine.settled && inbox.length === 0;
     const before: NodeState = machine.save();
     const result = machine.tick(inbox);

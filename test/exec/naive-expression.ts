@@ -44,6 +44,8 @@ export function evaluate(
       return (builtinKernel(expression.function) as (args: readonly Value[]) => Value)(
         expression.args.map(of),
       );
+    case 'if':
+      return of(of(expression.condition) === true ? expression.then : expression.otherwise);
     case 'binary':
       return arithmetic(expression.operator, of(expression.left), of(expression.right));
     default:
@@ -56,6 +58,8 @@ function arithmetic(operator: string, a: Value, b: Value): Value {
   if (operator === '!=') return !equalValues(a, b);
   if (operator === '<') return compareValues(a, b) < 0;
   if (operator === '<=') return compareValues(a, b) <= 0;
+  if (operator === '>') return compareValues(a, b) > 0;
+  if (operator === '>=') return compareValues(a, b) >= 0;
   const [x, y] = [Number(a), Number(b)];
   if (operator === '+') return x + y;
   if (operator === '-') return x - y;

@@ -5,8 +5,8 @@ import { recordInputs } from '../../bench/recorded-inputs.ts';
 import { shippedText } from '../../bench/whole-run.ts';
 import type { NodeInput } from '../../src/exec/node-state.ts';
 import { loadProgram } from '../../src/syntax/load.ts';
-import { compare, messages } from './both-ways.ts';
-import { type ChannelInput, compareRuns } from './compare-runs.ts';
+import { compare } from './both-ways.ts';
+import { type ChannelInput, compareRuns, messages, parseInputs } from './compare-runs.ts';
 import { logInput, logOf } from './log-role.ts';
 import { randomRole } from './random-role.ts';
 import { reactiveRole, roleWith } from './reactive-role.ts';
@@ -236,9 +236,5 @@ test.each([
     'two 0 0, two 1 1, one 3, end 0',
   ],
 ])('%s', (_, clauses, given) => {
-  const inputs = given.split(', ').map((message): ChannelInput => {
-    const [channel = '', ...fact] = message.split(' ');
-    return [channel, ...fact.map(Number)];
-  });
-  threeWays(roleWith(clauses.split('; ')), inputs);
+  threeWays(roleWith(clauses.split('; ')), parseInputs(given));
 });

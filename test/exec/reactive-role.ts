@@ -37,7 +37,12 @@ const idioms = [
   ['reg(x) :+ reg(x), !one(_)', 'reg(x) :+ reg(x), !one(_), !flag()', 'reg(x) :+ reg(x), !d(_)'],
 ];
 
-class Writer {
+export interface RandomRun {
+  readonly text: string;
+  readonly inputs: readonly ChannelInput[];
+}
+
+export class Writer {
   readonly #prng: Prng;
 
   constructor(seed: number) {
@@ -75,7 +80,10 @@ class Writer {
 
   carried(fact: string): string {
     const other = (): string => this.atom(this.pick(names), ['x', 'x', '_']);
+    const also = this.pick(['', `, !${other()}`, `, ${other()}`]);
+    const last = (value: string): string => fact.replace(/\w\)$/, `${value})`);
     return this.pick([
+      `${fact} :+ ${fact}, !end(_)${also}\n  ${last('1')} :+ ${last('_')}, end(_)${fact.startsWith('a') ? '' : also}`,
       `persist ${fact.slice(0, 1)}`,
       `persist ${fact} until end(x)`,
       `persist ${fact} until top(t), x < t`,
@@ -102,10 +110,7 @@ channel out(x: int, y: int): n -> other
 `;
 }
 
-export function reactiveRole(seed: number): {
-  readonly text: string;
-  readonly inputs: readonly ChannelInput[];
-} {
+export function reactiveRole(seed: number): RandomRun {
   const writer = new Writer(seed);
   const clauses = [
     ...idioms.map((ways) => writer.pick(ways)),

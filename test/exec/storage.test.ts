@@ -4,8 +4,8 @@
  */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { compare, messages } from './both-ways.ts';
-import { type ChannelInput, compareRuns } from './compare-runs.ts';
+import { compare } from './both-ways.ts';
+import { type ChannelInput, compareRuns, messages } from './compare-runs.ts';
 import { codeOf, programOf } from './role-runner.ts';
 
 function roleOf(clauses: readonly string[]): string {

@@ -34,7 +34,10 @@ function isEquation(expression: Expression): boolean {
   return expression.kind === 'binary' && expression.operator === '==';
 }
 
-const comparisons: ReadonlySet<string> = new Set(['<', '<=', '>', '>=']);
+/** Says which of two values is the greater one. */
+export function isComparison(expression: Expression): boolean {
+  return expression.kind === 'binary' && ['<', '<=', '>', '>='].includes(expression.operator);
+}
 
 interface Bound extends Moved {
   /** The column of the changed relation that says it. */
@@ -51,7 +54,7 @@ export function boundOf(
   const [test] = tests;
   if (tests.length !== 1 || test?.kind !== 'test') return null;
   const { expression } = test;
-  if (expression.kind !== 'binary' || !comparisons.has(expression.operator)) return null;
+  if (expression.kind !== 'binary' || !isComparison(expression)) return null;
   const { left, right } = expression;
   if (left.kind !== 'variable' || right.kind !== 'variable') return null;
   const isInteger = (slot: number, column: number): boolean =>

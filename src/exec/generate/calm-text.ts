@@ -1,7 +1,12 @@
 /** Derived relations while the machine is at rest (followers.ts): what was touched is decided at once, with no tick around it. */
+import { defined } from '../../base/assert.ts';
+import type { Goal } from '../goal.ts';
+import { isFleeting } from './at-rest.ts';
+import type { JoinWriter } from './join-text.ts';
+import { type ModuleContext, orderOf } from './module-context.ts';
 import { released } from './record-text.ts';
 import type { Table } from './table.ts';
-import { block, type Lines } from './text.ts';
+import { block, indent, type Lines } from './text.ts';
 
 /** Decides what holds of a derived relation, and follows what changed. */
 export function calm(table: Table): Lines {
@@ -45,4 +50,20 @@ export function eachOnce(table: Table, body: Lines): Lines {
       ...body,
     ]),
   ];
+}
+
+/** A block that runs `found` for each solution that the goals have in the state alone. */
+export function atRestText(
+  context: ModuleContext,
+  writer: JoinWriter,
+  goals: readonly Goal[],
+  found: Lines,
+): Lines {
+  if (goals.some((goal) => goal.kind === 'match' && isFleeting(context.plan, goal.slot))) return [];
+  for (const at of orderOf(context, goals, writer.bound)) {
+    const goal = defined(goals[at], 'a goal');
+    if (goal.kind !== 'absent' || !isFleeting(context.plan, goal.slot))
+      writer.goal({ goal, mode: 'n' });
+  }
+  return ['{', ...indent(writer.text(found)), '}'];
 }

@@ -16,10 +16,11 @@ import { countsOnDemand } from './count-text.ts';
 import { flushText, groupCall } from './group-text.ts';
 import type { JoinWriter } from './join-text.ts';
 import { groupKind, keepsGroups } from './kept-groups.ts';
+import { appendText } from './log-text.ts';
 import { type ModuleContext, supportOf } from './module-context.ts';
 import { carriedGoal, ownGoal, ownRecord } from './own-goal.ts';
 import { isReplaced } from './passing.ts';
-import { linked, made, released, replaceFunction, same } from './record-text.ts';
+import { beforeAdding, linked, made, released, same } from './record-text.ts';
 import { becomesTrue, isKnownFromState } from './send-text.ts';
 import type { Table } from './table.ts';
 import { block, type Lines, list, range } from './text.ts';
@@ -72,6 +73,13 @@ export class Followers {
     );
   }
 
+  /** Whether records may be rewritten where that is nothing to this clause, which carries them: nobody else follows them. */
+  canSweep(keeps: ClausePlan): boolean {
+    const { slot } = keeps;
+    const isAlone = this.#readers(slot).every((reader) => reader === keeps);
+    return isAlone && this.canChange(slot) && !this.#context.plan.layout.stable.has(slot);
+  }
+
   /** Conditions under which a change of the slot concerns what only a whole tick can do. */
   blocks(slot: number, coming?: Coming): readonly string[] {
     const { plan } = this.#context;
@@ -116,6 +124,7 @@ export class Followers {
     this.#texts.set(slot, [
       ...context,
       ...block(`function follow_${this.#table(slot).id}(e)`, calls),
+      ...appendText(this.#context, slot),
     ]);
     const { plan } = this.#context;
     const stable = plan.layout.stable.get(slot);
@@ -134,8 +143,7 @@ export class Followers {
         return [...text, ...(this.#isBound(slot) ? calmTogether(table) : calm(table))];
       }
       const fade = this.#fades(slot) ? this.#fade(slot, table) : [];
-      const replace = this.canReplace(slot) ? replaceFunction(table) : [];
-      return [...text, ...this.#come(slot, table), ...this.#go(slot, table), ...replace, ...fade];
+      return [...text, ...this.#come(slot, table), ...this.#go(slot, table), ...fade];
     });
   }
 
@@ -290,10 +298,10 @@ export class Followers {
 
   /** A fact that the next tick begins with. */
   #come(slot: number, table: Table): Lines {
-    const { id, keyParameters, parameters } = table;
+    const { id, parameters } = table;
     const isKept = table.options.carry !== 'next' || this.#registers.has(slot);
     return block(`function come_${id}(${parameters})`, [
-      `const h = hash_${id}(${keyParameters});`,
+      ...beforeAdding(table),
       `for (let r = H_${id}[h & M_${id}]; r !== null; r = r.x) if (${same(table)}) return r;`,
       ...made(table),
       ...linked(table),

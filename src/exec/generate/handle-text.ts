@@ -69,6 +69,7 @@ function siteTable(context: ModuleContext, number: number): Table {
     groups: null,
     isRecursive: false,
     isLog: false,
+    tailBy: null,
   });
 }
 
@@ -144,20 +145,20 @@ function slotHandle(holds: Table, derived: Table, isInitial: boolean): Lines {
   const isCarried = !isEvent && derived.isCarried;
   const input = isInitial ? (isEvent ? put : `${derived.support(put, 't')} = T`) : 'notOurs()';
   const load = isEvent ? put : isCarried ? `${put}.q = 1; Q_${derived.id} += 1` : 'notOurs()';
-  const carried = `gather(H_${derived.id}, (r) => r.q === 1, (r) => ${factOf('r', derived.arity)})`;
+  const carried = `gather(${derived.heads}, (r) => r.q === 1, (r) => ${factOf('r', derived.arity)})`;
   const changes = isEvent ? `L_${holds.id}` : `E_${holds.id}`;
   return [
     '{',
     ...indent([
       `input: (f) => { ${input}; },`,
       `load: (f) => { ${load}; },`,
-      `facts: () => gather(H_${holds.id}, (r) => r.n === 1, (r) => ${factOf('r', holds.arity)}),`,
+      `facts: () => gather(${holds.heads}, (r) => r.n === 1, (r) => ${factOf('r', holds.arity)}),`,
       `carried: () => ${isCarried ? carried : '[]'},`,
       `changed: () => ${changes} !== null,`,
       `flippedAt: () => ${isEvent ? '0' : `F_${derived.id}`},`,
       `added: () => pick(${changes}, ${isEvent ? "'w'" : "'v'"}, 1, (r) => ${factOf('r', holds.arity)}),`,
       `removed: () => ${isEvent ? '[]' : `pick(${changes}, 'v', 0, (r) => ${factOf('r', holds.arity)})`},`,
-      `count: () => ${isEvent ? `N_${holds.id}` : `tally(H_${holds.id}, (r) => r.n === 1)`},`,
+      `count: () => ${isEvent ? `N_${holds.id}` : `tally(${holds.heads}, (r) => r.n === 1)`},`,
       `carriedCount: () => ${isEvent ? '0' : `Q_${derived.id}`},`,
     ]),
     '},',

@@ -15,6 +15,7 @@ import {
   typeUnder,
 } from './expression-text.ts';
 import { countedFact } from './group-table.ts';
+import { asksOnlyFor } from './logs.ts';
 import { soughtColumns } from './readings.ts';
 import type { Table } from './table.ts';
 import { block, identifier, type Lines } from './text.ts';
@@ -236,6 +237,11 @@ export class JoinWriter {
   /** Where as many bounds came as went, facts beyond all of them are on the side where they were. */
   #near({ between, column }: Moved, table: Table, record: string): ReturnType<Table['probe']> {
     for (const text of between) this.line(text);
+    const { tail } = table;
+    if (tail !== null)
+      this.line(
+        `${tail.unpack(tail.column === column ? 'count === 0 ? high + 1 : Infinity' : undefined)};`,
+      );
     // Chains are side by side in memory and records aren't: several empty ones cost less than one record.
     this.line(`const isNear = count === 0 && high - low < 8 * N_${table.id};`);
     const { head, test } = table.probeNear(record, column);
@@ -272,6 +278,11 @@ export class JoinWriter {
       const holds = table.holds(record, mode).map((test) => `!(${test})`);
       this.open(`if (${[`${record} === null`, ...holds].join(' || ')})`);
       return;
+    }
+    const { tail } = table;
+    // Spares the copy of a row.
+    if (tail !== null && columns.length === 1 && asksOnlyFor(goal, tail.column)) {
+      this.open(`if (!${tail.name}.has(${values[0]}))`);
     }
     const none = this.fresh('none');
     this.line(`let ${none} = true;`);

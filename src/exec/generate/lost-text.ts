@@ -8,7 +8,7 @@ import { boundOf } from './bounds.ts';
 import type { ClausePlan } from './clause-plan.ts';
 import { type Brought, JoinWriter } from './join-text.ts';
 import type { ModuleContext } from './module-context.ts';
-import { ownGoal } from './own-goal.ts';
+import { carriedGoal, ownGoal } from './own-goal.ts';
 import { solutionsDiffer } from './solutions.ts';
 import { comment, indent, type Lines } from './text.ts';
 
@@ -45,6 +45,11 @@ function isCounted({ plan }: ModuleContext, slot: number): boolean {
   );
 }
 
+/** No other clause counts, so the count of a record says that the whole body holds for it; and its columns are all that the body binds. */
+function isToldByCount(context: ModuleContext, plan: ClausePlan): boolean {
+  return carriedGoal(context, plan) !== null && plan.goals.every((goal) => 'slot' in goal);
+}
+
 /** Finds the facts that only this clause carried; `lose` is the statement for the record of each. */
 export function lostText(
   context: ModuleContext,
@@ -57,7 +62,8 @@ export function lostText(
   const writer = new JoinWriter({ ...context.join, stepsMax: null });
   writer.goal({ goal: { kind: 'match', slot: denied.slot, args: denied.args }, mode: brought });
   // What the state denies already, the clause didn't carry.
-  const others = plan.goals.map((goal) => (goal === denied ? apart(denied, plan.goals) : goal));
+  const body = plan.goals.map((goal) => (goal === denied ? apart(denied, plan.goals) : goal));
+  const others = isToldByCount(context, plan) ? [own] : body;
   const tests = denied.tests.map((expression): Goal => ({ kind: 'test', expression }));
   const bound = boundOf(context, others, denied, tests);
   if (bound !== null && before !== null) {

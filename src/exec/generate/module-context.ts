@@ -8,6 +8,7 @@ import type { ClausePlan } from './clause-plan.ts';
 import { type ExpressionContext, FunctionWriter } from './expression-text.ts';
 import { type GroupsOfTable, groupsOf } from './group-table.ts';
 import type { JoinContext } from './join-text.ts';
+import { logClause, tailColumn } from './logs.ts';
 import { readingsIn, soughtColumns } from './readings.ts';
 import type { RolePlan } from './role-plan.ts';
 import { solutionsDiffer } from './solutions.ts';
@@ -62,6 +63,7 @@ export function makeContext(plan: RolePlan, limits: ExecLimits, measure: boolean
       groups,
       isRecursive,
       isLog: extra.isLog ?? false,
+      tailBy: extra.tailBy ?? null,
       carry,
     });
   };
@@ -108,6 +110,7 @@ interface TableExtra {
   readonly groups: GroupsOfTable | null;
   readonly isRecursive: boolean;
   readonly isLog: boolean;
+  readonly tailBy: number | null;
 }
 
 type MakeTable = (title: string, slot: number, carry: Carry, extra?: Partial<TableExtra>) => Table;
@@ -141,21 +144,13 @@ function slotTables(plan: RolePlan, slot: number, make: MakeTable): SlotTables {
   const isRaw = mayRepeat && isWalkedOver(plan, slot);
   const groups = groupsOf(plan, slot);
   const extra = { isEvent, mayRepeat, isRaw, groups, isRecursive, keyColumns };
-  const table = make(name, slot, carry, { ...extra, isLog: !isRecursive && isLog(plan, slot) });
+  const isLog = !isRecursive && logClause(plan, slot) !== null;
+  const table = make(name, slot, carry, {
+    ...extra,
+    isLog,
+    tailBy: isLog ? tailColumn(plan, slot) : null,
+  });
   return { holds: table, derived: table, nextDerived: table, nextHolds: table };
-}
-
-/** `persist r(x, s) until bound(t), s < t`, however it is written. */
-function isLog({ clauses, isSmall }: RolePlan, slot: number): boolean {
-  return (
-    isSmall[slot] !== true &&
-    clauses.some(
-      ({ clause, slot: head, goals }) =>
-        clause.kind === 'next' &&
-        head === slot &&
-        goals.some((goal) => goal.kind === 'absent' && goal.tests.length > 0),
-    )
-  );
 }
 
 /** Whoever reads the events of the slot derives the same from two of a kind as from one. */

@@ -58,7 +58,7 @@ export function moduleText(context: ModuleContext): string {
     (each) => keepsGroups(each) && !countsOnDemand(context, each),
   );
   const sizes = [
-    ...withTimers.map((table) => `N_${table.id}`),
+    ...withTimers.map(({ size }) => size),
     ...grouped.map((each) =>
       hasRecords(each) ? `size_${each.index}()` : `GROUPS[${each.index}].size`,
     ),
@@ -81,7 +81,11 @@ export function moduleText(context: ModuleContext): string {
     ...beginFunction(tables),
     ...given,
     ...reactions.react(withTimers),
-    ...block('function run()', [...phases.run, 'AT = -1;']),
+    ...block('function run()', [
+      ...tables.flatMap(({ tail }) => (tail === null ? [] : [`${tail.unpack()};`])),
+      ...phases.run,
+      'AT = -1;',
+    ]),
     ...endFunction(
       context,
       tables,
@@ -366,7 +370,7 @@ function endFunction(context: ModuleContext, tables: readonly Table[], sites: Li
 function wipeFunction(tables: readonly Table[], clauses: Lines, sites: Lines): Lines {
   return block('function wipe()', [
     'FIRST = true; AT = -1; BEGUN = false;',
-    ...tables.map((table) => `if (N_${table.id} !== 0 || ${table.isTouched}) wipe_${table.id}();`),
+    ...tables.map((table) => `if (${table.size} !== 0 || ${table.isTouched}) wipe_${table.id}();`),
     ...clauses,
     ...sites,
   ]);

@@ -3,6 +3,7 @@ import type { Goal } from '../goal.ts';
 import type { ClausePlan } from './clause-plan.ts';
 import type { JoinWriter } from './join-text.ts';
 import { type ModuleContext, supportOf, targetOf } from './module-context.ts';
+import { repeatsGoal } from './solutions.ts';
 
 type MatchGoal = Extract<Goal, { readonly kind: 'match' }>;
 
@@ -33,14 +34,8 @@ export function ownGoal(context: ModuleContext, plan: ClausePlan): MatchGoal | n
 
 /** The head is the fact that the goal reads. */
 function isOwnGoal(context: ModuleContext, plan: ClausePlan, goal: Goal): boolean {
-  const { row } = plan.head;
   if (goal.kind !== 'match' || plan.clause.kind === 'send') return false;
-  if (context.join.tableOf(goal.slot) !== targetOf(context, plan)) return false;
-  const isSame = goal.args.every((arg, at) => {
-    const value = row[at];
-    return arg.kind === 'variable' && value?.kind === 'variable' && arg.name === value.name;
-  });
-  return isSame && goal.args.length === row.length;
+  return context.join.tableOf(goal.slot) === targetOf(context, plan) && repeatsGoal(plan, goal);
 }
 
 /** The record that the head is, where the clause carries over what it reads: it is there, so the table doesn't grow. */

@@ -6,6 +6,7 @@
  */
 import type { ClausePlan } from './clause-plan.ts';
 import { readingsIn } from './readings.ts';
+import { repeatsGoal } from './solutions.ts';
 
 export interface PassingOptions {
   /** By slot: columns that tell its facts apart. */
@@ -59,16 +60,14 @@ function registersOf(clauses: readonly ClausePlan[]): ReadonlySet<number> {
 }
 
 /** Carries the one fact over for as long as nothing happens. */
-export function isReplaced({ slot, head, goals }: ClausePlan): boolean {
+export function isReplaced(plan: ClausePlan): boolean {
+  const { slot, head, goals } = plan;
   const own = goals.find((goal) => goal.kind === 'match' && goal.slot === slot);
   if (own?.kind !== 'match' || head.shape !== 'plain') return false;
   const others = goals.filter((goal) => goal !== own);
   return (
     own.args.length > 0 &&
-    own.args.every((arg, at) => {
-      const value = head.row[at];
-      return arg.kind === 'variable' && value?.kind === 'variable' && arg.name === value.name;
-    }) &&
+    repeatsGoal(plan, own) &&
     others.some(({ kind }) => kind === 'absent') &&
     others.every(
       (goal) =>

@@ -4,8 +4,10 @@ import { comingOf } from './clause-text.ts';
 import type { Followers } from './followers.ts';
 import type { Brought } from './join-text.ts';
 import { giveUp } from './locals.ts';
+import { dropText } from './log-text.ts';
 import { type Loss, lostText } from './lost-text.ts';
 import type { ModuleContext } from './module-context.ts';
+import { type Sweep, sweepBlocks, sweepText } from './sweep.ts';
 import { block, type Lines } from './text.ts';
 
 /** A fact that the next tick begins with, as `Brought` is one of this tick. */
@@ -20,25 +22,39 @@ export interface Changes {
 }
 
 /** The end of the tick, and all that follows from it. */
-export function endText(context: ModuleContext, followers: Followers, all: Changes): Lines {
+export function endText(
+  context: ModuleContext,
+  followers: Followers,
+  all: Changes,
+  sweeps: readonly Sweep[],
+): Lines {
   const blocked = all.comes.flatMap(({ slot, when }) => {
     const reasons = followers.blocks(slot, comingOf(all.comes));
     return reasons.map((reason) => `if (${when} && ${reason}) ${giveUp}`);
   });
+  const unswept = sweeps
+    .flatMap((sweep) => sweepBlocks(context, sweep))
+    .map((reason) => `if (${reason}) ${giveUp}`);
   const { slots, clashes } = inTurn(context, all);
-  for (const slot of slots) followers.follow(slot);
+  for (const slot of [...slots, ...sweeps.map(({ keeps }) => keeps.slot)]) followers.follow(slot);
   const changes = slots.flatMap((slot) => {
-    const { id } = context.join.tableOf(slot);
+    const { id, tail } = context.join.tableOf(slot);
     const its = {
       comes: all.comes.filter((change) => change.slot === slot),
       losses: all.losses.filter(({ plan }) => plan.slot === slot),
     };
+    if (tail !== null && its.losses.length === 0) {
+      return its.comes.map(
+        ({ when, values }) => `if (${when}) append_${id}(${values.join(', ')});`,
+      );
+    }
     return block(`of_${id}:`, [
       ...(followers.canReplace(slot) ? inPlace(context, id, its) : []),
       ...oneByOne(context, id, its),
     ]);
   });
-  return [...blocked, ...clashes, 'turnOver();', ...changes];
+  const swept = sweeps.flatMap((sweep) => sweepText(context, sweep));
+  return [...blocked, ...unswept, ...clashes, 'turnOver();', ...swept, ...changes];
 }
 
 /**
@@ -81,7 +97,7 @@ function inPlace(context: ModuleContext, id: string, { comes, losses }: Changes)
   const [come, ...others] = comes;
   if (come === undefined || others.length > 0) return [];
   const replace = (record: string): string =>
-    `if (${record}.l !== T) { replace_${id}(${[record, ...come.values].join(', ')}); break of_${id}; }`;
+    `if (${record}.l !== T) { ${context.join.tableOf(come.slot).replace}(${[record, ...come.values].join(', ')}); break of_${id}; }`;
   return losses.flatMap((loss) =>
     block(`if (${come.when} && N_${id} === 1)`, lostText(context, loss, replace)),
   );
@@ -95,6 +111,6 @@ function oneByOne(context: ModuleContext, id: string, { comes, losses }: Changes
       ({ when, values }, at) =>
         `const come${at} = ${when} ? come_${id}(${values.join(', ')}) : null;`,
     ),
-    ...losses.flatMap((loss) => lostText(context, loss, go)),
+    ...losses.flatMap((loss) => [...dropText(context, loss), ...lostText(context, loss, go)]),
   ];
 }

@@ -22,6 +22,7 @@ import { ownGoal } from './own-goal.ts';
 import { type Change, endText } from './reaction-end.ts';
 import { isKnownFromState, soleSend } from './send-text.ts';
 import { countsSolutions, solutionsDiffer } from './solutions.ts';
+import { sweepsOf } from './sweep.ts';
 import { comment, identifier, indent, type Lines, range } from './text.ts';
 
 export class Reaction {
@@ -71,14 +72,22 @@ export class Reaction {
     const sends = plan.clauses.filter(
       (each) => each.clause.kind === 'send' && this.#concerns(each),
     );
-    const next = plan.clauses.filter(({ clause }) => clause.kind === 'next');
+    const sweeps = sweepsOf(this.#context, this.#slot).filter(
+      ({ keeps }) =>
+        this.#followers.canSweep(keeps) &&
+        keeps.reads.every((slot) => slot === this.#slot || !this.#brought.has(slot)),
+    );
+    const swept = sweeps.flatMap(({ keeps, marks }) => [keeps, marks]);
+    const next = plan.clauses.filter(
+      (each) => each.clause.kind === 'next' && !swept.includes(each),
+    );
     for (const clause of next) this.#carry(clause);
     for (const clause of sends) this.#send(clause, sends);
     const comes = this.#comes.map((come) => ({ ...come, ...this.#locals.propagated(come) }));
     return clauseFunction(this.name, this.#parameters.join(', '), this.#context.join, [
       ...this.#locals.text,
       ...this.#lines,
-      ...endText(this.#context, this.#followers, { comes, losses: this.#losses }),
+      ...endText(this.#context, this.#followers, { comes, losses: this.#losses }, sweeps),
       'return true;',
     ]);
   }

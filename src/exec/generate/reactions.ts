@@ -1,16 +1,15 @@
 /** `react(input)` of a module: the reactions to single messages (reaction.ts) and what they have in common. */
-import { defined } from '../../base/assert.ts';
-import { clausesAtRest, conditionsAtRest, isFleeting, registersAtRest } from './at-rest.ts';
-import { eachOnce } from './calm-text.ts';
+import { clausesAtRest, conditionsAtRest, registersAtRest } from './at-rest.ts';
+import { atRestText, eachOnce } from './calm-text.ts';
 import type { ClausePlan } from './clause-plan.ts';
 import { wordCount } from './dirty-text.ts';
 import { Followers, maskedWords } from './followers.ts';
 import { clauseFunction, JoinWriter } from './join-text.ts';
-import { type ModuleContext, orderOf } from './module-context.ts';
+import type { ModuleContext } from './module-context.ts';
 import { Reaction } from './reaction.ts';
 import { orderText } from './send-text.ts';
 import type { Table } from './table.ts';
-import { block, indent, type Lines, literal, range } from './text.ts';
+import { block, type Lines, literal, range } from './text.ts';
 
 export interface ReactionsText {
   /** Written once all other texts but those of tables are. */
@@ -139,16 +138,8 @@ function takeFunction(messages: readonly ReactionText[], timers: readonly Reacti
 
 /** Whether a clause that is run in each tick finds something in the state alone. */
 function passes(context: ModuleContext): Lines {
-  const found = (plan: ClausePlan): Lines => {
-    const writer = new JoinWriter(context.join);
-    for (const at of orderOf(context, plan.goals, [])) {
-      const goal = defined(plan.goals[at], 'a goal');
-      if (goal.kind !== 'absent' || !isFleeting(context.plan, goal.slot)) {
-        writer.goal({ goal, mode: 'n' });
-      }
-    }
-    return ['{', ...indent(writer.text(['return true;'])), '}'];
-  };
+  const found = ({ goals }: ClausePlan): Lines =>
+    atRestText(context, new JoinWriter(context.join), goals, ['return true;']);
   const clauses = clausesAtRest(context.plan, 'now');
   if (clauses.length === 0) return [];
   return clauseFunction('passes', '', context.join, [...clauses.flatMap(found), 'return false;']);

@@ -1,5 +1,6 @@
 /** Records of a table: their class, the chains that find them, and how they come and go. */
 
+import { isPrimitive } from './expression-text.ts';
 import type { Index, Table } from './table.ts';
 import { betterHash, hashAgain, hashFunction } from './table-options.ts';
 import { block, type Lines, list, range } from './text.ts';
@@ -42,6 +43,7 @@ export function recordText(table: Table): Lines {
     ...touch(table),
     ...count(table),
     ...add(table),
+    ...replace(table),
     ...resize(table),
     ...free(table),
   ];
@@ -87,7 +89,14 @@ function names(columns: readonly number[]): string {
 function find(table: Table): Lines {
   const { id, parameters, keyParameters } = table;
   const condition = same(table);
-  const first = `H_${id}[hash_${id}(${keyParameters}) & M_${id}]`;
+  const head = `H_${id}[hash_${id}(${keyParameters}) & M_${id}]`;
+  const columns = range(table.arity);
+  const first =
+    table.tail?.first(
+      head,
+      columns,
+      columns.map((column) => `c${column}`),
+    ) ?? head;
   const touched = table.options.isEvent
     ? 'return r;'
     : `if (r.l !== T) { r.l = T; ${table.listTouched('r')} ${table.mark} } return r;`;
@@ -102,12 +111,20 @@ function find(table: Table): Lines {
           ],
     ),
     ...block(`function put_${id}(${parameters})`, [
-      `const h = hash_${id}(${keyParameters});`,
+      ...beforeAdding(table),
       ...block(`for (let r = H_${id}[h & M_${id}]; r !== null; r = r.x)`, [
         `if (${condition}) { ${touched} }`,
       ]),
       `return add_${id}(${withHash(table)});`,
     ]),
+  ];
+}
+
+/** Begins a function that adds the record of its parameters unless there is one: `h` is their hash. */
+export function beforeAdding({ id, keyParameters, tail }: Table): Lines {
+  return [
+    ...(tail === null ? [] : [`${tail.unpack()};`]),
+    `const h = hash_${id}(${keyParameters});`,
   ];
 }
 
@@ -120,11 +137,11 @@ function touch(table: Table): Lines {
 
 /** Another derivation beside those that there are changes nothing: such a record needn't be looked at when the tick ends. */
 function count(table: Table): Lines {
-  const { id, counts, parameters, keyParameters } = table;
+  const { id, counts, parameters } = table;
   if (counts.length === 0) return [];
   return [
     ...block(`function have_${id}(${parameters})`, [
-      `const h = hash_${id}(${keyParameters});`,
+      ...beforeAdding(table),
       `for (let r = H_${id}[h & M_${id}]; r !== null; r = r.x) if (${same(table)}) return r;`,
       `return add_${id}(${withHash(table)});`,
     ]),
@@ -182,7 +199,8 @@ function inEach(indexes: readonly Index[], text: (index: Index) => Lines): Lines
 }
 
 /** `replace_id(r, ..)` makes a record say another fact, which has none; what supports it stays. */
-export function replaceFunction(table: Table): Lines {
+function replace(table: Table): Lines {
+  if (!table.isReplaced) return [];
   const { id, parameters, keyParameters } = table;
   return block(`function replace_${id}(r, ${parameters})`, [
     ...unlink(table, hashed(table)),
@@ -210,6 +228,14 @@ export function made(table: Table): Lines {
     `let r = P_${id};`,
     `if (r === null) r = ${fresh};`,
     `else { P_${id} = r.w; r.w = null; ${filled(table)} }`,
+  ];
+}
+
+/** Record `r`, which is in no table: each of its chains ends with it. */
+export function copied(table: Table): Lines {
+  return [
+    `const r = new R_${table.id}(${withHash(table)});`,
+    ...inEach(hashed(table), ({ at }) => [`r.x${at} = null;`]),
   ];
 }
 
@@ -266,10 +292,21 @@ function free(table: Table): Lines {
   ]);
 }
 
+/** Statements that make record `r` forget what it said, so that what waits for use keeps no text alive. */
+export function blank(table: Table): string {
+  return range(table.arity)
+    .flatMap((column) => table.fields(column, ''))
+    .flatMap(({ name, type }) => {
+      if (type?.kind === 'string') return [`r.${name} = '';`];
+      return isPrimitive(type) ? [] : [`r.${name} = null;`];
+    })
+    .join(' ');
+}
+
 /** Record `r` is gone, and may be used again at once. */
 export function released(table: Table): Lines {
-  const { id, blank, isPooled } = table;
-  return [...unlinked(table), ...(isPooled ? [`${blank} r.w = P_${id}; P_${id} = r;`] : [])];
+  const { id, isPooled } = table;
+  return [...unlinked(table), ...(isPooled ? [`${blank(table)} r.w = P_${id}; P_${id} = r;`] : [])];
 }
 
 /** Takes record `r` out of all chains. */

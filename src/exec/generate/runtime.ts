@@ -16,6 +16,7 @@ import {
   type Value,
 } from '../value.ts';
 import { RunnersUp } from './runners-up.ts';
+import { Tail } from './tail.ts';
 
 /** Below this length every unit of a string counts; of a longer one, as many at equal distances. */
 const hashedUnits = 64;
@@ -114,6 +115,7 @@ export interface Runtime {
   readonly inOrder: (sent: Outgoing[], from: number, channel: string) => void;
   readonly distinct: (facts: readonly Fact[]) => readonly Fact[];
   readonly runnersUp: (first: 'least' | 'greatest') => RunnersUp;
+  readonly newTail: (width: number) => Tail;
   readonly tooManySteps: () => never;
   readonly tooManyFacts: (limit: number) => never;
   readonly tooManyHeld: (relation: string, limit: number) => never;
@@ -127,7 +129,11 @@ export const runtime: Runtime = {
   mix,
   eq: equalValues,
   cmp: compareValues,
-  add: (a, b) => exact(integer(a) + integer(b)),
+  // Counting is most of all arithmetic, and the engine inlines only so many calls into one reaction.
+  add: (a, b) =>
+    typeof a === 'number' && typeof b === 'number' && Number.isSafeInteger(a + b)
+      ? a + b
+      : exact(integer(a) + integer(b)),
   sub: (a, b) => exact(integer(a) - integer(b)),
   mul: (a, b) => exact(integer(a) * integer(b)),
   div: (a, b) => Math.floor(integer(a) / divisor(b)),
@@ -191,6 +197,7 @@ export const runtime: Runtime = {
   },
   distinct: (facts) => (facts.length < 2 ? facts : FactSet.of(facts).values()),
   runnersUp: (first) => new RunnersUp(first),
+  newTail: (width) => new Tail(width),
   tooManySteps: () => {
     throw new EvaluationAbort('tick-diverges', 'a join looks at too many facts');
   },

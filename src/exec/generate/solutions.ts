@@ -18,6 +18,19 @@ export function countsSolutions(plan: ClausePlan): boolean {
   return count.aggregate === 'count' && plan.overs.length === 0 && solutionsDiffer(plan);
 }
 
-function isConstant({ kind }: Expression): boolean {
+/** The head has the arguments of the goal, which are variables. */
+export function repeatsGoal(
+  { head }: ClausePlan,
+  { args }: { readonly args: readonly Expression[] },
+): boolean {
+  const isSame = args.every((arg, at) => {
+    const value = head.row[at];
+    return arg.kind === 'variable' && value?.kind === 'variable' && arg.name === value.name;
+  });
+  return isSame && args.length === head.row.length;
+}
+
+/** It has one value for as long as the member lives. */
+export function isConstant({ kind }: Expression): boolean {
   return ['int', 'bool', 'string', 'parameter', 'me'].includes(kind);
 }

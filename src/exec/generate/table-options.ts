@@ -32,6 +32,8 @@ export interface TableOptions {
   readonly isRecursive: boolean;
   /** Its facts are kept until a bound has passed them, so most of them grow old. */
   readonly isLog: boolean;
+  /** Of a log with a tail: the column of its sequence number. */
+  readonly tailBy: number | null;
   readonly carry: Carry;
 }
 

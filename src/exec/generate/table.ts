@@ -11,10 +11,11 @@
  */
 import { invariant } from '../../base/assert.ts';
 import type { Type } from '../../ir/type.ts';
-import { equalText, isFlat, isPrimitive } from './expression-text.ts';
+import { equalText, isFlat } from './expression-text.ts';
 import { listClass, listText, rawText } from './list-text.ts';
 import { recordClass, recordText } from './record-text.ts';
 import { type Hashes, hashesOf, type TableOptions } from './table-options.ts';
+import { TailText } from './tail-text.ts';
 import { comment, identifier, type Lines, range } from './text.ts';
 import { turnText } from './turn-text.ts';
 
@@ -66,11 +67,13 @@ export class Table {
   /** Where its bit is among the tables that a tick has touched (dirty-text.ts). */
   readonly word: number;
   readonly bit: number;
+  readonly tail: TailText | null;
   readonly #indexes: Index[] = [];
   #flips: Lines = [];
   readonly #supports = new Set<Support>();
   readonly #counts = new Set<Support>();
   #isSought = false;
+  #isReplaced = false;
 
   constructor(name: string, number: number, options: TableOptions) {
     this.id = identifier(name, number);
@@ -78,6 +81,7 @@ export class Table {
     this.arity = options.types.length;
     this.word = Math.floor(number / 30);
     this.bit = 1 << (number % 30);
+    this.tail = options.tailBy === null ? null : new TailText(this, options.tailBy);
     if (options.isRecursive)
       for (const each of ['s', 't', 'k', 'u'] as const) this.#supports.add(each);
   }
@@ -118,17 +122,6 @@ export class Table {
    */
   get isPooled(): boolean {
     return this.options.carry !== 'given' && !this.options.isRecursive;
-  }
-
-  /** Statements that make record `r` forget what it said, so that what waits for use keeps no text alive. */
-  get blank(): string {
-    return range(this.arity)
-      .flatMap((column) => this.fields(column, ''))
-      .flatMap(({ name, type }) => {
-        if (type?.kind === 'string') return [`r.${name} = '';`];
-        return isPrimitive(type) ? [] : [`r.${name} = null;`];
-      })
-      .join(' ');
   }
 
   /**
@@ -187,6 +180,17 @@ export class Table {
     return `get_${this.id}`;
   }
 
+  /** The name of the function that makes a record say another fact. */
+  get replace(): string {
+    this.#isReplaced = true;
+    return `replace_${this.id}`;
+  }
+
+  /** Asked once all that may call `replace` is written. */
+  get isReplaced(): boolean {
+    return this.#isReplaced;
+  }
+
   /** Nothing looks for a fact of it: a list is enough. Asked once all that reads it is written. */
   get isList(): boolean {
     return this.options.mayRepeat && !this.#isSought && this.#indexes.length === 0;
@@ -201,11 +205,21 @@ export class Table {
     this.#flips = flips;
   }
 
-  /** A loop over the records whose columns have these values. */
+  /** A loop over the facts whose columns have these values. */
   probe(record: string, columns: readonly number[], values: readonly string[]): Loop {
     if (columns.length === 0 && this.options.isEvent) {
       return { head: this.eachTouched(record), test: [] };
     }
+    const chain = this.#chain(record, columns, values);
+    const first = this.tail?.first(chain.first, columns, values) ?? chain.first;
+    return {
+      head: loopOver(record, { ...chain, first }),
+      test: this.#tests(record, columns, values),
+    };
+  }
+
+  /** As `probe`, without the rows of the tail. */
+  probeRecords(record: string, columns: readonly number[], values: readonly string[]): Loop {
     const head = loopOver(record, this.#chain(record, columns, values));
     return { head, test: this.#tests(record, columns, values) };
   }
@@ -277,10 +291,20 @@ export class Table {
     return `for (let ${record} = E_${this.id}; ${record} !== null; ${record} = ${record}.v)`;
   }
 
-  /** Says that there are records. */
+  /** How many records and rows it has. */
+  get size(): string {
+    return this.tail === null ? `N_${this.id}` : `N_${this.id} + ${this.tail.name}.size`;
+  }
+
+  /** The chains of all its facts. */
+  get heads(): string {
+    return this.tail === null ? `H_${this.id}` : `(${this.tail.unpack()}, H_${this.id})`;
+  }
+
+  /** Says that there are any. */
   get isFilled(): string {
     const { groups } = this.options;
-    return `${groups === null ? `N_${this.id}` : `CN_${groups.index}`} !== 0`;
+    return `${groups === null ? this.size : `CN_${groups.index}`} !== 0`;
   }
 
   /** Its facts are looked for one by one, and found by the hash of the whole. */
@@ -356,7 +380,13 @@ export class Table {
   text(): Lines {
     if (this.options.isRaw) return [...comment(this.options.title), ...rawText(this), ''];
     if (this.isList) return [...comment(this.options.title), ...listText(this), ''];
-    return [...comment(this.options.title), ...recordText(this), ...turnText(this), ''];
+    return [
+      ...comment(this.options.title),
+      ...recordText(this),
+      ...turnText(this),
+      ...(this.tail?.text() ?? []),
+      '',
+    ];
   }
 
   get indexes(): readonly Index[] {

@@ -1,4 +1,5 @@
 /** What a tick does with the records of a table: decides what holds, and what of it the next tick begins with. */
+import { blank } from './record-text.ts';
 import type { Table } from './table.ts';
 import { block, type Lines } from './text.ts';
 
@@ -25,6 +26,7 @@ function wipe(table: Table): Lines {
     `if (M_${id} > 255) { H_${id} = new Array(8); M_${id} = 7; ${fresh} }`,
     `H_${id}.fill(null); N_${id} = 0;`,
     ...heads,
+    ...(table.tail === null ? [] : [`${table.tail.name}.restart(0);`]),
     lists,
     ...(table.isPooled && !options.isEvent ? [`FR_${id} = null;`] : []),
   ]);
@@ -46,9 +48,9 @@ function endOfEvents(table: Table): Lines {
     ...block(`if (n > (M_${id} >> 3))`, [
       `H_${id}.fill(null);`,
       ...all,
-      ...(table.blank === '' ? [] : [`${table.eachTouched('r')} { ${table.blank} }`]),
+      ...(blank(table) === '' ? [] : [`${table.eachTouched('r')} { ${blank(table)} }`]),
     ]),
-    `else ${table.eachTouched('r')} { H_${id}[r.h & M_${id}] = null; ${links.join(' ')} ${table.blank} }`,
+    `else ${table.eachTouched('r')} { H_${id}[r.h & M_${id}] = null; ${links.join(' ')} ${blank(table)} }`,
     ...(table.isPooled ? [`LT_${id}.w = P_${id}; P_${id} = L_${id};`] : []),
     `N_${id} = 0; L_${id} = null; LT_${id} = null;`,
     shrink(table, 'n'),
@@ -76,7 +78,7 @@ function forgetChanges(table: Table): Lines {
   const { id } = table;
   const free = [
     `next = FR_${id}; FR_${id} = null;`,
-    `while (next !== null) { const r = next; next = r.w; ${table.blank} r.w = P_${id}; P_${id} = r; }`,
+    `while (next !== null) { const r = next; next = r.w; ${blank(table)} r.w = P_${id}; P_${id} = r; }`,
   ];
   return block(`function forget_changes_${id}()`, [
     `let next = E_${id}; E_${id} = null; ET_${id} = null;`,

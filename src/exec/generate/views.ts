@@ -8,6 +8,7 @@ import { type Expression, substitute, variable, variablesOf } from '../../ir/exp
 import { type Goal, isKnown } from '../goal.ts';
 import { isTotal } from '../total.ts';
 import { type ClausePlan, readsOf } from './clause-plan.ts';
+import { isConstant } from './solutions.ts';
 
 /** The clauses, those whose heads nobody reads any more as views; `hidden`: slots that may become one. */
 export function inlineViews(
@@ -186,8 +187,4 @@ export function namesIn(goal: Goal): readonly string[] {
     case 'bind':
       return [goal.variable, ...variablesOf(goal.value)];
   }
-}
-
-function isConstant({ kind }: Expression): boolean {
-  return ['int', 'bool', 'string', 'parameter', 'me'].includes(kind);
 }
