@@ -42,6 +42,8 @@ interface Row {
   readonly mad: number;
   /** Ratio of the sums, which counts what is dear and seldom too. */
   readonly inSum: number;
+  /** That for each start of the processes: windows of one start aren't independent. */
+  readonly starts: readonly number[];
 }
 
 const roles = ['proposer', 'acceptor', 'replica'] as const;
@@ -93,23 +95,33 @@ async function processRows(repeats: number, options: ProcessOptions): Promise<re
     roles.map((role) => {
       const of = (side: number): number[] =>
         starts.flatMap((sides) => sides[side] ?? []).map((window) => window.get(role) ?? 0);
-      return rowOf({
-        what: 'processes',
-        collection,
-        role,
-        clients,
-        compiled: of(0),
-        byHand: of(at + 1),
-      });
+      return rowOf(
+        {
+          what: 'processes',
+          collection,
+          role,
+          clients,
+          compiled: of(0),
+          byHand: of(at + 1),
+        },
+        options.windows,
+      );
     }),
   );
 }
 
-function rowOf(measured: Omit<Row, 'ratio' | 'mad' | 'inSum'>): Row {
+function rowOf(
+  measured: Omit<Row, 'ratio' | 'mad' | 'inSum' | 'starts'>,
+  windows = measured.compiled.length,
+): Row {
   const { compiled, byHand } = measured;
   const { median: ratio, mad } = spreadOf(compiled.map((us, at) => us / (byHand[at] ?? 0)));
   const sum = (times: readonly number[]): number => times.reduce((all, us) => all + us, 0);
-  const row = { ...measured, ratio, mad, inSum: sum(compiled) / sum(byHand) };
+  const starts = Array.from({ length: compiled.length / windows }, (_, at) => {
+    const [from, to] = [at * windows, (at + 1) * windows];
+    return sum(compiled.slice(from, to)) / sum(byHand.slice(from, to));
+  });
+  const row = { ...measured, ratio, mad, starts, inSum: sum(compiled) / sum(byHand) };
   if (!json) print(row);
   return row;
 }
@@ -124,6 +136,7 @@ function print({
   ratio,
   mad,
   inSum,
+  starts,
 }: Row): void {
   const spread = (values: readonly number[]): string =>
     `${median(values).toFixed(2)} (${Math.min(...values).toFixed(2)}..${Math.max(...values).toFixed(2)})`;
@@ -137,6 +150,7 @@ function print({
     ratio.toFixed(2).padStart(7),
     `± ${mad.toFixed(2)}`,
     inSum.toFixed(2).padStart(7),
+    spread(starts).padStart(18),
   ];
   console.log(cells.join(' '));
 }
@@ -155,7 +169,7 @@ const { values: flags } = parseArgs({
 const { json } = flags;
 if (!json) {
   console.log(
-    'what       collection role       clients     compiled, µs/command      by hand, µs/command   ratio         in sum',
+    'what       collection role       clients     compiled, µs/command      by hand, µs/command   ratio         in sum           by start',
   );
 }
 const repeats = Number(flags.repeats);

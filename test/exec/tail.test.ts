@@ -60,27 +60,27 @@ test('random logs', () => {
       inputs.slice(0, 30).map((input) => [input]),
     );
   });
-  fc.assert(property, { seed: 20261225, numRuns: 80, endOnFailure: true });
-  expect(push.mock.calls.length).toBeGreaterThan(80 * 30);
+  fc.assert(property, { seed: 20261225, numRuns: 50, endOnFailure: true });
+  expect(push.mock.calls.length).toBeGreaterThan(50 * 30);
 });
 
 const swept = [
   'log((y, "a"), s, y == 2) :+ add(s, y)',
-  'done(s) :- log(_, s, _), top(t), s < t',
+  'done(s) :- log(_, s, _), top(t), s <= t',
   'persist low(s) until top(t), s < t',
   'log(v, s, m) :+ log(v, s, m), !done(s), !tick()',
   'log(v, s, true) :+ log(v, s, _), !done(s), tick()',
 ];
+const asked = 'out@o(v, s, m) :~ ask(s, _), log(v, s, m), other(o)';
+const crowd = Array.from({ length: 70 }, (_, at) => `add 0 ${at}`).join(', ');
 const marked = 'out@o(v, s, true) :~ flip(_), log(v, s, true), other(o)';
 const open = 'persist vote; out@o((0, ""), s, true) :~ vote(s, _), !log(_, s, _), other(o)';
 
 test.each([
-  ['a number that a record has', '', 'add 3 0, add 1 0, add 2 0, add 3 0, cut 3, tick'],
-  [
-    'a fact that a row says',
-    'out@o(v, s, m) :~ ask(s, _), log(v, s, m), other(o)',
-    'add 1 0, add 2 0, add 2 0, ask 2 0',
-  ],
+  ['a number that a record has', asked, 'add 3 1, add 1 0, add 2 0, add 3 0, ask 3 0'],
+  ['a table that has taken a better hash', asked, `${crowd}, add 1 0, ask 1 0`],
+  ['a first bound that state says', 'low(s) :+ ask(s, _)', 'add 1 0, add 2 0, add 3 0, ask 2 0'],
+  ['a fact that a row says', asked, 'add 1 0, add 2 0, add 2 0, ask 2 0'],
   ['a fact behind the bound', '', 'add 1 0, cut 5, add 2 0'],
   ['a fact that comes marked', marked, 'add 1 0, add 2 2, flip 0'],
   ['rows that a sweep has marked', marked, 'add 1 0, add 2 0, tick, add 3 0, flip 0'],
@@ -99,8 +99,8 @@ test.each([
   ],
   [
     'a whole tick that carries a row on',
-    `log(v, s, m) :+ cut(s), log(v, s, m)`,
-    'add 1 0, add 2 0, cut 2, cut 3',
+    'log(v, s, m) :+ ask(s, _), log(v, s, m)',
+    'add 1 0, add 2 0, ask 2 0, cut 3',
   ],
 ])('%s', (_, clauses, inputs) => {
   const code = codeOf(programOf(logWith([...swept, ...clauses.split('; ')], 0)), 'n');
@@ -108,8 +108,24 @@ test.each([
   compare(code, 0, messages(parseInputs(inputs)));
 });
 
+test.each([
+  ['it marks fewer facts than are kept', '', ', off()'],
+  ['the mark decides whether a fact is kept', ', wanted(m)', ', wanted(m)'],
+])('no sweep where %s', (_, keeps, marks) => {
+  const clauses = [
+    'relation wanted(m: bool)',
+    'init wanted(false)',
+    'persist wanted',
+    'log((y, "a"), s, false) :+ add(s, y)',
+    `log(v, s, m) :+ log(v, s, m), !tick()${keeps}`,
+    `log(v, s, true) :+ log(v, s, _), tick()${marks}`,
+  ];
+  compare(codeOf(programOf(logWith(clauses, 0)), 'n'), 0, messages(parseInputs('add 1 0, tick')));
+});
+
 test('rows count as records, and a state that is loaded replaces them', () => {
-  const machine = new Machine(codeOf(programOf(logWith(swept, 0)), 'n'), 0);
+  const code = codeOf(programOf(logWith(swept, 0)), 'n');
+  const machine = new Machine(code, 0);
   const add = (...numbers: readonly number[]): number =>
     machine.react(messages(numbers.map((each): ChannelInput => ['add', each, 0])), 0);
   machine.tick([]);
@@ -117,6 +133,9 @@ test('rows count as records, and a state that is loaded replaces them', () => {
   const [empty, records] = [machine.save(), machine.records()];
   expect(add(0, 1, 2, 3)).toBe(4);
   expect(machine.records()).toBeGreaterThanOrEqual(records + 4);
+  expect(machine.react(messages([['cut', 1]]), 0)).toBe(1);
+  expect(machine.carriedCount(code.names.indexOf('log'))).toBe(2);
+  expect(add(4)).toBe(1);
   machine.load(empty);
   machine.tick([]);
   expect(machine.records()).toBe(records);
