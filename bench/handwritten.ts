@@ -8,6 +8,7 @@
  * sent or written, and each has a process of its own. `processes`: real processes, whose time has the transport in it, in `--windows` of so many
  * `--commands`, after those of the `--warm-up`: the engine that runs them compiles what is run often, and generated code is long.
  * Seconds would say little, as a busy machine answers a tenth as many commands in them. They take turns, window by window.
+ * `warm-up` is what those first commands took. As it is, a start ends after a million commands, and all starts take half an hour.
  * The runtime collects garbage early, for flat memory, and the code by hand leaves more of it: so that is also run with `late` collection.
  */
 import { execFileSync } from 'node:child_process';
@@ -17,10 +18,16 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { serialize } from 'node:v8';
+import { defined } from '../src/base/assert.ts';
 import { median, spreadOf } from '../src/measure/statistics.ts';
 import { loadProgram } from '../src/syntax/load.ts';
 import type { Played } from './handwritten/play.ts';
-import { type ProcessOptions, type Window, windowsInTurn } from './handwritten/processes.ts';
+import {
+  type ProcessOptions,
+  type Side,
+  type Window,
+  windowsInTurn,
+} from './handwritten/processes.ts';
 import { type Recorded, recordInputs } from './recorded-inputs.ts';
 import { shippedText } from './whole-run.ts';
 
@@ -28,7 +35,7 @@ const kinds = ['compiled', 'by hand'] as const;
 type Kind = (typeof kinds)[number];
 
 interface Row {
-  readonly what: 'steps' | 'processes';
+  readonly what: 'steps' | 'warm-up' | 'processes';
   /** When the code by hand has its garbage collected: as the compiled code does, or as late as the engine likes. */
   readonly collection: 'same' | 'late';
   readonly role: string;
@@ -44,6 +51,8 @@ interface Row {
   readonly inSum: number;
   /** That for each start of the processes: windows of one start aren't independent. */
   readonly starts: readonly number[];
+  /** Standard error of the mean of `starts`; null for a single one. */
+  readonly error: number | null;
 }
 
 const roles = ['proposer', 'acceptor', 'replica'] as const;
@@ -82,46 +91,61 @@ function stepRows(repeats: number): readonly Row[] {
 }
 
 async function processRows(repeats: number, options: ProcessOptions): Promise<readonly Row[]> {
-  const entries = ['entry', 'late-entry'].map((name) =>
+  const byHand = ['entry', 'late-entry'].map((name) =>
     fileURLToPath(new URL(`handwritten/${name}.ts`, import.meta.url)),
   );
-  const starts: (readonly (readonly Window[])[])[] = [];
-  // New processes each time: what the engine makes of the same code differs from start to start.
+  const entries = [null, ...byHand];
+  const starts: (readonly Side[])[] = [];
+  // New processes each time: what the engine makes of the same code differs from start to start. And another side goes first.
   for (let repeat = 0; repeat < repeats; repeat++) {
-    starts.push(await windowsInTurn(program, [null, ...entries], options));
+    const first = repeat % entries.length;
+    starts.push(rotated(await windowsInTurn(program, rotated(entries, first), options), -first));
   }
   const { clients } = options;
-  return (['same', 'late'] as const).flatMap((collection, at) =>
-    roles.map((role) => {
-      const of = (side: number): number[] =>
-        starts.flatMap((sides) => sides[side] ?? []).map((window) => window.get(role) ?? 0);
-      return rowOf(
-        {
-          what: 'processes',
-          collection,
-          role,
-          clients,
-          compiled: of(0),
-          byHand: of(at + 1),
-        },
-        options.windows,
-      );
-    }),
-  );
+  const rowsOf = (what: Row['what'], windowsOf: (side: Side) => readonly Window[]): Row[] =>
+    (['same', 'late'] as const).flatMap((collection, at) =>
+      roles.map((role) => {
+        const of = (side: number): number[] =>
+          starts
+            .flatMap((sides) => windowsOf(defined(sides[side], 'a side')))
+            .map((window) => window.get(role) ?? 0);
+        const measured = { what, collection, role, clients, compiled: of(0), byHand: of(at + 1) };
+        return rowOf(measured, measured.compiled.length / repeats);
+      }),
+    );
+  return [
+    ...rowsOf('warm-up', ({ warmUp }) => [warmUp]),
+    ...rowsOf('processes', ({ windows }) => windows),
+  ];
+}
+
+function rotated<T>(items: readonly T[], by: number): readonly T[] {
+  return [...items.slice(by), ...items.slice(0, by)];
+}
+
+function sum(values: readonly number[]): number {
+  return values.reduce((all, value) => all + value, 0);
+}
+
+function standardError(values: readonly number[]): number | null {
+  const { length } = values;
+  if (length < 2) return null;
+  const mean = sum(values) / length;
+  return Math.sqrt(sum(values.map((value) => (value - mean) ** 2)) / (length - 1) / length);
 }
 
 function rowOf(
-  measured: Omit<Row, 'ratio' | 'mad' | 'inSum' | 'starts'>,
+  measured: Omit<Row, 'ratio' | 'mad' | 'inSum' | 'starts' | 'error'>,
   windows = measured.compiled.length,
 ): Row {
   const { compiled, byHand } = measured;
   const { median: ratio, mad } = spreadOf(compiled.map((us, at) => us / (byHand[at] ?? 0)));
-  const sum = (times: readonly number[]): number => times.reduce((all, us) => all + us, 0);
   const starts = Array.from({ length: compiled.length / windows }, (_, at) => {
     const [from, to] = [at * windows, (at + 1) * windows];
     return sum(compiled.slice(from, to)) / sum(byHand.slice(from, to));
   });
-  const row = { ...measured, ratio, mad, starts, inSum: sum(compiled) / sum(byHand) };
+  const inSum = sum(compiled) / sum(byHand);
+  const row = { ...measured, ratio, mad, starts, inSum, error: standardError(starts) };
   if (!json) print(row);
   return row;
 }
@@ -137,6 +161,7 @@ function print({
   mad,
   inSum,
   starts,
+  error,
 }: Row): void {
   const spread = (values: readonly number[]): string =>
     `${median(values).toFixed(2)} (${Math.min(...values).toFixed(2)}..${Math.max(...values).toFixed(2)})`;
@@ -151,6 +176,7 @@ function print({
     `± ${mad.toFixed(2)}`,
     inSum.toFixed(2).padStart(7),
     spread(starts).padStart(18),
+    (error?.toFixed(3) ?? '').padStart(6),
   ];
   console.log(cells.join(' '));
 }
@@ -158,9 +184,9 @@ function print({
 const { values: flags } = parseArgs({
   options: {
     json: { type: 'boolean', default: false },
-    repeats: { type: 'string', default: '5' },
+    repeats: { type: 'string', default: '9' },
     commands: { type: 'string', default: '30000' },
-    windows: { type: 'string', default: '10' },
+    windows: { type: 'string', default: '30' },
     'warm-up': { type: 'string', default: '150000' },
     clients: { type: 'string', default: '64' },
     only: { type: 'string', default: '' },
@@ -169,7 +195,7 @@ const { values: flags } = parseArgs({
 const { json } = flags;
 if (!json) {
   console.log(
-    'what       collection role       clients     compiled, µs/command      by hand, µs/command   ratio         in sum           by start',
+    'what       collection role       clients     compiled, µs/command      by hand, µs/command   ratio         in sum           by start  error',
   );
 }
 const repeats = Number(flags.repeats);

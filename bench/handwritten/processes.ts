@@ -6,6 +6,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { defined } from '../../src/base/assert.ts';
 import type { Program } from '../../src/ir/program.ts';
 import { defaultDeploymentOptions } from '../../src/runtime/deployment-options.ts';
 import { Supervisor } from '../../src/runtime/supervisor.ts';
@@ -23,35 +24,43 @@ export interface ProcessOptions {
 /** By role: microseconds a command at the member that takes most. */
 export type Window = ReadonlyMap<string, number>;
 
+/** What one deployment took. */
+export interface Side {
+  readonly warmUp: Window;
+  readonly windows: readonly Window[];
+}
+
 const statusMs = 100;
 /** Until the last commands of a window are forgotten, which is work of theirs, and every process has said what it took. */
 const afterMs = 300;
 
-/** `entries`: the module of the processes of each deployment, null for the runtime's own. Gives the windows of each. */
+/** `entries`: the module of the processes of each deployment, null for the runtime's own. */
 export async function windowsInTurn(
   program: Program,
   entries: readonly (string | null)[],
   { clients, warmUp, windows, commands }: ProcessOptions,
-): Promise<readonly (readonly Window[])[]> {
+): Promise<readonly Side[]> {
   const folder = mkdtempSync(join(tmpdir(), 'compart-bench-'));
   const options = { ...defaultDeploymentOptions, clients, durability: 'none', statusMs } as const;
   const supervisors = entries.map(
     (entry, at) => new Supervisor(program, { ...options, entry, folder: join(folder, `${at}`) }),
   );
-  const sides: { supervisor: Supervisor; load: StoreLoad; windows: Window[] }[] = [];
+  const sides: { supervisor: Supervisor; load: StoreLoad; taken: Window[] }[] = [];
   try {
     for (const supervisor of supervisors) {
       const problem = await supervisor.start();
       if (problem !== null) throw new Error(problem.message);
-      sides.push({ supervisor, load: await StoreLoad.start(supervisor, clients), windows: [] });
+      sides.push({ supervisor, load: await StoreLoad.start(supervisor, clients), taken: [] });
     }
-    for (const { load } of sides) await load.run(warmUp);
-    for (let round = 0; round < windows; round++) {
-      for (const side of round % 2 === 0 ? sides : sides.toReversed()) {
-        side.windows.push(await windowOf(side.supervisor, side.load, commands));
+    for (let round = 0; round <= windows; round++) {
+      for (const { supervisor, load, taken } of round % 2 === 0 ? sides : sides.toReversed()) {
+        taken.push(await windowOf(supervisor, load, round === 0 ? warmUp : commands));
       }
     }
-    return sides.map((side) => side.windows);
+    return sides.map(({ taken: [first, ...rest] }) => ({
+      warmUp: defined(first, 'every side warms up'),
+      windows: rest,
+    }));
   } finally {
     for (const { load } of sides) load.close();
     for (const supervisor of supervisors) await supervisor.stop();

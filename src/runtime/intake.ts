@@ -8,7 +8,7 @@ import { ClientPort, clientPortOf } from './client-port.ts';
 import type { Counters, Refusal } from './counters.ts';
 import type { RuntimeLimits } from './limits.ts';
 import type { Clock, Stream, StreamEvents } from './stream.ts';
-import type { NodePlace, Topology } from './topology.ts';
+import type { ChannelPlace, NodePlace, Topology } from './topology.ts';
 import type { ByteReader } from './wire/byte-reader.ts';
 import { ByteWriter } from './wire/byte-writer.ts';
 import { FrameReader } from './wire/frame-reader.ts';
@@ -54,14 +54,16 @@ interface Sender {
 type Peer =
   | { readonly kind: 'unknown' }
   /** Said hello; the number of its first reliable message is still to come. */
-  | { readonly kind: 'resuming'; readonly sender: Sender; readonly roles: readonly string[] }
-  | { readonly kind: 'node'; readonly sender: Sender; readonly roles: readonly string[] }
+  | { readonly kind: 'resuming'; readonly sender: Sender }
+  | { readonly kind: 'node'; readonly sender: Sender }
   | { readonly kind: 'client'; readonly port: ClientPort };
 
 interface Connection {
   readonly stream: Stream;
   readonly frames: FrameReader;
   peer: Peer;
+  /** By place in the program's channels: those that this peer may send on. */
+  admitted: readonly (ChannelCodec | undefined)[];
   /** When it was last seen to get on with its frame, and how many frames there were then. */
   since: number;
   framesThen: number;
@@ -97,6 +99,7 @@ export class Intake {
       stream,
       frames: new FrameReader(limits.handshakeBytesMax),
       peer: { kind: 'unknown' },
+      admitted: [],
       since: clock.now(),
       framesThen: 0,
       isPaused: false,
@@ -201,15 +204,18 @@ export class Intake {
   /** False when no further frame of this connection may be read. */
   #frame(connection: Connection, tag: number, payload: ByteReader): boolean {
     const { peer } = connection;
+    const { counters, limits } = this.#options;
     switch (peer.kind) {
       case 'node':
-        this.#message(tag, payload, peer);
-        if (peer.sender.received - peer.sender.acknowledged >= this.#options.limits.ackEvery) {
+        if (this.#deliver(connection, tag, payload).sequenced) peer.sender.received += 1;
+        counters.received += 1;
+        if (peer.sender.received - peer.sender.acknowledged >= limits.ackEvery) {
           this.#acknowledge(connection, peer.sender);
         }
         return true;
       case 'client':
-        this.#request(tag, payload, peer.port);
+        this.#deliver(connection, tag, payload);
+        counters.fromClients += 1;
         return true;
       case 'resuming':
         if (tag !== TAG.resume) throw new WireFault('out-of-turn');
@@ -222,33 +228,23 @@ export class Intake {
     }
   }
 
-  #message(tag: number, payload: ByteReader, peer: Extract<Peer, { readonly kind: 'node' }>): void {
-    const { codecs, place, counters, onMessage } = this.#options;
-    const found = codecs[tag - CHANNEL_0];
+  /** Hands a message on, and says of which channel it was. */
+  #deliver({ admitted }: Connection, tag: number, payload: ByteReader): ChannelPlace {
+    const found = admitted[tag - CHANNEL_0];
     if (found === undefined) throw new WireFault('unknown-tag');
-    const { channel, sequenced } = found.place;
-    if (channel.to !== place.role || !peer.roles.includes(channel.from)) {
-      throw new WireFault('unknown-tag');
-    }
     const fact = found.codec.decode(payload);
     payload.finish();
-    if (sequenced) peer.sender.received += 1;
-    counters.received += 1;
-    onMessage(found.name, fact);
+    this.#options.onMessage(found.name, fact);
+    return found.place;
   }
 
-  #request(tag: number, payload: ByteReader, port: ClientPort): void {
-    const { codecs, place, counters, onMessage } = this.#options;
-    const found = codecs[tag - CHANNEL_0];
-    if (found === undefined) throw new WireFault('unknown-tag');
-    const { channel } = found.place;
-    if (channel.to !== place.role || channel.from !== port.sender.role) {
-      throw new WireFault('unknown-tag');
-    }
-    const fact = found.codec.decode(payload);
-    payload.finish();
-    counters.fromClients += 1;
-    onMessage(found.name, fact);
+  /** The connection may carry the channels from these roles to this one. */
+  #admit(connection: Connection, roles: readonly string[]): void {
+    const { codecs, place } = this.#options;
+    connection.admitted = codecs.map((codec) => {
+      const { from, to } = codec.place.channel;
+      return to === place.role && roles.includes(from) ? codec : undefined;
+    });
   }
 
   #resume(sender: Sender, first: number): void {
@@ -321,8 +317,8 @@ export class Intake {
           };
     sender.connection = connection;
     this.#senders.set(its.name, sender);
-    const roles = [from.role, baseRole(topology.program, from.role)];
-    connection.peer = { kind: 'resuming', sender, roles };
+    this.#admit(connection, [from.role, baseRole(topology.program, from.role)]);
+    connection.peer = { kind: 'resuming', sender };
     this.#welcome(connection, sender.received);
     return true;
   }
@@ -353,6 +349,7 @@ export class Intake {
       },
     });
     this.#ports = [...this.#ports, port];
+    this.#admit(connection, [from.role]);
     connection.peer = { kind: 'client', port };
     this.#welcome(connection, 0);
     this.#holdOne(connection);

@@ -96,6 +96,36 @@ describe.each(['all', 'lattices', 'echo', 'grown'])('columns of `%s`', (name) =>
   });
 });
 
+describe('numbers side by side', () => {
+  const codec = codecOf('echo');
+  const fact = [1, true, 'a', 2, 4, [-2, ['', false]], [[2 ** 40, 'é']]];
+
+  test('lie where logs on disk have them', () => {
+    const columns = [
+      '000000000000f03f',
+      '01',
+      '01 61',
+      '02000000',
+      '02 0000000000001040',
+      '00000000000000c0 00 00',
+      '01 0000000000007042 02 c3a9',
+    ];
+    expect(encoded(codec, fact).toString('hex')).toBe(columns.join('').replaceAll(' ', ''));
+    const run = encoded(codecOf('all'), [1, ...fact]);
+    expect(run).toEqual(Buffer.concat([Buffer.from([1, 0, 0, 0]), encoded(codec, fact)]));
+  });
+
+  test('are whole, wherever the buffer has to grow', () => {
+    const bytes = encoded(codec, fact);
+    for (let left = 0; left <= bytes.length; left++) {
+      const writer = new ByteWriter();
+      writer.claim(writer.bytes.length - left);
+      codec.encode(fact, writer);
+      expect(writer.written().subarray(-bytes.length)).toEqual(bytes);
+    }
+  });
+});
+
 describe('values that no sender writes', () => {
   const single = (type: string): FactCodec => {
     const text = `type Blob
@@ -138,6 +168,9 @@ channel pong(v: ${type}): node -> client`;
     expect(() => encoded(codec, [3])).toThrow(EncodeFault);
     expect(() => encoded(codec, ['\ud800'])).toThrow(EncodeFault);
     expect(() => encoded(single('int'), [0.5])).toThrow(EncodeFault);
+    for (const id of [-1, 0.5, 2 ** 32, '1']) {
+      expect(() => encoded(single('node'), [id])).toThrow(EncodeFault);
+    }
     expect(() => encoded(single('(int, int)'), [[1]])).toThrow(EncodeFault);
     expect(() => encoded(single('set<int>'), [[1]])).toThrow(EncodeFault);
   });

@@ -16,28 +16,23 @@ export class ByteReader {
     this.end = bytes.length;
   }
 
-  /** Fails unless `count` more bytes are there. */
-  need(count: number): void {
+  /** Steps over `count` bytes, and says where they are; fails unless they are there. */
+  claim(count: number): number {
     if (this.at + count > this.end) throw new WireFault('truncated');
+    this.at += count;
+    return this.at - count;
   }
 
   u8(): number {
-    this.need(1);
-    return this.bytes[this.at++] as number;
+    return this.bytes[this.claim(1)] as number;
   }
 
   u32(): number {
-    this.need(4);
-    const value = this.view.getUint32(this.at, true);
-    this.at += 4;
-    return value;
+    return this.view.getUint32(this.claim(4), true);
   }
 
   f64(): number {
-    this.need(8);
-    const value = this.view.getFloat64(this.at, true);
-    this.at += 8;
-    return value;
+    return this.view.getFloat64(this.claim(8), true);
   }
 
   /** At most 2^32 - 1, in the shortest form. */
@@ -45,7 +40,7 @@ export class ByteReader {
     let value = 0;
     for (let shift = 0; shift <= 28; shift += 7) {
       const byte = this.u8();
-      value += (byte & 0x7f) * 2 ** shift;
+      value += (byte & 0x7f) * (1 << shift);
       if (byte >= 0x80) continue;
       if ((byte === 0 && shift > 0) || value > 0xffffffff) throw new WireFault('bad-value');
       return value;

@@ -18,12 +18,17 @@ export class ByteWriter {
     if (this.at + count > this.bytes.length) this.#grow(this.at + count);
   }
 
+  /** Steps over `count` bytes that the caller fills, and says where they are. `bytes` and `view` may be new ones then. */
+  claim(count: number): number {
+    this.ensure(count);
+    this.at += count;
+    return this.at - count;
+  }
+
   /** Begins a frame; what it returns is given to `endFrame`. */
   beginFrame(tag: number): number {
-    this.ensure(6);
-    const start = this.at;
+    const start = this.claim(6);
     this.view.setUint16(start + FRAME_HEADER, tag, true);
-    this.at = start + 6;
     return start;
   }
 
@@ -43,16 +48,14 @@ export class ByteWriter {
   }
 
   u32(value: number): void {
-    this.ensure(4);
-    this.view.setUint32(this.at, value, true);
-    this.at += 4;
+    const at = this.claim(4);
+    this.view.setUint32(at, value, true);
   }
 
   /** A whole number up to 2^53, or any other double. */
   f64(value: number): void {
-    this.ensure(8);
-    this.view.setFloat64(this.at, value, true);
-    this.at += 8;
+    const at = this.claim(8);
+    this.view.setFloat64(at, value, true);
   }
 
   /** Seven bits a byte, low ones first; up to 2^32 - 1. */

@@ -1,13 +1,14 @@
 /**
  * The codec of the facts of one channel or relation, written as JavaScript from the types of its columns and
- * compiled once: straight-line code, five to ten times as fast as walking a schema for every message.
+ * compiled once: straight-line code, five to ten times as fast as walking a schema for every message. Numbers that lie side by
+ * side share one check of bounds.
  *
  * Only numbers and names of this module go into the text, never a name of the program.
  */
 import type { Fact } from '../../exec/value.ts';
 import { elementOf, latticeType } from '../../ir/lattice-element.ts';
 import type { Program } from '../../ir/program.ts';
-import type { Column, Lattice, Type } from '../../ir/type.ts';
+import type { Column, Type } from '../../ir/type.ts';
 import type { ByteReader } from './byte-reader.ts';
 import type { ByteWriter } from './byte-writer.ts';
 import * as values from './value-codec.ts';
@@ -26,101 +27,129 @@ export interface CodecScope {
 }
 
 export function factCodec(columns: readonly Column[], scope: CodecScope): FactCodec {
-  const puts = columns.map(({ type }, at) => putCode(type, `f[${at}]`, scope, 0));
-  const gets = columns.map(({ type }) => getCode(type, scope));
+  const types = columns.map(({ type }) => type);
+  const layout = itemsLayout(types, 'v', scope);
   const helpers = Object.entries(values);
   const text = `'use strict';
 return {
-  encode(f, to) { ${puts.join(' ')} },
-  decode(from) { return [${gets.join(', ')}]; },
+  encode(v, to) { ${putText(layout)} },
+  decode(from) { ${getText(layout)} },
 };`;
   const make = new Function(...helpers.map(([name]) => name), text);
   return make(...helpers.map(([, value]) => value)) as FactCodec;
 }
 
-/** A statement that writes the value of `of`, an expression. */
-function putCode(type: Type, of: string, scope: CodecScope, depth: number): string {
-  const item = `i${depth}`;
-  const put = (inner: Type): string =>
-    `(to, ${item}) => { ${putCode(inner, item, scope, depth + 1)} }`;
-  switch (type.kind) {
-    case 'int':
-      return `putInt(to, ${of});`;
-    case 'bool':
-      return `putBool(to, ${of});`;
-    case 'string':
-      return `putString(to, ${of});`;
-    case 'id':
-      return `putId(to, ${of});`;
-    case 'opaque':
-      return `putAny(to, ${of});`;
-    case 'list':
-      return `putList(to, ${of}, ${put(type.item)});`;
-    case 'tuple': {
-      const items = type.items.map((inner, at) =>
-        putCode(inner, `t${depth}[${at}]`, scope, depth + 1),
-      );
-      // An item takes at least a byte, so that counts are bounded by the frame.
-      const filled = items.length === 0 ? 'to.u8(0);' : items.join(' ');
-      return `{ const t${depth} = asItems(${of}, ${items.length}); ${filled} }`;
+/** A value as it lies on the wire: tuples are their items, each in a variable of its own. */
+interface Layout {
+  /** Statements that take the value apart. */
+  readonly apart: readonly string[];
+  readonly fields: readonly Field[];
+  /** An expression that puts it together again. */
+  readonly whole: string;
+}
+
+interface Field {
+  readonly name: string;
+  /** Of a number, which is at `place` in `view`; null for what finds its own room. */
+  readonly bytes: number | null;
+  readonly put: (place: string) => string;
+  readonly get: (place: string) => string;
+}
+
+function putText({ apart, fields }: Layout): string {
+  const puts = placed(fields, 'to', ({ put }, place) => `${put(place)};`);
+  return [...apart, ...puts].join(' ');
+}
+
+function getText({ fields, whole }: Layout): string {
+  const gets = placed(fields, 'from', ({ name, get }, place) => `const ${name} = ${get(place)};`);
+  return [...gets, `return ${whole};`].join(' ');
+}
+
+/** A statement for each field; before each run of numbers, one that claims the bytes of all of them. */
+function placed(
+  fields: readonly Field[],
+  cursor: 'to' | 'from',
+  statement: (field: Field, place: string) => string,
+): readonly string[] {
+  const runs: Field[][] = [[]];
+  for (const field of fields) {
+    runs.at(-1)?.push(field);
+    if (field.bytes === null) runs.push([]);
+  }
+  const texts = runs.flatMap((run) => {
+    const statements: string[] = [];
+    let bytes = 0;
+    for (const field of run) {
+      statements.push(statement(field, `at + ${bytes}`));
+      bytes += field.bytes ?? 0;
     }
-    case 'lattice':
-      return putLattice(type.lattice, of, scope, depth, put);
-  }
+    // A writer that grows has another view.
+    const claim = `at = ${cursor}.claim(${bytes}); view = ${cursor}.view;`;
+    return bytes === 0 ? statements : [claim, ...statements];
+  });
+  return ['let at, view;', ...texts];
 }
 
-function putLattice(
-  lattice: Lattice,
-  of: string,
-  scope: CodecScope,
-  depth: number,
-  put: (inner: Type) => string,
-): string {
-  switch (lattice.kind) {
-    case 'or':
-      return `putBool(to, ${of});`;
-    case 'set':
-      return `putSet(to, ${of}, ${put(lattice.of)});`;
-    case 'map':
-      return `putMap(to, ${of}, ${put(lattice.key)}, ${put(latticeType(lattice.value))});`;
-    default:
-      return putCode(elementOf(lattice, scope.program), of, scope, depth);
-  }
+function itemsLayout(types: readonly Type[], name: string, scope: CodecScope): Layout {
+  const items = types.map((type, at) => layoutOf(type, `${name}_${at}`, scope));
+  return {
+    apart: items.flatMap(({ apart }, at) => [`const ${name}_${at} = ${name}[${at}];`, ...apart]),
+    fields: items.flatMap(({ fields }) => fields),
+    whole: `[${items.map(({ whole }) => whole).join(', ')}]`,
+  };
 }
 
-/** An expression that reads a value. */
-function getCode(type: Type, scope: CodecScope): string {
-  const get = (inner: Type): string => `(from) => ${getCode(inner, scope)}`;
+/** Of the value in the variable `name`. */
+function layoutOf(type: Type, name: string, scope: CodecScope): Layout {
+  const single = (field: Omit<Field, 'name'>): Layout => ({
+    apart: [],
+    fields: [{ ...field, name }],
+    whole: name,
+  });
+  /** By `put..` and `get..` of value-codec.ts, which are given a function for each inner type. */
+  const by = (helper: string, ...inner: readonly Type[]): Layout => {
+    const layouts = inner.map((each) => layoutOf(each, 'v', scope));
+    const puts = layouts.map((each) => `(to, v) => { ${putText(each)} }`);
+    const gets = layouts.map((each) => `(from) => { ${getText(each)} }`);
+    return single({
+      bytes: null,
+      put: () => `put${helper}(${['to', name, ...puts].join(', ')})`,
+      get: () => `get${helper}(${['from', ...gets].join(', ')})`,
+    });
+  };
   switch (type.kind) {
     case 'int':
-      return 'getInt(from)';
-    case 'bool':
-      return 'getBool(from)';
-    case 'string':
-      return 'getString(from)';
+      return single({
+        bytes: 8,
+        put: (place) => `view.setFloat64(${place}, asInt(${name}), true)`,
+        get: (place) => `intAt(view, ${place})`,
+      });
     case 'id':
-      return `getId(from, ${scope.members(type.role)})`;
+      return single({
+        bytes: 4,
+        put: (place) => `view.setUint32(${place}, asId(${name}), true)`,
+        get: (place) => `idAt(view, ${place}, ${scope.members(type.role)})`,
+      });
+    case 'bool':
+      return by('Bool');
+    case 'string':
+      return by('String');
     case 'opaque':
-      return 'getAny(from)';
+      return by('Any');
     case 'list':
-      return `getList(from, ${get(type.item)})`;
-    case 'tuple':
-      if (type.items.length === 0) return '(getZero(from), [])';
-      return `[${type.items.map((inner) => getCode(inner, scope)).join(', ')}]`;
-    case 'lattice':
-      return getLattice(type.lattice, scope, get);
-  }
-}
-
-function getLattice(lattice: Lattice, scope: CodecScope, get: (inner: Type) => string): string {
-  switch (lattice.kind) {
-    case 'or':
-      return 'getBool(from)';
-    case 'set':
-      return `getSet(from, ${get(lattice.of)})`;
-    case 'map':
-      return `getMap(from, ${get(lattice.key)}, ${get(latticeType(lattice.value))})`;
-    default:
-      return getCode(elementOf(lattice, scope.program), scope);
+      return by('List', type.item);
+    case 'tuple': {
+      const { length } = type.items;
+      const items = length === 0 ? by('Unit') : itemsLayout(type.items, name, scope);
+      return { ...items, apart: [`needItems(${name}, ${length});`, ...items.apart] };
+    }
+    case 'lattice': {
+      const { lattice } = type;
+      if (lattice.kind === 'or') return by('Bool');
+      if (lattice.kind === 'set') return by('Set', lattice.of);
+      if (lattice.kind === 'map') return by('Map', lattice.key, latticeType(lattice.value));
+      return layoutOf(elementOf(lattice, scope.program), name, scope);
+    }
   }
 }

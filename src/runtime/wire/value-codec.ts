@@ -24,13 +24,13 @@ const depthMax = 32;
 /** With the flag `u` a pair of surrogates is one character, and matches nothing here. */
 const loneSurrogate = /[\uD800-\uDFFF]/u;
 
-export function putInt(to: ByteWriter, value: Value | undefined): void {
+export function asInt(value: Value | undefined): number {
   if (!Number.isSafeInteger(value)) throw new EncodeFault('no integer in a column of integers');
-  to.f64(value as number);
+  return value as number;
 }
 
-export function getInt(from: ByteReader): number {
-  const value = from.f64();
+export function intAt(view: DataView, at: number): number {
+  const value = view.getFloat64(at, true);
   // As a small integer where it is one, and never -0. The engine takes what is read from bytes for a fraction, and a single such
   // value makes it keep that column of every record in a box of its own, and compare and hash it as a double, for good.
   if ((value | 0) === value) return value | 0;
@@ -38,15 +38,13 @@ export function getInt(from: ByteReader): number {
   return value;
 }
 
-export function putId(to: ByteWriter, value: Value | undefined): void {
-  if (!Number.isInteger(value) || (value as number) < 0 || (value as number) > 0xffffffff) {
-    throw new EncodeFault('no logical id in a column of ids');
-  }
-  to.u32(value as number);
+export function asId(value: Value | undefined): number {
+  if (typeof value === 'number' && value >>> 0 === value) return value;
+  throw new EncodeFault('no logical id in a column of ids');
 }
 
-export function getId(from: ByteReader, members: number): number {
-  const value = from.u32();
+export function idAt(view: DataView, at: number, members: number): number {
+  const value = view.getUint32(at, true);
   if (value >= members) throw new WireFault('bad-value');
   return value;
 }
@@ -119,9 +117,14 @@ export function getString(from: ByteReader): string {
   return bytes.toString('utf8', at, end);
 }
 
-/** The filler of an empty tuple. */
-export function getZero(from: ByteReader): void {
+/** The empty tuple takes a byte like any item, so that counts are bounded by the frame. */
+export function putUnit(to: ByteWriter): void {
+  to.u8(0);
+}
+
+export function getUnit(from: ByteReader): Value {
   if (from.u8() !== 0) throw new WireFault('bad-value');
+  return [];
 }
 
 export type Put = (to: ByteWriter, value: Value | undefined) => void;
@@ -140,12 +143,11 @@ export function getList(from: ByteReader, item: Get): readonly Value[] {
   return items;
 }
 
-/** The items of a tuple of this size. */
-export function asItems(value: Value | undefined, size: number): readonly Value[] {
+/** Fails unless it is a tuple of this size. */
+export function needItems(value: Value | undefined, size: number): void {
   if (!Array.isArray(value) || value.length !== size) {
     throw new EncodeFault(`no tuple of ${size} in a column of those`);
   }
-  return value as readonly Value[];
 }
 
 export function putSet(to: ByteWriter, value: Value | undefined, item: Put): void {
@@ -195,7 +197,7 @@ export function putAny(to: ByteWriter, value: Value | undefined, depth = 0): voi
     to.u8(value ? TAG.true : TAG.false);
   } else if (typeof value === 'number') {
     to.u8(TAG.int);
-    putInt(to, value);
+    to.f64(asInt(value));
   } else if (typeof value === 'string') {
     to.u8(TAG.string);
     putString(to, value);
@@ -220,7 +222,7 @@ export function getAny(from: ByteReader, depth = 0): Value {
     case TAG.true:
       return true;
     case TAG.int:
-      return getInt(from);
+      return intAt(from.view, from.claim(8));
     case TAG.string:
       return getString(from);
     case TAG.tuple:
