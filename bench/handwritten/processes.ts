@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { defined } from '../../src/base/assert.ts';
 import type { Program } from '../../src/ir/program.ts';
+import { readNodes } from '../../src/measure/contender.ts';
 import { defaultDeploymentOptions } from '../../src/runtime/deployment-options.ts';
 import { Supervisor } from '../../src/runtime/supervisor.ts';
 import { StoreLoad } from './load.ts';
@@ -30,8 +31,7 @@ export interface Side {
   readonly windows: readonly Window[];
 }
 
-const statusMs = 100;
-/** Until the last commands of a window are forgotten, which is work of theirs, and every process has said what it took. */
+/** Until the last commands of a window are forgotten, which is work of theirs. */
 const afterMs = 300;
 
 /** `entries`: the module of the processes of each deployment, null for the runtime's own. */
@@ -41,7 +41,7 @@ export async function windowsInTurn(
   { clients, warmUp, windows, commands }: ProcessOptions,
 ): Promise<readonly Side[]> {
   const folder = mkdtempSync(join(tmpdir(), 'compart-bench-'));
-  const options = { ...defaultDeploymentOptions, clients, durability: 'none', statusMs } as const;
+  const options = { ...defaultDeploymentOptions, clients, durability: 'none' } as const;
   const supervisors = entries.map(
     (entry, at) => new Supervisor(program, { ...options, entry, folder: join(folder, `${at}`) }),
   );
@@ -73,11 +73,11 @@ async function windowOf(
   load: StoreLoad,
   commands: number,
 ): Promise<Window> {
-  const before = supervisor.nodes.map(({ status }) => status?.cpuUs ?? 0);
+  const before = (await readNodes({ supervisor })).map(({ status }) => status?.cpuUs ?? 0);
   await load.run(commands);
   await sleep(afterMs);
   const byRole = new Map<string, number>();
-  for (const [at, { place, status, restarts }] of supervisor.nodes.entries()) {
+  for (const [at, { place, status, restarts }] of (await readNodes({ supervisor })).entries()) {
     if (restarts > 0) throw new Error('a process died');
     const us = ((status?.cpuUs ?? 0) - (before[at] ?? 0)) / commands;
     byRole.set(place.role, Math.max(us, byRole.get(place.role) ?? 0));

@@ -79,7 +79,9 @@ export function killContender({ supervisor, load }: Contender): void {
 const statusWaitMs = 3_000;
 
 /** Every process with what it says of itself now; those that don't answer in time keep what they said before. */
-export async function readNodes({ supervisor }: Contender): Promise<readonly NodeView[]> {
+export async function readNodes({
+  supervisor,
+}: Pick<Contender, 'supervisor'>): Promise<readonly NodeView[]> {
   const before = supervisor.nodes.map(({ status }) => status);
   const isNew = (): boolean =>
     supervisor.nodes.every(({ status, phase }, at) => phase !== 'up' || status !== before[at]);

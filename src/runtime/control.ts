@@ -2,8 +2,9 @@
 import type { Program } from '../ir/program.ts';
 import type { RuntimeLimits } from './limits.ts';
 import type { Durability } from './log/durable-log.ts';
-import type { Batching, FatalKind } from './node.ts';
+import type { FatalKind } from './node.ts';
 import type { NodeStatus } from './node-status.ts';
+import type { Batching } from './outlets.ts';
 import type { Address } from './stream.ts';
 
 export interface StartNode {

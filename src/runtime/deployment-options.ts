@@ -3,7 +3,7 @@ import type { ExternalFunctions } from '../exec/functions.ts';
 import type { RuntimeLimits } from './limits.ts';
 import { defaultRuntimeLimits } from './limits.ts';
 import type { Durability } from './log/durable-log.ts';
-import type { Batching } from './node.ts';
+import type { Batching } from './outlets.ts';
 import { defaultRestartOptions, type RestartOptions } from './restart-policy.ts';
 import type { Address } from './stream.ts';
 

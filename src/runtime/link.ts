@@ -94,21 +94,19 @@ export class Link {
 
   /** Takes the message, or counts it as dropped; it leaves at the next `flush`. Throws `EncodeFault`. */
   send(channel: ChannelCodec, fact: Fact): void {
-    const { counters, limits } = this.#options;
-    const { sequenced } = channel.place;
-    const isOpen = this.#state === 'open';
-    // What waits for the network grows only when this writer is emptied into it.
-    if (this.#out.at === 0) this.#isSlow = (this.#stream?.queued() ?? 0) > limits.queueLossyBytes;
-    if (!sequenced && (!isOpen || this.#isSlow)) {
-      counters.dropped += 1;
-      return;
-    }
+    if (this.#drops(channel, 1)) return;
     const start = this.#out.at;
-    writeMessage(this.#out, channel, fact, { client: null, bytesMax: limits.frameBytesMax });
-    if (sequenced) this.#retained.add(this.#out.bytes.subarray(start, this.#out.at));
-    if (!isOpen) this.#out.at = start;
-    else if (sequenced) this.#given = this.#retained.last;
-    counters.sent += 1;
+    const bytesMax = this.#options.limits.frameBytesMax;
+    writeMessage(this.#out, channel, fact, { client: null, bytesMax });
+    this.#took(channel, start, 1);
+  }
+
+  /** As `send`, for so many messages that are frames already; it takes a copy. */
+  sendFrames(channel: ChannelCodec, frames: Uint8Array, count: number): void {
+    if (this.#drops(channel, count)) return;
+    const start = this.#out.at;
+    this.#out.raw(frames);
+    this.#took(channel, start, count);
   }
 
   /** Gives to the network what was sent since the last call. */
@@ -142,6 +140,26 @@ export class Link {
     this.#state = 'closed';
     this.#cancel?.();
     this.#stream?.end();
+  }
+
+  #drops({ place: { sequenced } }: ChannelCodec, count: number): boolean {
+    const { counters, limits } = this.#options;
+    const isOpen = this.#state === 'open';
+    // What waits for the network grows only when this writer is emptied into it.
+    if (this.#out.at === 0) this.#isSlow = (this.#stream?.queued() ?? 0) > limits.queueLossyBytes;
+    if (!sequenced && (!isOpen || this.#isSlow)) {
+      counters.dropped += count;
+      return true;
+    }
+    return false;
+  }
+
+  /** So many frames were written from `start` on. */
+  #took({ place: { sequenced } }: ChannelCodec, start: number, count: number): void {
+    if (sequenced) this.#retained.add(this.#out.bytes.subarray(start, this.#out.at), count);
+    if (this.#state !== 'open') this.#out.at = start;
+    else if (sequenced) this.#given = this.#retained.last;
+    this.#options.counters.sent += count;
   }
 
   #dial(): void {

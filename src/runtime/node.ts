@@ -6,6 +6,7 @@ import type { Prng } from '../base/prng.ts';
 import { describeFault } from '../exec/fault.ts';
 import type { NodeCode } from '../exec/node-code.ts';
 import type { NodeInput, Outgoing } from '../exec/node-state.ts';
+import type { Fact } from '../exec/value.ts';
 import { type Counters, newCounters } from './counters.ts';
 import { Inbox } from './inbox.ts';
 import { Intake } from './intake.ts';
@@ -14,16 +15,12 @@ import { Link } from './link.ts';
 import type { OpenLog } from './log/durable-log.ts';
 import { type Armed, Machine, type MakeReactive, type Reactive } from './machine.ts';
 import type { NodeStatus } from './node-status.ts';
-import { type Outlet, outletOf } from './outlet.ts';
+import { type Batching, Outlets } from './outlets.ts';
 import { Pace } from './pace.ts';
 import type { Address, Clock, Dial, Stream, StreamEvents } from './stream.ts';
 import { Timers } from './timers.ts';
-import { type NodePlace, peersOf, TO_CLIENT, type Topology } from './topology.ts';
+import { type NodePlace, peersOf, type Topology } from './topology.ts';
 import { programCodecs } from './wire/program-codecs.ts';
-import { EncodeFault } from './wire/wire-fault.ts';
-
-/** `none`: each message has a tick of its own and leaves in a write of its own. */
-export type Batching = 'tick' | 'none';
 
 export type FatalKind =
   /** The program failed: a function, an address, a tick without end. */
@@ -77,10 +74,7 @@ export class Node {
   /** By node; null for those that it never sends to. */
   readonly #links: readonly (Link | null)[];
   readonly #open: readonly Link[];
-  readonly #outlets: ReadonlyMap<string, Outlet>;
-  /** Of the message before, and its channel as that one named it: most come in runs of one channel. */
-  #outlet: Outlet | null = null;
-  #outletFor = '';
+  readonly #outlets: Outlets;
   readonly #inbox = new Inbox();
   readonly #pace: Pace;
   #expired: Armed[] = [];
@@ -106,16 +100,19 @@ export class Node {
       },
     });
     const codecs = programCodecs(topology);
-    this.#outlets = new Map(codecs.map((codec) => [codec.name, outletOf(topology, codec)]));
-    this.#intake = new Intake({
-      ...options,
-      codecs,
-      counters: this.#counters,
-      onMessage: (channel, fact) => this.#give({ kind: 'message', channel, fact }),
-    });
+    const onMessage = (channel: string, fact: Fact): void =>
+      this.#give({ kind: 'message', channel, fact });
+    this.#intake = new Intake({ ...options, codecs, counters: this.#counters, onMessage });
     const peers = new Set(peersOf(topology, place).map(({ index }) => index));
     this.#links = topology.nodes.map((each) => (peers.has(each.index) ? this.#linkTo(each) : null));
     this.#open = this.#links.filter((link) => link !== null);
+    this.#outlets = new Outlets({
+      ...options,
+      codecs,
+      links: this.#links,
+      clients: this.#intake,
+      toSelf: onMessage,
+    });
     log?.log.start({
       onFlushed: (tick) => this.#release(tick),
       onFailed: (problem) => this.#fatal('disk', `writing to disk failed: ${problem}`),
@@ -297,40 +294,8 @@ export class Node {
 
   #sendAll(outbox: readonly Outgoing[]): void {
     this.#pace.charge(outbox.length);
-    for (const each of outbox) {
-      try {
-        const problem = this.#send(each);
-        if (problem === null) continue;
-        this.#fatal('program', `${problem} (${this.#options.place.name}, ${each.clause})`);
-      } catch (thrown) {
-        if (!(thrown instanceof EncodeFault)) throw thrown;
-        const where = `${this.#options.place.name}, ${each.clause}`;
-        this.#fatal('program', `\`${each.channel}\` can't be sent: ${thrown.message} (${where})`);
-      }
-      return;
-    }
-  }
-
-  /** What is wrong with the message, if anything. */
-  #send({ channel, destination, fact }: Outgoing): string | null {
-    const { place, batching } = this.#options;
-    if (this.#outletFor !== channel) this.#outlet = this.#outlets.get(channel) ?? null;
-    this.#outletFor = channel;
-    const outlet = this.#outlet;
-    if (outlet === null) return `\`${channel}\` is no channel of the plan`;
-    const to = outlet.receiver(destination, fact);
-    if (typeof to !== 'number') return to.message;
-    if (to === TO_CLIENT) {
-      this.#intake.toClient(outlet.codec, destination, fact);
-      if (batching === 'none') this.#intake.flush();
-    } else if (to === place.index) {
-      this.#give({ kind: 'message', channel, fact });
-    } else {
-      const link = this.#links[to];
-      link?.send(outlet.codec, fact);
-      if (batching === 'none') link?.flush();
-    }
-    return null;
+    const problem = this.#outlets.send(outbox);
+    if (problem !== null) this.#fatal('program', problem);
   }
 
   #flush(): void {

@@ -26,10 +26,10 @@ export class Retained {
     return this.#bytes + this.#open.at;
   }
 
-  /** Takes a copy of one frame. */
-  add(frame: Uint8Array): void {
-    this.#open.raw(frame);
-    this.#last += 1;
+  /** Takes a copy of so many frames. */
+  add(frames: Uint8Array, count: number): void {
+    this.#open.raw(frames);
+    this.#last += count;
   }
 
   /** Closes what was added since the last call: one piece to be forgotten as a whole. */

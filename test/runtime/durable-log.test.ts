@@ -9,6 +9,7 @@ import { type Fact, keyOfFact } from '../../src/exec/value.ts';
 import { crc32c } from '../../src/runtime/log/crc32c.ts';
 import { type Disk, folderDisk } from '../../src/runtime/log/disk.ts';
 import { type Durability, DurableLog } from '../../src/runtime/log/durable-log.ts';
+import { viewOf } from '../../src/runtime/wire/byte-writer.ts';
 import { factCodec } from '../../src/runtime/wire/fact-codec.ts';
 import { type MemoryDisk, memoryDisk } from './memory-disk.ts';
 import { programOf } from './values.ts';
@@ -73,9 +74,12 @@ function refusal(disk: Disk): string {
 }
 
 test('the checksum is that of RFC 3720, B.4', () => {
-  expect(crc32c(Buffer.alloc(32))).toBe(0x8a9136aa);
-  expect(crc32c(Buffer.alloc(32, 0xff))).toBe(0x62a8ab43);
-  expect(crc32c(Buffer.from('123456789'))).toBe(0xe3069283);
+  const rising = Buffer.from(Array.from({ length: 32 }, (_, at) => at));
+  expect(crc32c(viewOf(Buffer.alloc(32)))).toBe(0x8a9136aa);
+  expect(crc32c(viewOf(Buffer.alloc(32, 0xff)))).toBe(0x62a8ab43);
+  expect(crc32c(viewOf(rising))).toBe(0x46dd794e);
+  expect(crc32c(viewOf(Buffer.from('123456789')))).toBe(0xe3069283);
+  expect(crc32c(viewOf(Buffer.from('abc123456789d')), 3, 12)).toBe(0xe3069283);
 });
 
 describe.each(['none', 'group', 'each'] as const)('durability %s', (durability) => {

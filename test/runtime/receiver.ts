@@ -6,24 +6,27 @@ import { type Counters, newCounters } from '../../src/runtime/counters.ts';
 import { Intake } from '../../src/runtime/intake.ts';
 import { defaultRuntimeLimits, type RuntimeLimits } from '../../src/runtime/limits.ts';
 import { Link, type LinkOptions } from '../../src/runtime/link.ts';
-import { topologyOf } from '../../src/runtime/topology.ts';
+import { type Topology, topologyOf } from '../../src/runtime/topology.ts';
 import { type ChannelCodec, programCodecs } from '../../src/runtime/wire/program-codecs.ts';
 import type { MemoryNetwork, TestClock } from './memory-network.ts';
 import { programOf } from './values.ts';
 
-const topology = topologyOf(
-  programOf(`
+/** `sink`: how that role is declared. */
+export function topologyWith(sink: string): Topology {
+  const program = programOf(`
 role client external
 role source[2] { sure@s(x) :~ ask(_, x), sink(s)  maybe@s(x) :~ ask(_, x), sink(s) }
-role sink { answer@c(x) :~ want(c, x)  answer@c(x) :~ sure(x), maybe(x), client(c) }
+role ${sink} { answer@c(x) :~ want(c, x)  answer@c(x) :~ sure(x), maybe(x), client(c) }
 channel ask(c: client, x: int): client -> source
 channel sure(x: int): source -> sink reliable ordered
 channel maybe(x: int): source -> sink lossy
 channel want(c: client, x: int): client -> sink
 channel answer(x: int): sink -> client
-`),
-  { clients: 10, functions: {} },
-);
+`);
+  return topologyOf(program, { clients: 10, functions: {} });
+}
+
+const topology = topologyWith('sink');
 const codecs = programCodecs(topology);
 export const codec = (name: string): ChannelCodec =>
   defined(

@@ -1,43 +1,36 @@
-/** CRC-32C (Castagnoli, reflected polynomial 0x82f63b78), four bytes a step by tables. */
+/** CRC-32C (Castagnoli, reflected polynomial 0x82f63b78), eight bytes a step (Kounavis and Berry, slicing-by-8). */
 
-const tables: readonly Int32Array[] = makeTables();
+/** At `256 * k + b`: the remainder of the byte b with k zeros behind it. */
+const table: Int32Array = makeTable();
 
-function makeTables(): readonly Int32Array[] {
-  const made = Array.from({ length: 4 }, () => new Int32Array(256));
-  const [first, ...others] = made as [Int32Array, ...Int32Array[]];
-  for (let byte = 0; byte < 256; byte++) {
-    let crc = byte;
+function makeTable(): Int32Array {
+  const made = new Int32Array(8 * 256);
+  for (let at = 0; at < made.length; at++) {
+    let crc = at < 256 ? at : (made[at - 256] as number);
     for (let bit = 0; bit < 8; bit++) crc = (crc & 1) === 1 ? (crc >>> 1) ^ 0x82f63b78 : crc >>> 1;
-    first[byte] = crc;
-  }
-  let before = first;
-  for (const table of others) {
-    for (let byte = 0; byte < 256; byte++) {
-      const crc = before[byte] as number;
-      table[byte] = (crc >>> 8) ^ (first[crc & 0xff] as number);
-    }
-    before = table;
+    made[at] = crc;
   }
   return made;
 }
 
 /** Of the bytes from `start` to before `end`, as an unsigned integer. */
-export function crc32c(bytes: Uint8Array, start = 0, end: number = bytes.length): number {
-  const [t0, t1, t2, t3] = tables as [Int32Array, Int32Array, Int32Array, Int32Array];
+export function crc32c(view: DataView, start = 0, end: number = view.byteLength): number {
+  const by = table;
   let crc = -1;
   let at = start;
-  for (; at + 4 <= end; at += 4) {
-    crc ^=
-      (bytes[at] as number) |
-      ((bytes[at + 1] as number) << 8) |
-      ((bytes[at + 2] as number) << 16) |
-      ((bytes[at + 3] as number) << 24);
+  for (; at + 8 <= end; at += 8) {
+    const low = crc ^ view.getInt32(at, true);
+    const high = view.getInt32(at + 4, true);
     crc =
-      (t3[crc & 0xff] as number) ^
-      (t2[(crc >>> 8) & 0xff] as number) ^
-      (t1[(crc >>> 16) & 0xff] as number) ^
-      (t0[crc >>> 24] as number);
+      (by[0x700 | (low & 0xff)] as number) ^
+      (by[0x600 | ((low >>> 8) & 0xff)] as number) ^
+      (by[0x500 | ((low >>> 16) & 0xff)] as number) ^
+      (by[0x400 | (low >>> 24)] as number) ^
+      (by[0x300 | (high & 0xff)] as number) ^
+      (by[0x200 | ((high >>> 8) & 0xff)] as number) ^
+      (by[0x100 | ((high >>> 16) & 0xff)] as number) ^
+      (by[high >>> 24] as number);
   }
-  for (; at < end; at++) crc = (crc >>> 8) ^ (t0[(crc ^ (bytes[at] as number)) & 0xff] as number);
+  for (; at < end; at++) crc = (crc >>> 8) ^ (by[(crc ^ view.getUint8(at)) & 0xff] as number);
   return ~crc >>> 0;
 }

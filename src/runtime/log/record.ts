@@ -17,8 +17,8 @@ const searchBytesMax = 1 << 30;
 export function sealRecord(bytes: Uint8Array, start: number, end: number): void {
   const view = viewOf(bytes);
   view.setUint32(start, end - start - RECORD_HEADER, true);
-  view.setUint32(start + 4, crc32c(bytes, start + RECORD_HEADER, end), true);
-  view.setUint32(start + 8, crc32c(bytes, start, start + 8), true);
+  view.setUint32(start + 4, crc32c(view, start + RECORD_HEADER, end), true);
+  view.setUint32(start + 8, crc32c(view, start, start + 8), true);
 }
 
 export type ScanEnd =
@@ -34,9 +34,10 @@ export interface Scan {
 
 export function scanRecords(bytes: Buffer, from: number): Scan {
   const payloads: Buffer[] = [];
+  const view = viewOf(bytes);
   let at = from;
   while (at < bytes.length) {
-    const found = recordAt(bytes, at);
+    const found = recordAt(view, at);
     if (found.kind !== 'record') return { payloads, end: judge(bytes, at, found.kind) };
     payloads.push(bytes.subarray(at + RECORD_HEADER, found.end));
     at = found.end;
@@ -48,30 +49,30 @@ type Found =
   | { readonly kind: 'record'; readonly end: number }
   | { readonly kind: 'short' | 'header' | 'payload' };
 
-function recordAt(bytes: Buffer, at: number): Found {
-  if (at + RECORD_HEADER > bytes.length) return { kind: 'short' };
-  if (bytes.readUInt32LE(at + 8) !== crc32c(bytes, at, at + 8)) return { kind: 'header' };
-  const end = at + RECORD_HEADER + bytes.readUInt32LE(at);
-  if (end > bytes.length) return { kind: 'short' };
-  const isGood = bytes.readUInt32LE(at + 4) === crc32c(bytes, at + RECORD_HEADER, end);
+function recordAt(view: DataView, at: number): Found {
+  if (at + RECORD_HEADER > view.byteLength) return { kind: 'short' };
+  if (view.getUint32(at + 8, true) !== crc32c(view, at, at + 8)) return { kind: 'header' };
+  const end = at + RECORD_HEADER + view.getUint32(at, true);
+  if (end > view.byteLength) return { kind: 'short' };
+  const isGood = view.getUint32(at + 4, true) === crc32c(view, at + RECORD_HEADER, end);
   return isGood ? { kind: 'record', end } : { kind: 'payload' };
 }
 
 function judge(bytes: Buffer, at: number, kind: 'short' | 'header' | 'payload'): ScanEnd {
-  const behind = recordBehind(bytes, at);
+  const behind = recordBehind(viewOf(bytes), at);
   if (behind !== null) return { kind: 'corrupt', at, reason: behind };
   if (kind === 'short' || hasEmptySector(bytes, at)) return { kind: 'torn', at };
   return { kind: 'corrupt', at, reason: 'all of its bytes are there and its checksum is wrong' };
 }
 
-function recordBehind(bytes: Buffer, at: number): string | null {
+function recordBehind(view: DataView, at: number): string | null {
   let checked = 0;
-  for (let place = at + 1; place + RECORD_HEADER <= bytes.length; place++) {
+  for (let place = at + 1; place + RECORD_HEADER <= view.byteLength; place++) {
     checked += RECORD_HEADER;
-    if (bytes.readUInt32LE(place + 8) === crc32c(bytes, place, place + 8)) {
-      const found = recordAt(bytes, place);
+    if (view.getUint32(place + 8, true) === crc32c(view, place, place + 8)) {
+      const found = recordAt(view, place);
       if (found.kind === 'record') return `a whole record follows it at byte ${place}`;
-      if (found.kind === 'payload') checked += bytes.readUInt32LE(place);
+      if (found.kind === 'payload') checked += view.getUint32(place, true);
     }
     if (checked > searchBytesMax) return 'what follows it is too long to be the end of one write';
   }
