@@ -8,7 +8,7 @@
  * sent or written, and each has a process of its own. `processes`: real processes, whose time has the transport in it, in `--windows` of so many
  * `--commands`, after those of the `--warm-up`: the engine that runs them compiles what is run often, and generated code is long.
  * Seconds would say little, as a busy machine answers a tenth as many commands in them. They take turns, window by window.
- * `warm-up` is what those first commands took. As it is, a start ends after a million commands, and all starts take half an hour.
+ * `warm-up` is what those first commands took, with the compiling, which goes on for about a million of them. All starts take half an hour.
  * The runtime collects garbage early, for flat memory, and the code by hand leaves more of it: so that is also run with `late` collection.
  */
 import { execFileSync } from 'node:child_process';
@@ -184,10 +184,10 @@ function print({
 const { values: flags } = parseArgs({
   options: {
     json: { type: 'boolean', default: false },
-    repeats: { type: 'string', default: '9' },
+    repeats: { type: 'string', default: '6' },
     commands: { type: 'string', default: '30000' },
-    windows: { type: 'string', default: '30' },
-    'warm-up': { type: 'string', default: '150000' },
+    windows: { type: 'string', default: '20' },
+    'warm-up': { type: 'string', default: '1000000' },
     clients: { type: 'string', default: '64' },
     only: { type: 'string', default: '' },
   },
