@@ -9,7 +9,7 @@ import type { WindowFigures } from './window.ts';
 const shareMax = 0.1;
 
 /**
- * Commands that a side answers before it is capped. V8 compiles what ran often, in several steps; under a tenth of a core
+ * Commands that a side answers before it is capped, or measured by the clock. V8 compiles what ran often, in several steps; under a tenth of a core
  * that would take most of a minute, and be measured: a plan of 15 processes took three times the time of a command then.
  */
 export const compilingCommands = 20_000;

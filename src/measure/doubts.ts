@@ -8,6 +8,8 @@ const spreadMax = 0.3;
 /** Share of the machine that other work may take before figures of the clock are doubtful. */
 const othersMax = 0.1;
 const cappedBusyMin = 0.9;
+/** Of a core. A process with less to do is woken for single messages, which takes longer than they do. */
+const wallBusyMin = 0.25;
 
 export function doubtsOf(result: Omit<ModeResult, 'doubts'>, cores: number): readonly string[] {
   const { mode, share } = result;
@@ -22,17 +24,20 @@ export function doubtsOf(result: Omit<ModeResult, 'doubts'>, cores: number): rea
   }
   if (mode === 'wall' && machines > cores) {
     doubts.push(
-      `wall clock: ${machines} processes share ${cores} cores, so throughput shows the work of all of them together and not that of the busiest; a plan with more machines can look slower here and be faster on machines of their own. Capacity, from the processor time of each process, is the figure to compare`,
+      `wall clock: ${machines} processes share ${cores} cores, so throughput shows the work of all of them together and not that of the busiest; a plan with more machines can look slower here and be faster on machines of their own. Capacity, from the processor time of each process, says more`,
     );
   }
-  if (mode === 'capped' && share !== null) {
-    for (const each of both) {
-      const busiest = Math.max(0, ...each.nodes.map(({ utilization }) => utilization));
-      if (busiest < cappedBusyMin * share) {
-        doubts.push(
-          `capped: no process of the ${each.side} program used up its share (${percent(busiest)} of a core, of ${percent(share)}), so something else held it back: the disk, the clients, or other work on the machine`,
-        );
-      }
+  for (const { side, nodes } of both) {
+    const busiest = Math.max(0, ...nodes.map(({ utilization }) => utilization));
+    if (mode === 'wall' && busiest < wallBusyMin) {
+      doubts.push(
+        `${side}: its capacity is too low, as no process had more to do than ${percent(busiest)} of a core: one that mostly waits pays for waking up with each message, a busy one doesn't. --mode capped keeps it busy`,
+      );
+    }
+    if (mode === 'capped' && share !== null && busiest < cappedBusyMin * share) {
+      doubts.push(
+        `capped: no process of the ${side} program used up its share (${percent(busiest)} of a core, of ${percent(share)}), so something else held it back: the disk, the clients, or other work on the machine`,
+      );
     }
   }
   return [...doubts, ...both.flatMap(doubtsOfSide)];

@@ -125,6 +125,10 @@ class ModeRun {
       const problem = await this.#findPace();
       if (problem !== null) return err(problem);
     } else this.#hooks.onPredicted(predicted, null);
+    if (mode === 'wall' && this.#request.warmupMs > 0) {
+      const compiled = await this.#compileBoth();
+      if (typeof compiled === 'string') return err(compiled);
+    }
     const share = groups === null ? null : await this.#cap(groups);
     if (typeof share === 'string') return err(share);
     const windows = await this.#rounds();
@@ -191,12 +195,11 @@ class ModeRun {
   /** Gives every process the same share of a core, once its code is compiled; the share, or what went wrong. */
   async #cap(groups: CappedGroups): Promise<number | string> {
     const share = this.#request.share ?? shareFor(this.#both, this.#request.cores);
+    const compiled = await this.#compileBoth();
+    if (typeof compiled === 'string') return compiled;
     const perSecond = { original: 0, optimized: 0 };
     for (const side of sides) {
-      this.#hooks.onStep(`warm ${side} up, not capped yet`);
-      const figures = await this.#compile(side);
-      if (typeof figures === 'string') return figures;
-      const rate = cappedRate(figures, share);
+      const rate = cappedRate(compiled[side], share);
       if (rate === null && !this.#hooks.isStopped()) return `the ${side} program answers nothing`;
       perSecond[side] = rate ?? 1;
     }
@@ -209,9 +212,19 @@ class ModeRun {
     return share;
   }
 
+  async #compileBoth(): Promise<BothSides<WindowFigures> | string> {
+    const original = await this.#compile('original');
+    if (typeof original === 'string') return original;
+    const optimized = await this.#compile('optimized');
+    return typeof optimized === 'string' ? optimized : { original, optimized };
+  }
+
   /** Runs as fast as it goes until code is compiled; what the last trial found, or what went wrong. */
   async #compile(side: Side): Promise<WindowFigures | string> {
-    const load: Load = { kind: 'closed', clients: this.#clients(side), commands: null };
+    const note = this.#request.mode === 'capped' ? ', not capped yet' : '';
+    this.#hooks.onStep(`warm ${side} up${note}`);
+    const clients = Math.max(cappedClients, this.#clients(side));
+    const load: Load = { kind: 'closed', clients, commands: null };
     let answered = 0;
     for (let trials = 1; ; trials++) {
       const figures = await this.#window(side, load, trialMs, 0);
