@@ -1,16 +1,20 @@
 /**
  * Does a deployment stay as fast and as small however long its history? Runs many commands on real processes in stretches
- * of equal length, and compares rate, processor time and resident memory after the first with those at the end.
+ * of equal length, and compares resident memory at the end with that after the first.
  *
- *     npx tsx bench/flat-history.ts [paxos] [--commands N] [--stretch N] [--clients N] [--json]
+ *     npx tsx bench/flat-history.ts [paxos] [--commands N] [--stretch N] [--clients N] [--pairs N] [--json]
  *
- * Exit status 1: the end differs from the first stretch by more than a tenth, to the worse. Rates are those of the
- * moment on a shared machine; processor time per command and memory are what other work disturbs least.
+ * Rates can't be compared like that: a shared machine changes its speed by a half within a minute, and the first stretches are slow
+ * because the engine still compiles, which would hide a loss. So a young deployment is started beside the old one, and they take
+ * `--pairs` of stretches in turn. The first pair is "after one stretch"; in the later half the young one has its code compiled, too.
+ *
+ * Exit status 1: the old one is worse by more than a tenth, in memory, or in rate or processor time of the later half.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { defined } from '../src/base/assert.ts';
 import {
   type Contender,
   readNodes,
@@ -19,6 +23,7 @@ import {
   troubleOf,
 } from '../src/measure/contender.ts';
 import { aimAtLeader } from '../src/measure/leader-search.ts';
+import { median } from '../src/measure/statistics.ts';
 import { defaultDeploymentOptions } from '../src/runtime/deployment-options.ts';
 import { loadProgram } from '../src/syntax/load.ts';
 import { shippedText } from './whole-run.ts';
@@ -40,6 +45,7 @@ const { values, positionals } = parseArgs({
     commands: { type: 'string', default: '1000000' },
     stretch: { type: 'string', default: '50000' },
     clients: { type: 'string', default: '256' },
+    pairs: { type: 'string', default: '12' },
     json: { type: 'boolean', default: false },
   },
 });
@@ -51,14 +57,34 @@ function fail(message: string): never {
   throw new Error(message);
 }
 
-async function run(contender: Contender, total: number, size: number): Promise<Stretch[]> {
-  const { load } = contender;
-  const found: Stretch[] = [];
-  for (let commands = size; commands <= total; commands += size) {
+/** A deployment, and what each stretch of its history took. */
+class History {
+  readonly stretches: Stretch[] = [];
+  readonly contender: Contender;
+  readonly #name: string;
+
+  constructor(name: string, contender: Contender) {
+    this.#name = name;
+    this.contender = contender;
+  }
+
+  static async start(name: string): Promise<History> {
+    const started = await startContender('original', program, {
+      deployment: { ...defaultDeploymentOptions, folder: join(folder, name), clients },
+      patience: { retryMs: program.workload?.retryMs ?? null, timeoutMs: 60_000 },
+      clients,
+      historyFile: null,
+    });
+    return typeof started === 'string' ? fail(started) : new History(name, started);
+  }
+
+  async extend(): Promise<void> {
+    const { contender } = this;
+    const { load } = contender;
     await aimAtLeader(contender);
     const before = await load.read();
     const cpuBefore = (await readNodes(contender)).map(({ status }) => status?.cpuUs ?? 0);
-    load.start({ kind: 'closed', clients: Number(values.clients), commands: size });
+    load.start({ kind: 'closed', clients, commands: size });
     await load.quiet();
     const after = await load.read();
     const trouble = troubleOf(contender);
@@ -70,17 +96,16 @@ async function run(contender: Contender, total: number, size: number): Promise<S
     );
     const megabytes = nodes.map(({ status }) => (status?.residentBytes ?? 0) / 2 ** 20);
     const stretch = {
-      commands,
+      commands: (this.stretches.length + 1) * size,
       perSecond: (size * 1000) / (after.atMs - before.atMs),
       p50Ms: after.latency?.p50 ?? 0,
       cpuUsPerCommand: cpuUs / size,
       residentMb: megabytes.reduce((sum, each) => sum + each, 0),
       largestMb: Math.max(...megabytes),
     };
-    found.push(stretch);
-    process.stderr.write(`${rowOf(stretch)}\n`);
+    this.stretches.push(stretch);
+    process.stderr.write(`${this.#name.padEnd(6)}${rowOf(stretch)}\n`);
   }
-  return found;
 }
 
 function rowOf(stretch: Stretch): string {
@@ -100,36 +125,49 @@ const name = positionals[0] ?? 'paxos';
 const source = shippedText(name);
 const loaded = loadProgram({ name: `${name}.ir`, text: source });
 if (loaded.kind === 'err') fail(`${name} has errors`);
+const { program } = loaded.value;
 const folder = mkdtempSync(join(tmpdir(), 'compart-flat-'));
 const clients = Number(values.clients);
-const started = await startContender('original', loaded.value.program, {
-  deployment: { ...defaultDeploymentOptions, folder, clients },
-  patience: { retryMs: loaded.value.program.workload?.retryMs ?? null, timeoutMs: 60_000 },
-  clients,
-  historyFile: null,
-});
-if (typeof started === 'string') fail(started);
+const size = Number(values.stretch);
+const pairs = Number(values.pairs);
+const heads = ['commands', 'rate', 'p50', 'CPU/command', 'all', 'largest'];
 process.stderr.write(`${name} on ${availableParallelism()} cores, ${clients} clients\n`);
-process.stderr.write(
-  `${['commands', 'rate', 'p50', 'CPU/command', 'all', 'largest'].map((cell) => cell.padStart(12)).join('')}\n`,
-);
-const stretches = await run(started, Number(values.commands), Number(values.stretch));
-await stopContender(started);
+process.stderr.write(`      ${heads.map((cell) => cell.padStart(12)).join('')}\n`);
+const old = await History.start('old');
+while (old.stretches.length * size < Number(values.commands)) await old.extend();
+const young = await History.start('young');
+await young.extend();
+for (let pair = 0; pair < pairs; pair++) {
+  for (const each of pair % 2 === 0 ? [old, young] : [young, old]) await each.extend();
+}
+for (const { contender } of [old, young]) await stopContender(contender);
 rmSync(folder, { recursive: true });
-const [first] = stretches;
-const last = stretches.at(-1);
-if (first === undefined || last === undefined) fail('nothing was measured');
+
+/** Of the old deployment over the young one, pair by pair. */
+function ratios(figure: 'perSecond' | 'cpuUsPerCommand'): readonly number[] {
+  const youngs = young.stretches.slice(-pairs);
+  return old.stretches
+    .slice(-pairs)
+    .map((stretch, at) => stretch[figure] / defined(youngs[at], 'a pair')[figure]);
+}
+
+const laterHalf = (all: readonly number[]): number => median(all.slice(all.length >> 1));
+const resident = old.stretches.map(({ residentMb }) => residentMb);
 const compared = {
-  throughput: last.perSecond / first.perSecond,
-  cpu: last.cpuUsPerCommand / first.cpuUsPerCommand,
-  resident: last.residentMb / first.residentMb,
+  firstThroughput: defined(ratios('perSecond')[0], 'a pair'),
+  throughput: laterHalf(ratios('perSecond')),
+  cpu: laterHalf(ratios('cpuUsPerCommand')),
+  resident: Math.max(...resident) / defined(resident[0], 'a stretch'),
 };
-if (values.json) process.stdout.write(`${JSON.stringify({ stretches, compared }, null, 2)}\n`);
-else {
-  const { throughput, cpu, resident } = compared;
+if (values.json) {
+  const document = { stretches: old.stretches, young: young.stretches, compared };
+  process.stdout.write(`${JSON.stringify(document, null, 2)}\n`);
+} else {
+  const times = (figure: keyof typeof compared): string => `×${compared[figure].toFixed(2)}`;
   process.stdout.write(
-    `end against first stretch: rate ×${throughput.toFixed(2)}, CPU ×${cpu.toFixed(2)}, memory ×${resident.toFixed(2)}\n`,
+    `old against young: rate ${times('firstThroughput')} in the first pair; in the later half rate ${times('throughput')}, CPU ${times('cpu')}\n` +
+      `most memory against that after the first stretch: ${times('resident')}\n`,
   );
 }
-const isFlat = compared.cpu < limit && compared.resident < limit;
+const isFlat = Math.max(1 / compared.throughput, compared.cpu, compared.resident) < limit;
 process.exitCode = isFlat ? 0 : 1;
