@@ -184,6 +184,20 @@ const wire: readonly PlantedBug[] = [
     testFile: unit('connections'),
   },
   {
+    name: 'one fact sent three times passes for a broadcast',
+    file: 'src/runtime/outlets.ts',
+    edits: edit(' || each.destination !== member', ''),
+    test: 'whatever only looks like a broadcast',
+    testFile: unit('outlets'),
+  },
+  {
+    name: 'reliable broadcasts that leave together count as one',
+    file: 'src/runtime/retained.ts',
+    edits: edit('this.#last += count;', 'this.#last += 1;'),
+    test: 'a member that is away misses lossy broadcasts',
+    testFile: unit('outlets'),
+  },
+  {
     name: 'everything is sent again, whatever had arrived',
     file: 'src/runtime/link.ts',
     edits: [
