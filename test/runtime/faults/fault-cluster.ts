@@ -37,6 +37,7 @@ export class FaultCluster {
   readonly #options: FaultClusterOptions;
   #supervisor: Supervisor;
   #network: FaultNetwork | null = null;
+  #isRemoved = false;
 
   constructor(options: FaultClusterOptions) {
     this.#options = options;
@@ -129,7 +130,11 @@ export class FaultCluster {
   }
 
   async until(isSo: () => boolean): Promise<void> {
-    while (!isSo()) await pause(10);
+    while (!isSo()) {
+      // Whoever still waits would keep this process alive.
+      if (this.#isRemoved) throw new Error('the cluster was removed');
+      await pause(10);
+    }
   }
 
   get isWhole(): boolean {
@@ -176,6 +181,7 @@ export class FaultCluster {
   }
 
   remove(): void {
+    this.#isRemoved = true;
     this.supervisor.killAll();
     this.audit.close();
     this.#network?.close();

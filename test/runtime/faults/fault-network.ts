@@ -164,13 +164,19 @@ export class FaultNetwork {
       },
     };
     this.#connections.add(connection);
+    // The end of one side may be held up by a partition, and must still arrive when that heals.
+    let openEnds = 2;
+    const closed = (): void => {
+      openEnds -= 1;
+      if (openEnds === 0) this.#connections.delete(connection);
+    };
     const dialled = dialAddress(target, {
       onOpen: () => there.connect(dialled),
       onBytes: (chunk) => back.push(chunk),
       onClosed: () => {
         there.stop();
         back.end();
-        this.#connections.delete(connection);
+        closed();
       },
     });
     back.connect(stream);
@@ -179,6 +185,7 @@ export class FaultNetwork {
       onClosed: () => {
         back.stop();
         there.end();
+        closed();
       },
     };
   }

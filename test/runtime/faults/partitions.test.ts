@@ -94,6 +94,27 @@ describe.each([
   );
 
   test(
+    `a replica that died behind a partition catches up, and answers alone (seed ${seed})`,
+    async () => {
+      const made = await started(path);
+      const { network } = made;
+      await made.progress();
+      const [small, large] = halves(made);
+      network.part(small, large);
+      made.signal('replica:0', 'SIGKILL');
+      await made.until(() => made.node('replica:0').restarts > 0);
+      await made.progress();
+      network.heal();
+      network.part(made.indexes('replica:1', 'replica:2'), [CLIENTS]);
+      await made.progress();
+      await made.progress();
+      network.heal();
+      expect(await made.finish()).toEqual([]);
+    },
+    timeout,
+  );
+
+  test(
     `a leader that stood still finds another one, and does no harm (seed ${seed})`,
     async () => {
       const made = await started(path);
