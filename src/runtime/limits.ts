@@ -61,6 +61,11 @@ export const defaultRuntimeLimits: RuntimeLimits = {
 
 /**
  * Bounds of the evaluator in a process that runs in earnest. Settling takes as long as what waited: a replica that executes
- * a slot a tick has thousands to go when a message that was missing comes, and that is no endless loop.
+ * a slot a tick has thousands to go when a message that was missing comes, and that is no endless loop. Nor is a recursion over
+ * all that a relation may hold, as that of a new leader over the logs that it was sent.
  */
-export const processExecLimits: ExecLimits = { ...defaultExecLimits, settleTicksMax: 1_000_000 };
+export const processExecLimits: ExecLimits = {
+  ...defaultExecLimits,
+  factsPerTickMax: defaultExecLimits.factsHeldMax,
+  settleTicksMax: 1_000_000,
+};

@@ -1,6 +1,7 @@
 /** Single processes of Paxos, given what a network may bring them late. */
 import { expect, test } from 'vitest';
 import { shippedText } from '../../bench/whole-run.ts';
+import type { NodeInput } from '../../src/exec/node-state.ts';
 import type { Fact } from '../../src/exec/value.ts';
 import { Machine } from '../../src/runtime/machine.ts';
 import { codeOf, message, programOf, runnerOf } from '../exec/role-runner.ts';
@@ -40,4 +41,24 @@ test('a replica asks for all slots that it lacks at once, however many got lost'
   expect(asked).toEqual([1, 2, 3, 5].map((slot) => `missing@0(0, ${slot})`));
   learn(1, 2, 3, 5);
   expect(replica.facts('next')).toEqual(['(7)']);
+});
+
+test('a replica that is far behind asks for a thousand slots, and for one state a report', () => {
+  const replica = new Machine(codeOf(program, 'replica'), 0, null);
+  const told = (channel: string, ...inputs: readonly NodeInput[]): readonly Fact[] => {
+    const { ticks, fault } = replica.react(inputs);
+    expect(fault).toBeNull();
+    return ticks
+      .flatMap(({ outbox }) => outbox)
+      .flatMap((each) => (each.channel === channel && each.destination === 1 ? [each.fact] : []));
+  };
+  const report = { kind: 'timer', timer: 'report' } as const;
+  replica.react([]);
+  replica.react([message('out', [0, 1, 5, 'x'], 5_000_000)]);
+  for (const _ of [1, 2]) {
+    const slots = told('missing', report).map(([, slot]) => Number(slot));
+    expect(slots.toSorted((a, b) => a - b)).toEqual(Array.from({ length: 1000 }, (__, at) => at));
+    // Each slot that was asked for is answered by itself.
+    expect(slots.flatMap(() => told('fetch', message('gone', 4_999_000)))).toEqual([[0, 0]]);
+  }
 });

@@ -52,3 +52,24 @@ test('a message that was missing frees thousands of slots', () => {
 test('the bound is there all the same', () => {
   expect(caughtUp({ ...processExecLimits, settleTicksMax: 1000 }).fault).toBe('never-settles');
 });
+
+test('a recursion may go through more slots than the simulator allows, and not on for ever', () => {
+  const program = programOf(`
+role client external
+role leader {
+  relation span(s: int)
+  span(0) :- upTo(_, _)
+  span(s + 1) :- span(s), upTo(_, t), s < t
+  done@c(t) :~ upTo(c, t), span(t)
+}
+channel upTo(c: client, t: int): client -> leader
+channel done(t: int): leader -> client
+`);
+  const options = { ...defaultCompileOptions, limits: processExecLimits, members: () => 1 };
+  const code = compileRole(program, defined(program.roles[1], 'the leader'), options);
+  const faultOf = (last: number): string | undefined =>
+    new Machine(code, 0, null).react([{ kind: 'message', channel: 'upTo', fact: [0, last] }]).fault
+      ?.message;
+  expect(faultOf(200_000)).toBeUndefined();
+  expect(faultOf(2 ** 40)).toBe('one tick derives more than 1000000 facts');
+});
