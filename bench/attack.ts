@@ -1,6 +1,6 @@
 /**
  * The rules under attack: small programs, changed at random, plans that the rules make of them, and random schedules of each plan
- * with faults, compared with the program as it was (test/support/attack.ts). Counts by rule how many were judged, and shows every
+ * with faults, compared with the program as it was (test/rules/support/attack.ts). Counts by rule how many were judged, and shows every
  * plan with a history that the original doesn't have, on the smallest program that still has one.
  *
  *     node --import tsx bench/attack.ts [--seconds N] [--seed S] [--rule NAME] [--json]
@@ -12,7 +12,7 @@ import { parseArgs } from 'node:util';
 import { rules } from '../rules/index.ts';
 import { defined } from '../src/base/assert.ts';
 import { createSolver } from '../src/smt/solver.ts';
-import { type Attack, type AttackedPlan, attack } from '../test/support/attack.ts';
+import { type Attack, type AttackedPlan, attack } from '../test/rules/support/attack.ts';
 import { headerLines, tableLine } from './markdown-table.ts';
 
 const size = { plans: 6, pools: 3, schedules: 800 };

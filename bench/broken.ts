@@ -5,7 +5,7 @@
  * select programs.
  */
 
-import { judgeExhaustively } from '../src/sim/judge/exhaustive.ts';
+import { judgeExhaustively } from '../src/verify/search/exhaustive.ts';
 import { type BrokenScope, brokenScopes } from '../test/support/broken-scopes.ts';
 import { brokenPrograms, programOf, shipped } from '../test/support/protocols.ts';
 import { headerLines, tableLine } from './markdown-table.ts';

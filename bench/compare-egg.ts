@@ -12,7 +12,7 @@
 import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import type { EGraph } from '../src/egraph/egraph.ts';
-import { printPattern } from '../src/egraph/pattern-text.ts';
+import { printPattern } from '../src/egraph/match/pattern-text.ts';
 import type { Rule } from '../src/egraph/rule.ts';
 import { type SaturateOptions, saturate } from '../src/egraph/saturate.ts';
 import { simpleScheduler } from '../src/egraph/scheduler.ts';

@@ -1,5 +1,5 @@
 /** Rules and terms as a program of egglog, in which each operator is a constructor. */
-import type { Pattern } from '../src/egraph/pattern.ts';
+import type { Pattern } from '../src/egraph/match/pattern.ts';
 
 type PlainRule = { readonly left: Pattern<number>; readonly right: Pattern<number> };
 

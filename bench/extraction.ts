@@ -11,10 +11,10 @@ import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { gunzipSync } from 'node:zlib';
 import { groupBy } from '../src/base/order.ts';
-import { type Answer, choose, chooseBest } from '../src/egraph/choice/choose.ts';
-import { choicesOfSerialized } from '../src/egraph/choice/sources.ts';
+import { type Answer, choose, chooseBest } from '../src/egraph/extract/choose.ts';
+import { choicesOfSerialized } from '../src/egraph/extract/sources.ts';
 import { readSerialized } from '../src/egraph/read-serialized.ts';
-import { type Reference, readReferences } from '../test/egraph/choice/support/collection.ts';
+import { type Reference, readReferences } from '../test/egraph/extract/support/collection.ts';
 import { headerLines, tableLine } from './markdown-table.ts';
 
 type Measured = {

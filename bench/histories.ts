@@ -1,7 +1,7 @@
 /** How long the linearizability of a long history takes: `node --import tsx bench/histories.ts [OPERATIONS]`. */
 import { Prng } from '../src/base/prng.ts';
-import type { ClientOperation, ClientValue } from '../src/sim/judge/client-history.ts';
-import { checkLinearizable } from '../src/sim/judge/linearizability.ts';
+import type { ClientOperation, ClientValue } from '../src/verify/history/client-history.ts';
+import { checkLinearizable } from '../src/verify/history/linearizability.ts';
 
 interface Shape {
   readonly name: string;

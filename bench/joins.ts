@@ -3,7 +3,7 @@
  * of three runs in turns. Prints a table, and JSON with `--json`.
  */
 import { invariant } from '../src/base/assert.ts';
-import { Query } from '../src/egraph/matcher.ts';
+import { Query } from '../src/egraph/match/matcher.ts';
 import { joinCases } from '../test/egraph/support/join-cases.ts';
 import { headerLines, tableLine } from './markdown-table.ts';
 

@@ -1,6 +1,6 @@
 /**
  * Who notices when a rule is wrong: each rule without one of its conditions, and each kind of plan with something broken
- * (test/support/mutants.ts), on programs that were written for it. `judge` says what an exhaustive search found, `schedules` whether
+ * (test/rules/support/mutants.ts), on programs that were written for it. `judge` says what an exhaustive search found, `schedules` whether
  * random ones find it too. `--random` also leaves conditions out on random programs, which takes minutes.
  *
  *     node --import tsx bench/mutants.ts [RULE ..] [--random] [--json]
@@ -14,7 +14,7 @@ import {
   type RandomMutants,
   weakenedRules,
   withoutConditions,
-} from '../test/support/mutants.ts';
+} from '../test/rules/support/mutants.ts';
 import { headerLines, tableLine } from './markdown-table.ts';
 
 const { values: flags, positionals } = parseArgs({

@@ -3,7 +3,7 @@
  * to three, and one change of leaders from each of the states after the start, without other faults.
  */
 
-import type { Scope } from '../src/sim/judge/scope.ts';
+import type { Scope } from '../src/verify/model/scope.ts';
 
 export const paxosScope: Partial<Scope> = {
   sends: [

@@ -6,7 +6,7 @@ import { invariant } from '../src/base/assert.ts';
 import { mapWork } from '../src/extract/cost.ts';
 import { partLoad } from '../src/extract/part-load.ts';
 import type { Program } from '../src/ir/program.ts';
-import { defaultLoadOptions, measureLoad } from '../src/sim/load-profile.ts';
+import { defaultLoadOptions, measureLoad } from '../src/sim/profile/load-profile.ts';
 import { loadProgram } from '../src/syntax/load.ts';
 import type { PlanLoad } from './fit.ts';
 import type { PublishedPlan } from './published.ts';

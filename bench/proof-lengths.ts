@@ -6,8 +6,8 @@
  *     npx tsx bench/proof-lengths.ts             the small goals
  *     npx tsx bench/proof-lengths.ts large       two that take egg minutes
  */
-import { checkProof } from '../src/egraph/check-proof.ts';
-import { proofLength } from '../src/egraph/proof.ts';
+import { checkProof } from '../src/egraph/explain/check-proof.ts';
+import { proofLength } from '../src/egraph/explain/proof.ts';
 import {
   goalProofs,
   type Language,

@@ -6,15 +6,15 @@
 
 import { defined } from '../src/base/assert.ts';
 import type { PlanDocument } from '../src/plan/document.ts';
-import { defaultScope, type Scope } from '../src/sim/judge/scope.ts';
+import { loadProgram } from '../src/syntax/load.ts';
+import { defaultScope, type Scope } from '../src/verify/model/scope.ts';
 import {
   defaultVerifyOptions,
   type Verdict,
   type VerificationResult,
   type VerifyOptions,
   verify,
-} from '../src/sim/judge/verify.ts';
-import { loadProgram } from '../src/syntax/load.ts';
+} from '../src/verify/verify.ts';
 import { headerLines, tableLine } from './markdown-table.ts';
 import { paxosScope } from './paxos-scope.ts';
 import { type Case, inProcess, optimizeText, shippedText } from './whole-run.ts';

@@ -9,10 +9,10 @@
  */
 import { parseArgs } from 'node:util';
 import type { Program } from '../src/ir/program.ts';
-import { randomTasks } from '../src/sim/judge/random.ts';
-import { judgeTask, type RandomTask, simulated } from '../src/sim/judge/random-run.ts';
-import { defaultScope } from '../src/sim/judge/scope.ts';
 import { loadProgram } from '../src/syntax/load.ts';
+import { defaultScope } from '../src/verify/model/scope.ts';
+import { randomTasks } from '../src/verify/random/random.ts';
+import { judgeTask, type RandomTask, simulated } from '../src/verify/random/random-run.ts';
 import { headerLines, tableLine } from './markdown-table.ts';
 import { type Case, optimizeText, shippedText } from './whole-run.ts';
 

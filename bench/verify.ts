@@ -10,9 +10,9 @@
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import type { Program } from '../src/ir/program.ts';
-import { type ExhaustiveReport, judgeExhaustively } from '../src/sim/judge/exhaustive.ts';
-import { defaultScope, type Reductions, type Scope } from '../src/sim/judge/scope.ts';
 import { loadProgram } from '../src/syntax/load.ts';
+import { defaultScope, type Reductions, type Scope } from '../src/verify/model/scope.ts';
+import { type ExhaustiveReport, judgeExhaustively } from '../src/verify/search/exhaustive.ts';
 import { headerLines, tableLine } from './markdown-table.ts';
 import { paxosScope } from './paxos-scope.ts';
 import { optimizeText, shippedText } from './whole-run.ts';

@@ -1,18 +1,18 @@
 import type { Rule } from '../src/rewrite/rule.ts';
-import { alias } from './alias.ts';
-import { decoupleAsymmetric } from './decouple/asymmetric.ts';
-import { decoupleAsymmetricPartitioned } from './decouple/asymmetric-partitioned.ts';
-import { decoupleFunctional } from './decouple/functional.ts';
-import { decoupleMonotonic } from './decouple/monotonic.ts';
-import { decoupleMonotonicParts } from './decouple/monotonic-parts.ts';
-import { decoupleMutuallyIndependent } from './decouple/mutually-independent.ts';
-import { decoupleStateMachine } from './decouple/state-machine.ts';
+import { alias } from './alias/rule.ts';
+import { decoupleAsymmetric } from './decouple/asymmetric/rule.ts';
+import { decoupleAsymmetricPartitioned } from './decouple/asymmetric-partitioned/rule.ts';
+import { decoupleFunctional } from './decouple/functional/rule.ts';
+import { decoupleMonotonic } from './decouple/monotonic/rule.ts';
+import { decoupleMonotonicParts } from './decouple/monotonic-parts/rule.ts';
+import { decoupleMutuallyIndependent } from './decouple/mutually-independent/rule.ts';
+import { decoupleStateMachine } from './decouple/state-machine/rule.ts';
 import { equations, programRules } from './normalize/index.ts';
-import { partitionCoHashing } from './partition/co-hashing.ts';
-import { partitionDependencies } from './partition/dependencies.ts';
-import { partitionPartial } from './partition/partial.ts';
-import { partitionSealing } from './partition/sealing.ts';
-import { relay } from './relay.ts';
+import { partitionCoHashing } from './partition/co-hashing/rule.ts';
+import { partitionDependencies } from './partition/dependencies/rule.ts';
+import { partitionPartial } from './partition/partial/rule.ts';
+import { partitionSealing } from './partition/sealing/rule.ts';
+import { relay } from './relay/rule.ts';
 
 /** All rules: program rules come before the search; equations open cuts, refinements make parts, partitioning comes last. */
 export const rules: readonly Rule[] = [

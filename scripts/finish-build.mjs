@@ -17,7 +17,7 @@ await build({
     'src/egraph/index.ts',
     'src/cli/main.ts',
     // Processes of their own, which load no more than they need.
-    'src/cli/judge-process.ts',
+    'src/api/verify-worker.ts',
     'src/measure/load-process.ts',
     'src/runtime/node-process.ts',
   ],

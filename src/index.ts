@@ -16,18 +16,18 @@ import { checkDocument } from './plan/check-document.ts';
 import type { PlanDocument } from './plan/document.ts';
 import { searchLimits } from './rewrite/saturate.ts';
 import {
-  defaultVerifyOptions,
-  verify as judge,
-  type VerificationResult,
-  type VerifyOptions,
-} from './sim/judge/verify.ts';
-import {
   defaultSimulationOptions,
   type SimulationOptions,
   type SimulationResult,
   simulate as simulateWhole,
 } from './sim/simulate.ts';
 import { type Checked, type LoadOptions, loadProgram } from './syntax/load.ts';
+import {
+  defaultVerifyOptions,
+  verify as judge,
+  type VerificationResult,
+  type VerifyOptions,
+} from './verify/verify.ts';
 
 export { renderDiagnostics } from './base/render.ts';
 export { diagramOf } from './emit/diagram.ts';
@@ -36,9 +36,9 @@ export { printMermaid } from './emit/mermaid.ts';
 export { drawSvg } from './emit/svg.ts';
 export { printProgram } from './ir/print.ts';
 export { readPlan, writePlan } from './plan/codec.ts';
-export { existenceDependency } from './smt/lemmas/existence-dependency.ts';
-export { latticeLaws } from './smt/lemmas/lattice.ts';
-export { noChangeDependency } from './smt/lemmas/no-change-dependency.ts';
+export { existenceDependency } from './prove/lemmas/existence-dependency.ts';
+export { latticeLaws } from './prove/lemmas/lattice.ts';
+export { noChangeDependency } from './prove/lemmas/no-change-dependency.ts';
 export { createSolver } from './smt/solver.ts';
 export { format } from './syntax/format.ts';
 export type {

@@ -24,13 +24,13 @@ import type { Program } from './ir/program.ts';
 import { machinesOf } from './ir/size.ts';
 import { planProblems } from './plan/check.ts';
 import type { Objective, PlanDocument } from './plan/document.ts';
-import { checkLaws } from './rewrite/laws.ts';
+import { checkLaws } from './prove/lattice-laws.ts';
 import type { Rule } from './rewrite/rule.ts';
 import { type Progress, type Saturated, type SearchLimits, saturate } from './rewrite/saturate.ts';
 import { usedCuts } from './rewrite/used-cuts.ts';
 import { answersDiffer } from './sim/compare-answers.ts';
-import type { MeasuredLoad } from './sim/load-profile.ts';
-import { measureEach, measureSlowly, measureWorkload } from './sim/measure-workload.ts';
+import type { MeasuredLoad } from './sim/profile/load-profile.ts';
+import { measureEach, measureSlowly, measureWorkload } from './sim/profile/measure-workload.ts';
 import { createSolver, type Solver } from './smt/solver.ts';
 import { loadProgram } from './syntax/load.ts';
 

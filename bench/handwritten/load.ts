@@ -1,6 +1,6 @@
 /** Closed-loop clients of the replicated store: half puts, half gets, of 100 keys. */
 import { Prng } from '../../src/base/prng.ts';
-import { ClientConnection } from '../../src/runtime/client-connection.ts';
+import { ClientConnection } from '../../src/client/connection.ts';
 import { defaultRuntimeLimits } from '../../src/runtime/limits.ts';
 import { dialAddress, systemClock } from '../../src/runtime/sockets.ts';
 import type { Supervisor } from '../../src/runtime/supervisor.ts';

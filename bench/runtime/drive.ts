@@ -1,8 +1,8 @@
 /** The driver: bytes that were made beforehand, sent over one socket, and answers that are counted and not looked at. */
 import { connect, type Socket } from 'node:net';
 import type { Program } from '../../src/ir/program.ts';
-import { ByteWriter } from '../../src/runtime/wire/byte-writer.ts';
-import { CHANNEL_0, PROTOCOL, TAG, writeText } from '../../src/runtime/wire/handshake.ts';
+import { ByteWriter } from '../../src/wire/byte-writer.ts';
+import { CHANNEL_0, PROTOCOL, TAG, writeText } from '../../src/wire/handshake.ts';
 import { SINK_BYTE } from './serve.ts';
 
 /** `echo`: 1024 messages are open at a time. `sink`: as many as the socket takes. */

@@ -6,8 +6,8 @@ import { Intake } from '../../src/runtime/intake.ts';
 import { defaultRuntimeLimits } from '../../src/runtime/limits.ts';
 import { listenAt, systemClock } from '../../src/runtime/sockets.ts';
 import { topologyOf } from '../../src/runtime/topology.ts';
-import { ByteWriter } from '../../src/runtime/wire/byte-writer.ts';
-import { programCodecs } from '../../src/runtime/wire/program-codecs.ts';
+import { ByteWriter } from '../../src/wire/byte-writer.ts';
+import { programCodecs } from '../../src/wire/program-codecs.ts';
 
 export type ServerKind = 'socket' | 'frames';
 

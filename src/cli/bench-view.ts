@@ -4,8 +4,8 @@ import type { BenchMode, Predicted } from '../measure/mode-result.ts';
 import type { BothSides, Side } from '../measure/sides.ts';
 import type { WindowFigures } from '../measure/window.ts';
 import type { DeploymentEvent } from '../runtime/deployment-options.ts';
-import { milliseconds, rate, ratio } from './figures.ts';
-import type { Terminal } from './terminal.ts';
+import { milliseconds, rate, ratio } from './terminal/figures.ts';
+import type { Terminal } from './terminal/terminal.ts';
 
 export class BenchView {
   readonly #terminal: Terminal;

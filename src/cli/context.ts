@@ -1,6 +1,6 @@
 /** What every command gets: the terminal, and what was said before its own flags. */
 
-import type { Terminal } from './terminal.ts';
+import type { Terminal } from './terminal/terminal.ts';
 
 export interface Context {
   readonly terminal: Terminal;

@@ -5,7 +5,7 @@ import { type DiagnosticJson, diagnosticsJson } from '../base/diagnostic-json.ts
 import { defaultRenderOptions, renderDiagnostic, renderDiagnostics } from '../base/render.ts';
 import type { Source } from '../base/source.ts';
 import { EXIT, type ExitStatus } from './exit-status.ts';
-import { paletteOf, type Stream, type Terminal } from './terminal.ts';
+import { paletteOf, type Stream, type Terminal } from './terminal/terminal.ts';
 
 export interface Failure {
   readonly status: ExitStatus;

@@ -27,10 +27,10 @@ import {
   readSettings,
   unknownName,
 } from './flags.ts';
-import { type Interrupt, watchInterrupts } from './interrupt.ts';
 import { commandMessages } from './messages.ts';
-import { progressView } from './progress.ts';
 import { brokenText } from './report/optimize-report.ts';
+import { type Interrupt, watchInterrupts } from './terminal/interrupt.ts';
+import { progressView } from './terminal/progress.ts';
 
 export interface JobFlags extends LimitFlags {
   readonly cost: string;

@@ -1,8 +1,9 @@
 /** How far a judgement has come, as one line on stderr that is painted anew; nothing where stderr is no terminal. */
-import { grouped } from './figures.ts';
-import type { JudgeProgress } from './judge-pool.ts';
-import { clipped } from './layout.ts';
-import type { Terminal } from './terminal.ts';
+
+import type { JudgeProgress } from '../api/verify-pool.ts';
+import { grouped } from './terminal/figures.ts';
+import { clipped } from './terminal/layout.ts';
+import type { Terminal } from './terminal/terminal.ts';
 
 export interface JudgeView {
   readonly show: (progress: JudgeProgress) => void;

@@ -3,7 +3,7 @@
 
 import { EXIT } from './exit-status.ts';
 import { runCli } from './run-cli.ts';
-import { processTerminal } from './terminal.ts';
+import { processTerminal } from './terminal/terminal.ts';
 
 const argv = process.argv.slice(2);
 

@@ -6,7 +6,6 @@ import { benchDefinition } from './bench-definition.ts';
 import type { Context } from './context.ts';
 import { compileSparingly } from './engine-flags.ts';
 import type { ExitStatus } from './exit-status.ts';
-import { filled, helpLayout } from './help-layout.ts';
 import { runDefinition } from './run-definition.ts';
 import {
   functionsOption,
@@ -15,7 +14,8 @@ import {
   repeatable,
   setOption,
 } from './shared-options.ts';
-import type { Stream } from './terminal.ts';
+import { filled, helpLayout } from './terminal/help-layout.ts';
+import type { Stream } from './terminal/terminal.ts';
 
 export interface Outcome {
   status: ExitStatus;

@@ -8,7 +8,7 @@ import { report, unusable } from './failure.ts';
 import { locate, shippedNames } from './files.ts';
 import { commandMessages } from './messages.ts';
 import { commandProgram, isGoodExit, type Outcome } from './program.ts';
-import type { Terminal } from './terminal.ts';
+import type { Terminal } from './terminal/terminal.ts';
 
 /** Named in the contract; not part of this version, and so not in the help. */
 const laterCommands = ['explore', 'import'];

@@ -2,6 +2,7 @@
 
 import { readdirSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { planObligations } from '../api/plan-obligations.ts';
 import { compareNumbers, compareStrings, inOrder, sorted } from '../base/order.ts';
 import { err, ok, type Result } from '../base/result.ts';
 import { printSerialized, serialize } from '../egraph/serialize.ts';
@@ -12,7 +13,6 @@ import { makeFolder } from '../runtime/make-folder.ts';
 import { smtFile, smtFileName } from '../smt/recheck.ts';
 import { engineName } from '../smt/z3-thread.ts';
 import { exists } from './files.ts';
-import { planObligations } from './plan-obligations.ts';
 import { problemOf } from './problem.ts';
 
 export const runsFolder: string = join('.compart', 'runs');

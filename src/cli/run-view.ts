@@ -5,10 +5,10 @@ import type { DeploymentEvent } from '../runtime/deployment-options.ts';
 import type { NodeView } from '../runtime/slots.ts';
 import { printAddress } from '../runtime/stream.ts';
 import type { Supervisor } from '../runtime/supervisor.ts';
-import { counted, rate } from './figures.ts';
-import { table } from './layout.ts';
 import type { RunLoad } from './run-load.ts';
-import type { Stream } from './terminal.ts';
+import { counted, rate } from './terminal/figures.ts';
+import { table } from './terminal/layout.ts';
+import type { Stream } from './terminal/terminal.ts';
 
 interface Reading {
   readonly at: number;

@@ -5,11 +5,11 @@ import { ok, type Result } from '../base/result.ts';
 import type { Program } from '../ir/program.ts';
 import { memberCount } from '../sim/deployment.ts';
 import { namesIn } from '../sim/faults.ts';
-import type { NamedCommand } from '../sim/judge/client-pool.ts';
-import { cutProgram } from '../sim/judge/cut-program.ts';
-import { defaultScope, type Scope } from '../sim/judge/scope.ts';
-import { counted } from './figures.ts';
+import type { NamedCommand } from '../verify/model/client-pool.ts';
+import { cutProgram } from '../verify/model/cut-program.ts';
+import { defaultScope, type Scope } from '../verify/model/scope.ts';
 import { badValue, readInteger, unknownName } from './flags.ts';
+import { counted } from './terminal/figures.ts';
 
 export interface ScopeFlags {
   readonly commands: string;

@@ -1,8 +1,8 @@
 /** Rewrite rules: what to search, when to accept a match, what to unite the match with. */
 import type { EGraph } from './egraph.ts';
 import type { ClassId } from './ids.ts';
-import type { Atom, Pattern } from './pattern.ts';
-import type { Substitution } from './substitution.ts';
+import type { Atom, Pattern } from './match/pattern.ts';
+import type { Substitution } from './match/substitution.ts';
 
 export type Rule<P> = {
   /** Unique among the rules of a run; proofs and reports refer to it. */

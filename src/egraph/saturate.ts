@@ -5,10 +5,10 @@
  */
 import { invariant } from '../base/assert.ts';
 import type { EGraph } from './egraph.ts';
-import type { JoinMethod } from './relational-query.ts';
+import type { JoinMethod } from './match/relational-query.ts';
+import { codeOf } from './match/rule-code.ts';
+import { RuleRunner } from './match/rule-runner.ts';
 import type { Rule, Ruleset } from './rule.ts';
-import { codeOf } from './rule-code.ts';
-import { RuleRunner } from './rule-runner.ts';
 import { backoffScheduler, type Scheduler } from './scheduler.ts';
 import { type Restore, ScopedState } from './scope.ts';
 

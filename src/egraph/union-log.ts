@@ -4,9 +4,9 @@
  * and origins are worked out from this only when somebody asks.
  */
 import { defined } from '../base/assert.ts';
-import type { CompiledRule } from './compiled-pattern.ts';
 import { type ApplicationId, applicationId } from './ids.ts';
 import { at, IntVector } from './ints.ts';
+import type { CompiledRule } from './match/compiled-pattern.ts';
 import type { Match } from './rule.ts';
 import { forgetAfter, type Restore } from './scope.ts';
 

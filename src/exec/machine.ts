@@ -6,10 +6,10 @@
  * hold together. When one fails, the tick is done once more from what is carried alone; what fails then is the program's.
  */
 import { defined, invariant } from '../base/assert.ts';
+import type { Kernel } from './codegen/kernel.ts';
+import { Meter } from './codegen/meter.ts';
 import { EMPTY, FactSet } from './fact-set.ts';
 import { EvaluationAbort, type RuntimeFault } from './fault.ts';
-import type { Kernel } from './generate/kernel.ts';
-import { Meter } from './generate/meter.ts';
 import type { NodeCode } from './node-code.ts';
 import type { DiskChange, NodeInput, NodeState, Outgoing, TickStats } from './node-state.ts';
 import { compareFacts, type Fact } from './value.ts';

@@ -1,7 +1,8 @@
 /** One role, compiled: what `step` runs. Made by `compile.ts`; shared by all members and parts of the role. */
+
+import type { Kernel } from './codegen/kernel.ts';
+import type { Meter } from './codegen/meter.ts';
 import type { FactSet, Merging } from './fact-set.ts';
-import type { Kernel } from './generate/kernel.ts';
-import type { Meter } from './generate/meter.ts';
 import type { Fact, Value } from './value.ts';
 
 /** What the closures of a clause see while it is evaluated. */

@@ -13,7 +13,7 @@
 
 import { at } from '../base/assert.ts';
 import { compareNumbers, compareStrings, sorted } from '../base/order.ts';
-import { bestTrees, type TreeCosts } from '../egraph/choice/best-trees.ts';
+import { bestTrees, type TreeCosts } from '../egraph/extract/best-trees.ts';
 import type { ClassId } from '../egraph/ids.ts';
 import { type Cut, type Leaf, type PlanTable, periodOf, type RoleTable } from './plan-table.ts';
 

@@ -6,13 +6,13 @@
 
 import { defined } from '../base/assert.ts';
 import { canonicalJson } from '../base/order.ts';
+import { volatile } from '../ir/build.ts';
 import { atomOf, type Clause, type HeadArgument } from '../ir/clause.ts';
 import { type Expression, int, variable } from '../ir/expression.ts';
 import { keyColumn } from '../ir/key.ts';
 import type { Channel, Program, Relation, Role } from '../ir/program.ts';
 import { roleNamed } from '../ir/schema.ts';
 import { typeOf } from '../ir/typing.ts';
-import { volatile } from '../rewrite/clauses.ts';
 import type { Introduced } from '../rewrite/part.ts';
 import type { Match } from '../rewrite/rule.ts';
 import type { ConstructionInfo, ForwardInfo } from '../rewrite/space.ts';

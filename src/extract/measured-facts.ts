@@ -1,7 +1,7 @@
 /** What the search asks of a measured run: how often a clause fires, how messages spread and repeat. */
 
 import type { LoadProfile } from '../plan/load-profile.ts';
-import type { ProgramFacts } from '../rewrite/normal/change.ts';
+import type { ProgramFacts } from '../rewrite/program-change.ts';
 
 /** Messages or facts of a clause per command, on the busiest process of its role. */
 export function rateOf({ roles }: LoadProfile, role: string, clause: string): number {

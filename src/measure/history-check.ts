@@ -10,8 +10,8 @@ import {
   type ClientOperation,
   operationsOf,
   parseClientHistory,
-} from '../sim/judge/client-history.ts';
-import { checkLinearizable } from '../sim/judge/linearizability.ts';
+} from '../verify/history/client-history.ts';
+import { checkLinearizable } from '../verify/history/linearizability.ts';
 import type { LoadTotals } from './load-reading.ts';
 
 export interface HistoryVerdict {

@@ -3,7 +3,7 @@ import { closeSync, openSync, writeSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { defined } from '../base/assert.ts';
 import { Prng } from '../base/prng.ts';
-import { ClientConnection } from '../runtime/client-connection.ts';
+import { ClientConnection } from '../client/connection.ts';
 import { functionsOf } from '../runtime/functions-file.ts';
 import { defaultRuntimeLimits } from '../runtime/limits.ts';
 import { dialAddress, systemClock } from '../runtime/sockets.ts';

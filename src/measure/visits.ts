@@ -7,7 +7,7 @@ import type { RuntimeFault } from '../exec/fault.ts';
 import type { ExternalFunctions } from '../exec/functions.ts';
 import type { Program } from '../ir/program.ts';
 import type { RoleLoad } from '../plan/load-profile.ts';
-import { defaultLoadOptions, measureLoad } from '../sim/load-profile.ts';
+import { defaultLoadOptions, measureLoad } from '../sim/profile/load-profile.ts';
 import type { BothSides } from './sides.ts';
 
 export interface Visits {

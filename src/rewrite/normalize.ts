@@ -9,7 +9,7 @@ import type { DeclinedRewrite, ProofRecord } from '../base/search-record.ts';
 import type { Program } from '../ir/program.ts';
 import type { Obligation } from '../smt/obligation.ts';
 import type { Solver } from '../smt/solver.ts';
-import { NO_FACTS, type ProgramFacts } from './normal/change.ts';
+import { NO_FACTS, type ProgramFacts } from './program-change.ts';
 import { decide, type RuleVerdicts } from './prove.ts';
 import type { ProgramMatch, ProgramRule } from './rule.ts';
 

@@ -8,10 +8,10 @@ import { oldestTerm } from './oldest.ts';
 
 export type { EGraph } from '../egraph/egraph.ts';
 export type { ClassId } from '../egraph/ids.ts';
-export { literal, node, payloadVariable, variable } from '../egraph/pattern.ts';
+export { literal, node, payloadVariable, variable } from '../egraph/match/pattern.ts';
+export { substitution } from '../egraph/match/substitution.ts';
 export type { Condition as RuleCondition, Rule as EGraphRule } from '../egraph/rule.ts';
 export { rewrite, searchRewrite } from '../egraph/rule.ts';
-export { substitution } from '../egraph/substitution.ts';
 export type { ClausePayload, ComponentPayload, Payload } from './language.ts';
 export { clauseTerm, termClause } from './language.ts';
 export { readsOf } from './part.ts';

@@ -7,7 +7,7 @@ import { defined } from '../base/assert.ts';
 import { sha256 } from '../base/order.ts';
 import type { ProofRecord } from '../base/search-record.ts';
 import { nextTurn } from '../base/turns.ts';
-import { printCounterexample } from '../smt/counterexample.ts';
+import { printCounterexample } from '../prove/encode/counterexample.ts';
 import type { Obligation } from '../smt/obligation.ts';
 import type { Solver } from '../smt/solver.ts';
 import { describeVerdict, type Verdict, verdictWord } from '../smt/verdict.ts';

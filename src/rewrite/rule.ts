@@ -9,12 +9,12 @@ import type { Rule as EGraphRule } from '../egraph/rule.ts';
 import type { Term } from '../egraph/term.ts';
 import type { Clause } from '../ir/clause.ts';
 import type { Channel, Program, Relation } from '../ir/program.ts';
+import type { HowDeclared } from '../prove/encode/dependencies.ts';
 import type { Obligation } from '../smt/obligation.ts';
 import type { Solver } from '../smt/solver.ts';
-import type { HowDeclared } from './dependencies-in.ts';
 import type { Forward, Payload, Policy } from './language.ts';
-import type { ProgramChange, ProgramFacts, ProgramProposal } from './normal/change.ts';
 import type { PartView } from './part.ts';
+import type { ProgramChange, ProgramFacts, ProgramProposal } from './program-change.ts';
 
 /** A clause of a component on its way into the e-graph: a class that is there, or a new term. */
 export type DraftClause =

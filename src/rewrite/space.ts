@@ -14,7 +14,7 @@ import { ME, variable } from '../ir/expression.ts';
 import type { Channel, Program, Relation } from '../ir/program.ts';
 import { roleNamed } from '../ir/schema.ts';
 import { variableTypes } from '../ir/typing.ts';
-import { asDeclared, type HowDeclared } from './dependencies-in.ts';
+import { asDeclared, type HowDeclared } from '../prove/encode/dependencies.ts';
 import {
   type ComponentPayload,
   clauseTerm,

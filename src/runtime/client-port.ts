@@ -1,9 +1,9 @@
 /** The way back to the logical clients of one connection. */
 import type { Fact } from '../exec/value.ts';
+import { ByteWriter } from '../wire/byte-writer.ts';
+import type { ClientSender } from '../wire/handshake.ts';
+import { type ChannelCodec, writeMessage } from '../wire/program-codecs.ts';
 import type { Stream } from './stream.ts';
-import { ByteWriter } from './wire/byte-writer.ts';
-import type { ClientSender } from './wire/handshake.ts';
-import { type ChannelCodec, writeMessage } from './wire/program-codecs.ts';
 
 export interface ClientPortOptions {
   /** Of a frame. */

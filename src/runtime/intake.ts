@@ -4,14 +4,9 @@
  */
 import type { Fact } from '../exec/value.ts';
 import { baseRole } from '../ir/schema.ts';
-import { ClientPort, clientPortOf } from './client-port.ts';
-import type { Counters, Refusal } from './counters.ts';
-import type { RuntimeLimits } from './limits.ts';
-import type { Clock, Stream, StreamEvents } from './stream.ts';
-import type { ChannelPlace, NodePlace, Topology } from './topology.ts';
-import type { ByteReader } from './wire/byte-reader.ts';
-import { ByteWriter } from './wire/byte-writer.ts';
-import { FrameReader } from './wire/frame-reader.ts';
+import type { ByteReader } from '../wire/byte-reader.ts';
+import { ByteWriter } from '../wire/byte-writer.ts';
+import { FrameReader } from '../wire/frame-reader.ts';
 import {
   CHANNEL_0,
   type ClientSender,
@@ -23,9 +18,14 @@ import {
   TAG,
   writeNumber,
   writeText,
-} from './wire/handshake.ts';
-import type { ChannelCodec } from './wire/program-codecs.ts';
-import { WireFault } from './wire/wire-fault.ts';
+} from '../wire/handshake.ts';
+import type { ChannelCodec } from '../wire/program-codecs.ts';
+import { WireFault } from '../wire/wire-fault.ts';
+import { ClientPort, clientPortOf } from './client-port.ts';
+import type { Counters, Refusal } from './counters.ts';
+import type { RuntimeLimits } from './limits.ts';
+import type { Clock, Stream, StreamEvents } from './stream.ts';
+import type { ChannelPlace, NodePlace, Topology } from './topology.ts';
 
 export interface IntakeOptions {
   readonly plan: string;

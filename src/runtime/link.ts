@@ -8,12 +8,8 @@
  */
 import type { Prng } from '../base/prng.ts';
 import type { Fact } from '../exec/value.ts';
-import type { Counters } from './counters.ts';
-import type { RuntimeLimits } from './limits.ts';
-import { Retained } from './retained.ts';
-import type { Address, Clock, Dial, Stream } from './stream.ts';
-import { ByteWriter } from './wire/byte-writer.ts';
-import { FrameReader } from './wire/frame-reader.ts';
+import { ByteWriter } from '../wire/byte-writer.ts';
+import { FrameReader } from '../wire/frame-reader.ts';
 import {
   type NodeSender,
   PROTOCOL,
@@ -23,9 +19,13 @@ import {
   TAG,
   writeNumber,
   writeText,
-} from './wire/handshake.ts';
-import { type ChannelCodec, writeMessage } from './wire/program-codecs.ts';
-import { WireFault } from './wire/wire-fault.ts';
+} from '../wire/handshake.ts';
+import { type ChannelCodec, writeMessage } from '../wire/program-codecs.ts';
+import { WireFault } from '../wire/wire-fault.ts';
+import type { Counters } from './counters.ts';
+import type { RuntimeLimits } from './limits.ts';
+import { Retained } from './retained.ts';
+import type { Address, Clock, Dial, Stream } from './stream.ts';
 
 export interface LinkOptions {
   readonly plan: string;

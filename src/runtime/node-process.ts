@@ -6,6 +6,7 @@ import { Prng } from '../base/prng.ts';
 import { compileRole, defaultCompileOptions } from '../exec/compile.ts';
 import type { NodeCode } from '../exec/node-code.ts';
 import type { Program } from '../ir/program.ts';
+import { factCodec } from '../wire/fact-codec.ts';
 import type { FailureKind, FromNode, StartNode, ToNode } from './control.ts';
 import { functionsOf } from './functions-file.ts';
 import { processExecLimits } from './limits.ts';
@@ -16,7 +17,6 @@ import { Node } from './node.ts';
 import { dialAddress, listenAt, systemClock } from './sockets.ts';
 import { printAddress } from './stream.ts';
 import { type NodePlace, type Topology, topologyOf } from './topology.ts';
-import { factCodec } from './wire/fact-codec.ts';
 
 /** Lines of this node's own log in one second; hostile peers could fill the disk with more. */
 const linesPerSecond = 20;

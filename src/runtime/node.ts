@@ -7,6 +7,7 @@ import { describeFault } from '../exec/fault.ts';
 import type { NodeCode } from '../exec/node-code.ts';
 import type { NodeInput, Outgoing } from '../exec/node-state.ts';
 import type { Fact } from '../exec/value.ts';
+import { programCodecs } from '../wire/program-codecs.ts';
 import { type Counters, newCounters } from './counters.ts';
 import { Inbox } from './inbox.ts';
 import { Intake } from './intake.ts';
@@ -20,7 +21,6 @@ import { Pace } from './pace.ts';
 import type { Address, Clock, Dial, Stream, StreamEvents } from './stream.ts';
 import { Timers } from './timers.ts';
 import { type NodePlace, peersOf, type Topology } from './topology.ts';
-import { programCodecs } from './wire/program-codecs.ts';
 
 export type FatalKind =
   /** The program failed: a function, an address, a tick without end. */

@@ -1,13 +1,13 @@
 /** Where the messages of a node go: to the link of another node, to a client, or into its own inbox. */
 import type { Outgoing } from '../exec/node-state.ts';
 import type { Fact } from '../exec/value.ts';
+import { ByteWriter } from '../wire/byte-writer.ts';
+import { type ChannelCodec, writeMessage } from '../wire/program-codecs.ts';
+import { EncodeFault } from '../wire/wire-fault.ts';
 import type { Intake } from './intake.ts';
 import type { RuntimeLimits } from './limits.ts';
 import type { Link } from './link.ts';
 import { type NodePlace, type Receiver, TO_CLIENT, type Topology } from './topology.ts';
-import { ByteWriter } from './wire/byte-writer.ts';
-import { type ChannelCodec, writeMessage } from './wire/program-codecs.ts';
-import { EncodeFault } from './wire/wire-fault.ts';
 
 /** `none`: each message has a tick of its own and leaves in a write of its own. */
 export type Batching = 'tick' | 'none';

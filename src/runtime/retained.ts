@@ -2,7 +2,7 @@
  * Frames of reliable channels that the peer hasn't acknowledged: numbered from 1, in order, as bytes. Numbers don't
  * travel: both ends count, from the number that a `resume` names.
  */
-import { ByteWriter, FRAME_HEADER } from './wire/byte-writer.ts';
+import { ByteWriter, FRAME_HEADER } from '../wire/byte-writer.ts';
 
 interface Segment {
   first: number;

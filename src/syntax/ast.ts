@@ -9,7 +9,7 @@ import type { Span } from '../base/source.ts';
 import type { Atom, ClauseKind, Head, Literal } from '../ir/clause.ts';
 import type { Expression } from '../ir/expression.ts';
 import type { Counted } from '../ir/program.ts';
-import type { Comment } from './lexer.ts';
+import type { Comment } from './parse/lexer.ts';
 
 export interface Name {
   readonly text: string;

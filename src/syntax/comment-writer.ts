@@ -4,7 +4,7 @@
  */
 
 import type { Span } from '../base/source.ts';
-import type { Comment } from './lexer.ts';
+import type { Comment } from './parse/lexer.ts';
 
 export class CommentWriter {
   readonly text: string;

@@ -53,7 +53,7 @@ import type {
   WorkloadEntry,
 } from './ast.ts';
 import { CommentWriter } from './comment-writer.ts';
-import { parse } from './parser.ts';
+import { parse } from './parse/parser.ts';
 
 /** The formatted text; a program with errors of grammar isn't formatted. Formatting twice changes nothing. */
 export function format(source: Source): Result<string, readonly Diagnostic[]> {

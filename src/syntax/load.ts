@@ -5,11 +5,11 @@ import { err, ok, type Result } from '../base/result.ts';
 import type { Source, Span } from '../base/source.ts';
 import type { Program } from '../ir/program.ts';
 import { validateProgram } from '../ir/validate.ts';
-import { checkProgram } from './check.ts';
-import { expandPatterns } from './expand-patterns.ts';
-import { lower } from './lower.ts';
-import { parse } from './parser.ts';
-import { collectScope } from './scope.ts';
+import { checkProgram } from './check/check.ts';
+import { expandPatterns } from './lower/expand-patterns.ts';
+import { lower } from './lower/lower.ts';
+import { collectScope } from './lower/scope.ts';
+import { parse } from './parse/parser.ts';
 
 export interface LoadOptions {
   /** Values in place of the definitions of parameters (`--set f=2`). */

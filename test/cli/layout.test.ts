@@ -1,10 +1,10 @@
 /** Text in narrow terminals: nothing is left out, and nothing is wider than it may be. */
 import stringWidth from 'string-width';
 import { expect, test } from 'vitest';
-import { filled } from '../../src/cli/help-layout.ts';
-import { fitted, folded } from '../../src/cli/layout.ts';
 import { runCli } from '../../src/cli/run-cli.ts';
-import { styleOf } from '../../src/cli/terminal.ts';
+import { filled } from '../../src/cli/terminal/help-layout.ts';
+import { fitted, folded } from '../../src/cli/terminal/layout.ts';
+import { styleOf } from '../../src/cli/terminal/terminal.ts';
 
 const rows = [
   ['req', 'client -> leader', 'may be lost', 'key (c, id)'],

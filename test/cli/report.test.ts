@@ -3,9 +3,9 @@ import { expect, test } from 'vitest';
 import { optimizeReport } from '../../src/cli/report/optimize-report.ts';
 import { traceReport, whyNotReport } from '../../src/cli/report/trace-report.ts';
 import { verdictReport } from '../../src/cli/report/verdict-report.ts';
-import { styleOf } from '../../src/cli/terminal.ts';
-import type { ExhaustiveReport } from '../../src/sim/judge/exhaustive.ts';
-import { defaultScope } from '../../src/sim/judge/scope.ts';
+import { styleOf } from '../../src/cli/terminal/terminal.ts';
+import { defaultScope } from '../../src/verify/model/scope.ts';
+import type { ExhaustiveReport } from '../../src/verify/search/exhaustive.ts';
 import { samplePlan } from '../support/sample-plan.ts';
 
 const stream = (columns: number, hasColor = false) => ({

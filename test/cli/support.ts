@@ -4,7 +4,7 @@ import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runCli } from '../../src/cli/run-cli.ts';
-import { type Stream, styleOf, type Terminal } from '../../src/cli/terminal.ts';
+import { type Stream, styleOf, type Terminal } from '../../src/cli/terminal/terminal.ts';
 import { root } from '../support/source-facts.ts';
 
 export interface Ran {

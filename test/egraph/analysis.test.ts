@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { checkProof } from '../../src/egraph/check-proof.ts';
 import type { Analysis } from '../../src/egraph/class-analysis.ts';
 import { EGraph } from '../../src/egraph/egraph.ts';
-import { explainTerms } from '../../src/egraph/explain.ts';
+import { checkProof } from '../../src/egraph/explain/check-proof.ts';
+import { explainTerms } from '../../src/egraph/explain/explain.ts';
 import type { ClassId } from '../../src/egraph/ids.ts';
 import { checkInvariants } from '../../src/egraph/invariants.ts';
 import { rewrite } from '../../src/egraph/rule.ts';

@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
-import { inAnyOrder } from '../../src/egraph/any-order.ts';
-import { collectionCheck } from '../../src/egraph/check-collection.ts';
-import { checkProof } from '../../src/egraph/check-proof.ts';
-import { collectionRule } from '../../src/egraph/collection.ts';
 import { EGraph } from '../../src/egraph/egraph.ts';
-import { explainTerms } from '../../src/egraph/explain.ts';
+import { collectionCheck } from '../../src/egraph/explain/check-collection.ts';
+import { checkProof } from '../../src/egraph/explain/check-proof.ts';
+import { explainTerms } from '../../src/egraph/explain/explain.ts';
 import { type Rule, rewrite } from '../../src/egraph/rule.ts';
 import { saturate } from '../../src/egraph/saturate.ts';
+import { inAnyOrder } from '../../src/egraph/theories/any-order.ts';
+import { collectionRule } from '../../src/egraph/theories/collection.ts';
 import { pattern, rule, termOf } from './support/read.ts';
 
 const laws: readonly Rule<number>[] = [

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { checkProof } from '../../src/egraph/check-proof.ts';
-import { Explainer } from '../../src/egraph/explainer.ts';
-import type { Proof, ProofStep } from '../../src/egraph/proof.ts';
+import { checkProof } from '../../src/egraph/explain/check-proof.ts';
+import { Explainer } from '../../src/egraph/explain/explainer.ts';
+import type { Proof, ProofStep } from '../../src/egraph/explain/proof.ts';
 import { searchRewrite } from '../../src/egraph/rule.ts';
 import { saturate } from '../../src/egraph/saturate.ts';
 import { simpleScheduler } from '../../src/egraph/scheduler.ts';

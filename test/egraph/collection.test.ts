@@ -1,13 +1,13 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { collectionCheck } from '../../src/egraph/check-collection.ts';
-import { checkProof } from '../../src/egraph/check-proof.ts';
-import { type CollectionKind, collectionRule } from '../../src/egraph/collection.ts';
 import { EGraph } from '../../src/egraph/egraph.ts';
-import { explain } from '../../src/egraph/explain.ts';
+import { collectionCheck } from '../../src/egraph/explain/check-collection.ts';
+import { checkProof } from '../../src/egraph/explain/check-proof.ts';
+import { explain } from '../../src/egraph/explain/explain.ts';
 import type { NodeId } from '../../src/egraph/ids.ts';
 import { checkInvariants } from '../../src/egraph/invariants.ts';
 import { saturate } from '../../src/egraph/saturate.ts';
+import { type CollectionKind, collectionRule } from '../../src/egraph/theories/collection.ts';
 import { sumGraph } from './support/math-language.ts';
 import { naiveSums, type SumNode, type SumScript } from './support/naive-collections.ts';
 import { termOf } from './support/read.ts';

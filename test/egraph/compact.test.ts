@@ -2,8 +2,8 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { EGraph } from '../../src/egraph/egraph.ts';
-import { explain } from '../../src/egraph/explain.ts';
-import { extractTree, termSize } from '../../src/egraph/extract-tree.ts';
+import { explain } from '../../src/egraph/explain/explain.ts';
+import { extractTree, termSize } from '../../src/egraph/extract/extract-tree.ts';
 import type { NodeId } from '../../src/egraph/ids.ts';
 import { checkInvariants } from '../../src/egraph/invariants.ts';
 import { saturate } from '../../src/egraph/saturate.ts';

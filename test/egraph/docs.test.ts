@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { sharing } from './choice/support/docs-example.ts';
+import { sharing } from './extract/support/docs-example.ts';
 import { example } from './support/docs-example.ts';
 import { blockOf, exampleIn, page } from './support/docs-page.ts';
 import { whatIf } from './support/docs-what-if.ts';

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { EGraph } from '../../src/egraph/egraph.ts';
-import { extractTree } from '../../src/egraph/extract-tree.ts';
+import { extractTree } from '../../src/egraph/extract/extract-tree.ts';
 import { checkInvariants } from '../../src/egraph/invariants.ts';
-import { matchesOf } from '../../src/egraph/matcher.ts';
-import { atom } from '../../src/egraph/pattern.ts';
+import { matchesOf } from '../../src/egraph/match/matcher.ts';
+import { atom } from '../../src/egraph/match/pattern.ts';
 import { Saturation } from '../../src/egraph/saturate.ts';
 import { printTerm } from '../../src/egraph/term.ts';
 import { pattern, rule } from './support/read.ts';

@@ -1,7 +1,7 @@
 /** Generic join on e-graphs that are large enough for it; on random ones: matching.property.test.ts. */
 import { expect, test, vi } from 'vitest';
-import { genericJoin } from '../../src/egraph/generic-join.ts';
-import { Query } from '../../src/egraph/matcher.ts';
+import { genericJoin } from '../../src/egraph/match/generic-join.ts';
+import { Query } from '../../src/egraph/match/matcher.ts';
 import { saturate } from '../../src/egraph/saturate.ts';
 import { simpleScheduler } from '../../src/egraph/scheduler.ts';
 import { joinCases, largeClasses, smallClasses } from './support/join-cases.ts';

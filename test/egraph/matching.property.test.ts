@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { EGraph } from '../../src/egraph/egraph.ts';
 import type { ClassId } from '../../src/egraph/ids.ts';
-import { matchesOf, Query } from '../../src/egraph/matcher.ts';
+import { matchesOf, Query } from '../../src/egraph/match/matcher.ts';
 import {
   type Atom,
   atom,
@@ -11,7 +11,7 @@ import {
   payloadVariable,
   rest,
   variable,
-} from '../../src/egraph/pattern.ts';
+} from '../../src/egraph/match/pattern.ts';
 import { naiveMatches } from './support/naive-matcher.ts';
 import { build, commands } from './support/random-graph.ts';
 import { pattern } from './support/read.ts';

@@ -6,8 +6,13 @@ import {
   payloadVariable,
   rest,
   variable,
-} from '../../src/egraph/pattern.ts';
-import { parsePattern, parseRule, parseTerm, printPattern } from '../../src/egraph/pattern-text.ts';
+} from '../../src/egraph/match/pattern.ts';
+import {
+  parsePattern,
+  parseRule,
+  parseTerm,
+  printPattern,
+} from '../../src/egraph/match/pattern-text.ts';
 import { integer, unwrap } from './support/read.ts';
 
 test('a pattern is read with variables, payloads and rests', () => {

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { EGraph } from '../../src/egraph/egraph.ts';
+import { substitution } from '../../src/egraph/match/substitution.ts';
 import { multiRewrite, type Rule, rewrite, searchRewrite } from '../../src/egraph/rule.ts';
 import { Saturation, saturate } from '../../src/egraph/saturate.ts';
 import { backoffScheduler, simpleScheduler } from '../../src/egraph/scheduler.ts';
-import { substitution } from '../../src/egraph/substitution.ts';
 import { sumGraph, sumRules } from './support/math-language.ts';
 import { pattern, rule, termOf } from './support/read.ts';
 

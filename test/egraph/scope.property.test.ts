@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Analysis } from '../../src/egraph/class-analysis.ts';
 import { EGraph } from '../../src/egraph/egraph.ts';
-import { explain, originOf } from '../../src/egraph/explain.ts';
+import { explain, originOf } from '../../src/egraph/explain/explain.ts';
 import type { NodeId } from '../../src/egraph/ids.ts';
 import { checkInvariants } from '../../src/egraph/invariants.ts';
 import type { Rule } from '../../src/egraph/rule.ts';

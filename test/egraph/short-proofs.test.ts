@@ -1,11 +1,11 @@
 /** Proofs that `explain` shortens. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { checkProof } from '../../src/egraph/check-proof.ts';
 import { EGraph } from '../../src/egraph/egraph.ts';
-import { explain } from '../../src/egraph/explain.ts';
-import { Explainer } from '../../src/egraph/explainer.ts';
-import { proofLength } from '../../src/egraph/proof.ts';
+import { checkProof } from '../../src/egraph/explain/check-proof.ts';
+import { explain } from '../../src/egraph/explain/explain.ts';
+import { Explainer } from '../../src/egraph/explain/explainer.ts';
+import { proofLength } from '../../src/egraph/explain/proof.ts';
 import { saturate } from '../../src/egraph/saturate.ts';
 import { goalProofs, languages, provedGraph } from './support/goal-proofs.ts';
 import { lambdaGoals, mathGoals } from './support/goals.ts';

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { EGraph } from '../../src/egraph/egraph.ts';
 import { saturate } from '../../src/egraph/saturate.ts';
 import { simpleScheduler } from '../../src/egraph/scheduler.ts';
-import { terminationOf } from '../../src/egraph/termination.ts';
+import { terminationOf } from '../../src/egraph/theories/termination.ts';
 import { build, commands } from './support/random-graph.ts';
 import { rule } from './support/read.ts';
 import { someRules } from './support/rule-pool.ts';

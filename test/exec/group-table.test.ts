@@ -1,4 +1,4 @@
-/** Counts that nobody follows are kept as groups alone (src/exec/generate/group-table.ts). */
+/** Counts that nobody follows are kept as groups alone (src/exec/codegen/aggregate/group-table.ts). */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type ChannelInput, compareRuns } from './compare-runs.ts';

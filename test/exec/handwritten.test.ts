@@ -7,8 +7,8 @@ import type { Outgoing } from '../../src/exec/node-state.ts';
 import { keyOfFact } from '../../src/exec/value.ts';
 import { Machine, type MakeReactive, type Reactive } from '../../src/runtime/machine.ts';
 import type { History } from '../../src/sim/history.ts';
-import { checkLinearizable } from '../../src/sim/judge/linearizability.ts';
-import { observedOperations } from '../../src/sim/judge/observed-history.ts';
+import { checkLinearizable } from '../../src/verify/history/linearizability.ts';
+import { observedOperations } from '../../src/verify/random/observed-history.ts';
 import { shipped } from '../support/protocols.ts';
 import { HostileWorld } from './hostile-world.ts';
 

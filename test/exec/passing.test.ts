@@ -1,4 +1,4 @@
-/** Relations that pass with a register (src/exec/generate/passing.ts) hold and send what the meaning says, tick by tick. */
+/** Relations that pass with a register (src/exec/codegen/plan/passing.ts) hold and send what the meaning says, tick by tick. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Machine } from '../../src/exec/machine.ts';

@@ -25,7 +25,7 @@ const relations = [
   { name: 'e', arity: 1, declared: 'durable relation e(x: int)' },
 ] as const;
 
-/** Only negated: no machine need keep it (src/exec/generate/views.ts). */
+/** Only negated: no machine need keep it (src/exec/codegen/plan/views.ts). */
 const view = { name: 'v', arity: 2 } as const;
 
 const inputs = [

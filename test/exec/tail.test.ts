@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { afterEach, expect, test, vi } from 'vitest';
 import { recordInputs } from '../../bench/recorded-inputs.ts';
 import { shippedText } from '../../bench/whole-run.ts';
-import { Tail } from '../../src/exec/generate/tail.ts';
+import { Tail } from '../../src/exec/codegen/storage/tail.ts';
 import { Machine } from '../../src/exec/machine.ts';
 import { Machine as Process } from '../../src/runtime/machine.ts';
 import { compare } from './both-ways.ts';

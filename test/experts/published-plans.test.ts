@@ -5,9 +5,9 @@ import { defined } from '../../src/base/assert.ts';
 import { readRules } from '../../src/cli/flags.ts';
 import type { Saturated } from '../../src/rewrite/saturate.ts';
 import { createSolver } from '../../src/smt/solver.ts';
-import { hasPlaces, type Place } from '../support/places.ts';
+import { hasPlaces, type Place } from '../rules/support/places.ts';
+import { search } from '../rules/support/rules-at-work.ts';
 import { shipped } from '../support/protocols.ts';
-import { search } from '../support/rules-at-work.ts';
 
 /** By role, the places of the published plan of each program, and places that no rule may make. */
 const published: readonly {

@@ -9,7 +9,7 @@ import { ME, variable } from '../../src/ir/expression.ts';
 import type { Channel, Program } from '../../src/ir/program.ts';
 import type { Introduced, Part } from '../../src/rewrite/part.ts';
 import { viewPart } from '../../src/rewrite/part.ts';
-import { defaultLoadOptions, measureLoad } from '../../src/sim/load-profile.ts';
+import { defaultLoadOptions, measureLoad } from '../../src/sim/profile/load-profile.ts';
 import { programOf, shipped } from '../support/protocols.ts';
 import { root } from '../support/source-facts.ts';
 

@@ -8,7 +8,7 @@ import type { Program } from '../../src/ir/program.ts';
 import { optimize } from '../../src/optimize.ts';
 import type { Objective, PlanDocument } from '../../src/plan/document.ts';
 import { searchLimits } from '../../src/rewrite/saturate.ts';
-import { defaultLoadOptions, measureLoad } from '../../src/sim/load-profile.ts';
+import { defaultLoadOptions, measureLoad } from '../../src/sim/profile/load-profile.ts';
 import { programOf, shipped, shippedSource } from '../support/protocols.ts';
 import { root } from '../support/source-facts.ts';
 

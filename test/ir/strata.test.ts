@@ -1,9 +1,9 @@
 /** Which cycles within a tick have a meaning: through joins, and through lattices that only grow. */
 import { expect, test } from 'vitest';
 import { brokenCycles, tickDependences } from '../../src/ir/strata.ts';
-import { lower } from '../../src/syntax/lower.ts';
-import { parse } from '../../src/syntax/parser.ts';
-import { collectScope } from '../../src/syntax/scope.ts';
+import { lower } from '../../src/syntax/lower/lower.ts';
+import { collectScope } from '../../src/syntax/lower/scope.ts';
+import { parse } from '../../src/syntax/parse/parser.ts';
 
 /** `from -use-> to` of each broken cycle of the only role, which may not pass the checker. */
 function broken(members: string): readonly string[] {

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { Clause } from '../../src/ir/clause.ts';
 import { lowerPlacement } from '../../src/plan/lower.ts';
 import type { PlacedPart } from '../../src/plan/placement.ts';
-import { load } from '../judge/judge.ts';
+import { load } from '../verify/judge.ts';
 
 const program = load(`
 role client external

@@ -7,7 +7,7 @@ import { expect, test } from 'vitest';
 import { defined } from '../../src/base/assert.ts';
 import type { NodeInput } from '../../src/exec/node-state.ts';
 import type { Fact } from '../../src/exec/value.ts';
-import { makeEngine } from '../../src/sim/judge/engine.ts';
+import { makeEngine } from '../../src/verify/model/engine.ts';
 import { programOf, shippedSource } from '../support/protocols.ts';
 
 const message = (channel: string, fact: Fact): NodeInput => ({ kind: 'message', channel, fact });

@@ -1,7 +1,7 @@
 /** Every known way to get the shipped programs wrong is caught by a run; each patch says what is wrong with it. */
 import { expect, test } from 'vitest';
-import { checkLinearizable } from '../../src/sim/judge/linearizability.ts';
 import { defaultSimulationLimits } from '../../src/sim/simulate.ts';
+import { checkLinearizable } from '../../src/verify/history/linearizability.ts';
 import { type Broken, brokenPrograms, programOf, shipped } from '../support/protocols.ts';
 import { operationsOf, type Watched, watch } from '../support/watch.ts';
 

@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
 import type { Program } from '../../src/ir/program.ts';
 import { defaultFaultRates } from '../../src/sim/faults.ts';
-import { checkLinearizable } from '../../src/sim/judge/linearizability.ts';
 import {
   defaultSimulationOptions,
   type SimulationOptions,
   simulate,
 } from '../../src/sim/simulate.ts';
+import { checkLinearizable } from '../../src/verify/history/linearizability.ts';
 import { shipped } from '../support/protocols.ts';
 import { operationsOf, watch } from '../support/watch.ts';
 

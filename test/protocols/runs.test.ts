@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { FaultName } from '../../src/sim/faults.ts';
-import { checkLinearizable } from '../../src/sim/judge/linearizability.ts';
+import { checkLinearizable } from '../../src/verify/history/linearizability.ts';
 import { shipped, shippedNames } from '../support/protocols.ts';
 import { operationsOf, watch } from '../support/watch.ts';
 

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { defined } from '../../src/base/assert.ts';
 import { printClause } from '../../src/ir/print-clause.ts';
 import { unfolded } from '../../src/rewrite/unfold.ts';
-import { load } from '../judge/judge.ts';
+import { load } from '../verify/judge.ts';
 
 function unfold(definition: string, reader: string): string {
   const program = load(`

@@ -3,9 +3,9 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Prng } from '../../src/base/prng.ts';
+import { ClientConnection } from '../../src/client/connection.ts';
 import type { Fact } from '../../src/exec/value.ts';
 import type { Program } from '../../src/ir/program.ts';
-import { ClientConnection } from '../../src/runtime/client-connection.ts';
 import {
   type DeploymentOptions,
   defaultDeploymentOptions,

@@ -9,8 +9,8 @@ import { type Fact, keyOfFact } from '../../src/exec/value.ts';
 import { crc32c } from '../../src/runtime/log/crc32c.ts';
 import { type Disk, folderDisk } from '../../src/runtime/log/disk.ts';
 import { type Durability, DurableLog } from '../../src/runtime/log/durable-log.ts';
-import { viewOf } from '../../src/runtime/wire/byte-writer.ts';
-import { factCodec } from '../../src/runtime/wire/fact-codec.ts';
+import { viewOf } from '../../src/wire/byte-writer.ts';
+import { factCodec } from '../../src/wire/fact-codec.ts';
 import { type MemoryDisk, memoryDisk } from './memory-disk.ts';
 import { programOf } from './values.ts';
 

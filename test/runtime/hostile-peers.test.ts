@@ -4,9 +4,9 @@ import { Prng } from '../../src/base/prng.ts';
 import type { Fact } from '../../src/exec/value.ts';
 import type { Link } from '../../src/runtime/link.ts';
 import type { Stream } from '../../src/runtime/stream.ts';
-import { ByteWriter } from '../../src/runtime/wire/byte-writer.ts';
-import { FrameReader } from '../../src/runtime/wire/frame-reader.ts';
-import { CHANNEL_0, TAG, writeNumber } from '../../src/runtime/wire/handshake.ts';
+import { ByteWriter } from '../../src/wire/byte-writer.ts';
+import { FrameReader } from '../../src/wire/frame-reader.ts';
+import { CHANNEL_0, TAG, writeNumber } from '../../src/wire/handshake.ts';
 import { MemoryNetwork, TestClock } from './memory-network.ts';
 import { codec, limits, linkOn, plan, Receiver } from './receiver.ts';
 

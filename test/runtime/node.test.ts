@@ -2,15 +2,15 @@
 import { describe, expect, test } from 'vitest';
 import { defined } from '../../src/base/assert.ts';
 import { Prng } from '../../src/base/prng.ts';
+import { ClientConnection } from '../../src/client/connection.ts';
 import { compileRole, defaultCompileOptions } from '../../src/exec/compile.ts';
 import type { Fact } from '../../src/exec/value.ts';
-import { ClientConnection } from '../../src/runtime/client-connection.ts';
 import { defaultRuntimeLimits } from '../../src/runtime/limits.ts';
 import { type Durability, DurableLog } from '../../src/runtime/log/durable-log.ts';
 import { Node } from '../../src/runtime/node.ts';
 import type { Batching } from '../../src/runtime/outlets.ts';
 import { topologyOf } from '../../src/runtime/topology.ts';
-import { factCodec } from '../../src/runtime/wire/fact-codec.ts';
+import { factCodec } from '../../src/wire/fact-codec.ts';
 import { type MemoryDisk, memoryDisk } from './memory-disk.ts';
 import { MemoryNetwork, TestClock } from './memory-network.ts';
 import { programOf } from './values.ts';

@@ -7,7 +7,7 @@ import type { Outgoing } from '../../src/exec/node-state.ts';
 import type { Fact } from '../../src/exec/value.ts';
 import { newCounters } from '../../src/runtime/counters.ts';
 import { Outlets } from '../../src/runtime/outlets.ts';
-import { programCodecs } from '../../src/runtime/wire/program-codecs.ts';
+import { programCodecs } from '../../src/wire/program-codecs.ts';
 import { MemoryNetwork, TestClock } from './memory-network.ts';
 import { limits, linkOn, Receiver, topologyWith } from './receiver.ts';
 

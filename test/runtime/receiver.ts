@@ -7,7 +7,7 @@ import { Intake } from '../../src/runtime/intake.ts';
 import { defaultRuntimeLimits, type RuntimeLimits } from '../../src/runtime/limits.ts';
 import { Link, type LinkOptions } from '../../src/runtime/link.ts';
 import { type Topology, topologyOf } from '../../src/runtime/topology.ts';
-import { type ChannelCodec, programCodecs } from '../../src/runtime/wire/program-codecs.ts';
+import { type ChannelCodec, programCodecs } from '../../src/wire/program-codecs.ts';
 import type { MemoryNetwork, TestClock } from './memory-network.ts';
 import { programOf } from './values.ts';
 

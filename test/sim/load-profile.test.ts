@@ -1,7 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import type { LoadProfile, RoleLoad } from '../../src/plan/load-profile.ts';
-import { defaultLoadOptions, type LoadOptions, measureLoad } from '../../src/sim/load-profile.ts';
+import {
+  defaultLoadOptions,
+  type LoadOptions,
+  measureLoad,
+} from '../../src/sim/profile/load-profile.ts';
 import { programOf } from '../exec/role-runner.ts';
 
 function profileOf(text: string, options: Partial<LoadOptions> = {}): LoadProfile {

@@ -1,7 +1,7 @@
 /** A plan is an ordinary program: voting cut by hand into relay, broadcasters, collectors and partitioned participants. */
 import { expect, test } from 'vitest';
 import { faultNames } from '../../src/sim/faults.ts';
-import { defaultLoadOptions, measureLoad } from '../../src/sim/load-profile.ts';
+import { defaultLoadOptions, measureLoad } from '../../src/sim/profile/load-profile.ts';
 import { defaultSimulationOptions, simulate } from '../../src/sim/simulate.ts';
 import { programOf } from '../exec/role-runner.ts';
 

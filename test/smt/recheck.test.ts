@@ -10,8 +10,8 @@ import {
   smtFileName,
 } from '../../src/smt/recheck.ts';
 import { createSolver } from '../../src/smt/solver.ts';
+import { lemmaCases } from '../prove/lemma-cases.ts';
 import { quantified, samePartition } from './examples.ts';
-import { lemmaCases } from './lemma-cases.ts';
 
 const solver = createSolver();
 afterAll(() => solver.dispose());

@@ -2,8 +2,8 @@
  * For each known way to get a shipped program wrong, a small scope at which the exhaustive judge sees it: what the mistake
  * takes, and no more.
  */
-import type { ClientCommand, ClientPool } from '../../src/sim/judge/client-pool.ts';
-import { defaultScope, type Scope } from '../../src/sim/judge/scope.ts';
+import type { ClientCommand, ClientPool } from '../../src/verify/model/client-pool.ts';
+import { defaultScope, type Scope } from '../../src/verify/model/scope.ts';
 
 export interface BrokenScope {
   readonly name: string;

@@ -1,7 +1,7 @@
 /** `interrupt-at TEXT ARGUMENTS...`: the command line, with Ctrl-C when progress first says TEXT. */
 
 import { runCli } from '../../src/cli/run-cli.ts';
-import { processTerminal } from '../../src/cli/terminal.ts';
+import { processTerminal } from '../../src/cli/terminal/terminal.ts';
 
 const [text = '', ...argv] = process.argv.slice(2);
 const terminal = processTerminal();

@@ -2,14 +2,14 @@
 import { defined } from '../../src/base/assert.ts';
 import type { Program } from '../../src/ir/program.ts';
 import type { History } from '../../src/sim/history.ts';
-import type { ClientOperation } from '../../src/sim/judge/client-history.ts';
-import { observedOperations } from '../../src/sim/judge/observed-history.ts';
 import {
   defaultSimulationOptions,
   type SimulationOptions,
   type SimulationResult,
   simulate,
 } from '../../src/sim/simulate.ts';
+import type { ClientOperation } from '../../src/verify/history/client-history.ts';
+import { observedOperations } from '../../src/verify/random/observed-history.ts';
 
 export interface Watched extends SimulationResult {
   readonly violated: readonly string[];

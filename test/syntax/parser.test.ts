@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { lineIndex, positionAt } from '../../src/base/source.ts';
 import { format } from '../../src/syntax/format.ts';
 import { loadProgram } from '../../src/syntax/load.ts';
-import { parse } from '../../src/syntax/parser.ts';
+import { parse } from '../../src/syntax/parse/parser.ts';
 
 /** Lines and codes of what is wrong with the grammar. */
 function wrong(text: string): readonly string[] {

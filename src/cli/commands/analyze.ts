@@ -3,17 +3,16 @@
 import { analyzeProgram } from '../../analysis/report.ts';
 import { groupBy } from '../../base/order.ts';
 import type { Program } from '../../ir/program.ts';
-import { answerQuestions, questionsOf } from '../../rewrite/answer.ts';
-import { type Established, establishDependencies, howDeclared } from '../../rewrite/establish.ts';
+import { answerQuestions, questionsOf } from '../../prove/answer.ts';
+import { type Established, establishDependencies, howDeclared } from '../../prove/dependencies.ts';
+import { confirmStateMachines } from '../../prove/state-machine.ts';
 import { type Saturated, saturate } from '../../rewrite/saturate.ts';
-import { confirmStateMachines } from '../../rewrite/state-machine.ts';
 import { createSolver } from '../../smt/solver.ts';
 import type { Context } from '../context.ts';
 import { EXIT, type ExitStatus } from '../exit-status.ts';
 import { report, showDiagnostics, unusable } from '../failure.ts';
 import { readProgramText } from '../files.ts';
 import { readSettings } from '../flags.ts';
-import { watchInterrupts } from '../interrupt.ts';
 import { defaultJobFlags, loadBounded, readJob } from '../job.ts';
 import { commandMessages } from '../messages.ts';
 import {
@@ -24,6 +23,7 @@ import {
   type LegalRewrite,
 } from '../report/analyze-report.ts';
 import { placeClauses } from '../report/clause-places.ts';
+import { watchInterrupts } from '../terminal/interrupt.ts';
 import { noteShipped } from './optimize.ts';
 
 export interface AnalyzeFlags {

@@ -12,7 +12,7 @@ import { type BothSides, sides } from '../../measure/sides.ts';
 import { countVisits, type Visits } from '../../measure/visits.ts';
 import { defaultDeploymentOptions } from '../../runtime/deployment-options.ts';
 import { makeFolder } from '../../runtime/make-folder.ts';
-import { measureWorkload } from '../../sim/measure-workload.ts';
+import { measureWorkload } from '../../sim/profile/measure-workload.ts';
 import {
   type BenchPrediction,
   type BenchSetting,
@@ -31,7 +31,7 @@ import { problemOf } from '../problem.ts';
 import type { LoadedPlan } from '../read-plan.ts';
 import { benchPlot } from '../report/bench-plot.ts';
 import { benchReport } from '../report/bench-report.ts';
-import { type StopWatch, watchStop } from '../stop-watch.ts';
+import { type StopWatch, watchStop } from '../terminal/stop-watch.ts';
 
 export interface BenchFlags extends MakingFlags {
   readonly engine: string;

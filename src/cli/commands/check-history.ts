@@ -5,14 +5,17 @@ import {
   operationsOf,
   type ParsedHistory,
   parseHistoryLines,
-} from '../../sim/judge/client-history.ts';
-import { checkLinearizable, type LinearizabilityVerdict } from '../../sim/judge/linearizability.ts';
+} from '../../verify/history/client-history.ts';
+import {
+  checkLinearizable,
+  type LinearizabilityVerdict,
+} from '../../verify/history/linearizability.ts';
 import type { Context } from '../context.ts';
 import { EXIT, type ExitStatus } from '../exit-status.ts';
 import { report, unusable } from '../failure.ts';
-import { counted, grouped } from '../figures.ts';
 import { readText } from '../files.ts';
 import { readInteger } from '../flags.ts';
+import { counted, grouped } from '../terminal/figures.ts';
 
 export interface CheckHistoryFlags {
   readonly work: string;

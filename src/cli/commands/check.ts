@@ -3,16 +3,16 @@
 import { type Diagnostic, hasErrors, inSourceOrder } from '../../base/diagnostic.ts';
 import { type DiagnosticJson, diagnosticsJson } from '../../base/diagnostic-json.ts';
 import type { Source } from '../../base/source.ts';
-import { checkLaws } from '../../rewrite/laws.ts';
+import { checkLaws } from '../../prove/lattice-laws.ts';
 import { createSolver } from '../../smt/solver.ts';
 import { type Checked as LoadedProgram, loadProgram } from '../../syntax/load.ts';
 import type { Context } from '../context.ts';
 import { EXIT, type ExitStatus } from '../exit-status.ts';
 import { report, showDiagnostics, unusable } from '../failure.ts';
-import { counted } from '../figures.ts';
 import { readProgramText } from '../files.ts';
 import { readSettings } from '../flags.ts';
-import { wrapped } from '../layout.ts';
+import { counted } from '../terminal/figures.ts';
+import { wrapped } from '../terminal/layout.ts';
 import { noteShipped } from './optimize.ts';
 
 export interface CheckFlags {

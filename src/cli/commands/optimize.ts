@@ -7,10 +7,10 @@ import { EXIT, type ExitStatus } from '../exit-status.ts';
 import { report } from '../failure.ts';
 import { readProgramText, shippedFolder, writable, writeWhole } from '../files.ts';
 import { type Finished, type JobFlags, readJob, runJob } from '../job.ts';
-import { wrapped } from '../layout.ts';
 import { optimizeReport, planName } from '../report/optimize-report.ts';
 import { saveRun } from '../run-directory.ts';
-import type { Terminal } from '../terminal.ts';
+import { wrapped } from '../terminal/layout.ts';
+import type { Terminal } from '../terminal/terminal.ts';
 
 export interface OptimizeFlags extends JobFlags {
   readonly out?: string;

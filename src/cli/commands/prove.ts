@@ -2,6 +2,16 @@
 
 import { join } from 'node:path';
 import { rules as allRules } from '../../../rules/index.ts';
+import { invariantProofs } from '../../api/invariant-proofs.ts';
+import { planObligations } from '../../api/plan-obligations.ts';
+import {
+  PROOFS_SCHEMA,
+  type Proofs,
+  type ProvedObligation,
+  proveAll,
+  scriptFiles,
+} from '../../api/proofs.ts';
+import { ruleCases, type Specimen } from '../../api/rule-proofs.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import { isProof, type ProofRecord, type StopReason } from '../../base/search-record.ts';
 import type { PlanDocument } from '../../plan/document.ts';
@@ -12,23 +22,13 @@ import { EXIT, type ExitStatus } from '../exit-status.ts';
 import { type Failure, report, unusable } from '../failure.ts';
 import { readText, shippedNames, unwritable, writableFolder, writeWhole } from '../files.ts';
 import { readInteger, readSettings } from '../flags.ts';
-import { watchInterrupts } from '../interrupt.ts';
-import { invariantProofs } from '../invariant-proofs.ts';
 import { defaultJobFlags, type Finished, loadBounded, readJob, runJob } from '../job.ts';
 import { commandMessages } from '../messages.ts';
 import { type MakingFlags, planFor } from '../plan-for.ts';
-import { planObligations } from '../plan-obligations.ts';
-import {
-  PROOFS_SCHEMA,
-  type Proofs,
-  type ProvedObligation,
-  proveAll,
-  scriptFiles,
-} from '../proofs.ts';
 import { type PlaceClauses, placesOf } from '../report/clause-places.ts';
 import { proofsReport } from '../report/proofs-report.ts';
-import { ruleCases, type Specimen } from '../rule-proofs.ts';
 import { readAsProgram } from '../runnable.ts';
+import { watchInterrupts } from '../terminal/interrupt.ts';
 
 export interface ProveFlags extends MakingFlags {
   readonly rules: boolean;

@@ -15,15 +15,15 @@ import { restartsAlone } from '../../sim/faults.ts';
 import type { Context } from '../context.ts';
 import { EXIT, type ExitStatus } from '../exit-status.ts';
 import { errorDocument, report, unusable } from '../failure.ts';
-import { counted } from '../figures.ts';
 import { commandMessages } from '../messages.ts';
 import { problemOf } from '../problem.ts';
 import { type RunLoad, startLoad } from '../run-load.ts';
 import { type RunOptions, readRunFlags } from '../run-options.ts';
 import { RunView, repainted, runDocument, startedLines } from '../run-view.ts';
 import { readRunnable } from '../runnable.ts';
-import { watchStop } from '../stop-watch.ts';
-import type { Terminal } from '../terminal.ts';
+import { counted } from '../terminal/figures.ts';
+import { watchStop } from '../terminal/stop-watch.ts';
+import type { Terminal } from '../terminal/terminal.ts';
 
 export interface RunFlags {
   readonly engine: string;

@@ -8,12 +8,6 @@ import type { Program } from '../../ir/program.ts';
 import { describeBrokenDependency } from '../../sim/dependency-monitor.ts';
 import type { ClientEvent } from '../../sim/history.ts';
 import {
-  checkLinearizable,
-  defaultLinearizabilityLimits,
-  type LinearizabilityVerdict,
-} from '../../sim/judge/linearizability.ts';
-import { observedOperations } from '../../sim/judge/observed-history.ts';
-import {
   defaultSimulationLimits,
   defaultSimulationOptions,
   type SimulationResult,
@@ -21,6 +15,12 @@ import {
 } from '../../sim/simulate.ts';
 import { printTraceEvent, type TraceEvent } from '../../sim/trace.ts';
 import { withFewerKeys } from '../../sim/workload.ts';
+import {
+  checkLinearizable,
+  defaultLinearizabilityLimits,
+  type LinearizabilityVerdict,
+} from '../../verify/history/linearizability.ts';
+import { observedOperations } from '../../verify/random/observed-history.ts';
 import type { Context } from '../context.ts';
 import { EXIT, type ExitStatus } from '../exit-status.ts';
 import { report, unusable } from '../failure.ts';
@@ -32,9 +32,9 @@ import {
   readRates,
   readSettings,
 } from '../flags.ts';
-import { watchInterrupts } from '../interrupt.ts';
 import { simulationReport } from '../report/simulation-report.ts';
 import { readRunnable } from '../runnable.ts';
+import { watchInterrupts } from '../terminal/interrupt.ts';
 
 export interface SimFlags {
   readonly seed: string;

@@ -1,19 +1,19 @@
 /** `optimize verify PLAN`: judges the plan against its original, without trusting anything that made it. */
 
 import { availableParallelism } from 'node:os';
-import type { Scope } from '../../sim/judge/scope.ts';
-import { defaultVerifyOptions, type VerificationResult } from '../../sim/judge/verify.ts';
+import { judge } from '../../api/verify-pool.ts';
+import type { Scope } from '../../verify/model/scope.ts';
+import { defaultVerifyOptions, type VerificationResult } from '../../verify/verify.ts';
 import type { Context } from '../context.ts';
 import { EXIT, type ExitStatus } from '../exit-status.ts';
 import { missingFunctions } from '../external-functions.ts';
 import { errorDocument, report, unusable } from '../failure.ts';
 import { readFunctions, readInteger } from '../flags.ts';
-import { watchInterrupts } from '../interrupt.ts';
-import { judge } from '../judge-pool.ts';
 import { judgeView } from '../judge-view.ts';
 import { readPlanOnly } from '../read-plan.ts';
 import { verdictReport } from '../report/verdict-report.ts';
 import { readScope, type ScopeFlags, withSends } from '../search-scope.ts';
+import { watchInterrupts } from '../terminal/interrupt.ts';
 
 export interface VerifyFlags extends ScopeFlags {
   readonly exhaustive: boolean;

@@ -9,12 +9,12 @@ import type {
 } from '../../analysis/report.ts';
 import { groupBy } from '../../base/order.ts';
 import type { DeclinedRewrite, StopReason } from '../../base/search-record.ts';
-import type { Answer } from '../../rewrite/answer.ts';
-import type { Established } from '../../rewrite/establish.ts';
-import type { StateMachineClaims } from '../../rewrite/state-machine.ts';
-import { counted } from '../figures.ts';
-import { folded, labelled, wrapped } from '../layout.ts';
-import type { Stream } from '../terminal.ts';
+import type { Answer } from '../../prove/answer.ts';
+import type { Established } from '../../prove/dependencies.ts';
+import type { StateMachineClaims } from '../../prove/state-machine.ts';
+import { counted } from '../terminal/figures.ts';
+import { folded, labelled, wrapped } from '../terminal/layout.ts';
+import type { Stream } from '../terminal/terminal.ts';
 import type { PlaceClauses } from './clause-places.ts';
 
 /** A declared key or dependency, and what is known of it. */

@@ -2,9 +2,9 @@
 
 import type { ModeResult, SideResult } from '../../measure/mode-result.ts';
 import { sides } from '../../measure/sides.ts';
-import { grouped, milliseconds, rate } from '../figures.ts';
-import { fitted, labelled, table } from '../layout.ts';
-import type { Stream } from '../terminal.ts';
+import { grouped, milliseconds, rate } from '../terminal/figures.ts';
+import { fitted, labelled, table } from '../terminal/layout.ts';
+import type { Stream } from '../terminal/terminal.ts';
 
 export function benchReport(result: ModeResult, stream: Stream): string {
   const lines = [

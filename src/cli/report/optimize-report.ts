@@ -18,9 +18,9 @@ import {
   rate,
   ratio,
   signed,
-} from '../figures.ts';
-import { fitted, labelled, wrapped } from '../layout.ts';
-import type { Stream } from '../terminal.ts';
+} from '../terminal/figures.ts';
+import { fitted, labelled, wrapped } from '../terminal/layout.ts';
+import type { Stream } from '../terminal/terminal.ts';
 import { planDiff, sizeOf } from './plan-diff.ts';
 import { proofSummary } from './proof-summary.ts';
 

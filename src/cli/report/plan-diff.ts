@@ -3,9 +3,9 @@
 import { groupBy } from '../../base/order.ts';
 import { changeMarks, countChanges, type RoleChange, roleChanges } from '../../plan/changes.ts';
 import type { PlanDocument, PlanRole, TraceStep } from '../../plan/document.ts';
-import { counted } from '../figures.ts';
-import { clipped, fitted, wrapped } from '../layout.ts';
-import type { Stream, Style } from '../terminal.ts';
+import { counted } from '../terminal/figures.ts';
+import { clipped, fitted, wrapped } from '../terminal/layout.ts';
+import type { Stream, Style } from '../terminal/terminal.ts';
 
 /** Clauses of one role that are shown; `trace` and the plan have them all. */
 const clausesShown = 6;

@@ -3,8 +3,8 @@
 import { groupBy } from '../../base/order.ts';
 import { isProof, type ProofRecord } from '../../base/search-record.ts';
 import type { PlanDocument } from '../../plan/document.ts';
-import { counted } from '../figures.ts';
-import { labelled, wrapped } from '../layout.ts';
+import { counted } from '../terminal/figures.ts';
+import { labelled, wrapped } from '../terminal/layout.ts';
 
 const kinds = ['instance', 'bounded', 'syntactic'] as const;
 

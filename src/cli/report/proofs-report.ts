@@ -1,11 +1,11 @@
 /** What `prove` prints. */
 
+import type { Proofs, ProvedObligation } from '../../api/proofs.ts';
 import { groupBy } from '../../base/order.ts';
 import { isProof } from '../../base/search-record.ts';
-import { counted } from '../figures.ts';
-import { labelled, wrapped } from '../layout.ts';
-import type { Proofs, ProvedObligation } from '../proofs.ts';
-import type { Stream } from '../terminal.ts';
+import { counted } from '../terminal/figures.ts';
+import { labelled, wrapped } from '../terminal/layout.ts';
+import type { Stream } from '../terminal/terminal.ts';
 
 export function proofsReport(
   { obligations, answered }: Proofs,

@@ -2,11 +2,11 @@
 
 import type { Program } from '../../ir/program.ts';
 import { describeBrokenDependency } from '../../sim/dependency-monitor.ts';
-import type { LinearizabilityVerdict } from '../../sim/judge/linearizability.ts';
 import type { SimulationResult } from '../../sim/simulate.ts';
-import { counted, grouped } from '../figures.ts';
-import { labelled, wrapped } from '../layout.ts';
-import type { Stream } from '../terminal.ts';
+import type { LinearizabilityVerdict } from '../../verify/history/linearizability.ts';
+import { counted, grouped } from '../terminal/figures.ts';
+import { labelled, wrapped } from '../terminal/layout.ts';
+import type { Stream } from '../terminal/terminal.ts';
 import { dependencyLines, invariantLines } from './verdict-report.ts';
 
 export interface SimulationView {

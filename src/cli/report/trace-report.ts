@@ -4,9 +4,9 @@ import { FILE_HEADERS_ONLY, formatPatch, structuredPatch } from 'diff';
 import { provedRules, rules } from '../../../rules/index.ts';
 import { type DeclinedRewrite, isProof, type ProofRecord } from '../../base/search-record.ts';
 import type { PlanDocument, TraceStep } from '../../plan/document.ts';
-import { counted, percent, rate } from '../figures.ts';
-import { fitted, labelled, wrapped } from '../layout.ts';
-import type { Stream, Style } from '../terminal.ts';
+import { counted, percent, rate } from '../terminal/figures.ts';
+import { fitted, labelled, wrapped } from '../terminal/layout.ts';
+import type { Stream, Style } from '../terminal/terminal.ts';
 import { stepsOf } from './plan-diff.ts';
 import { kindCounts } from './proof-summary.ts';
 

@@ -2,12 +2,12 @@
 
 import stringWidth from 'string-width';
 import type { BrokenDependencyText } from '../../sim/dependency-monitor.ts';
-import type { Counterexample } from '../../sim/judge/counterexample.ts';
-import type { VerificationResult } from '../../sim/judge/verify.ts';
-import { counted, grouped } from '../figures.ts';
-import { labelled, wrapped } from '../layout.ts';
+import type { Counterexample } from '../../verify/counterexample.ts';
+import type { VerificationResult } from '../../verify/verify.ts';
 import { describeScope } from '../search-scope.ts';
-import type { Stream } from '../terminal.ts';
+import { counted, grouped } from '../terminal/figures.ts';
+import { labelled, wrapped } from '../terminal/layout.ts';
+import type { Stream } from '../terminal/terminal.ts';
 
 const meanings: Readonly<Record<VerificationResult['verdict'], string>> = {
   refines: 'every run of the scope is one of the original, and random runs found nothing',

@@ -11,8 +11,8 @@
 import { ok, type Result } from '../../base/result.ts';
 import type { DiskChange } from '../../exec/node-state.ts';
 import type { Fact } from '../../exec/value.ts';
-import { ByteWriter } from '../wire/byte-writer.ts';
-import type { FactCodec } from '../wire/fact-codec.ts';
+import { ByteWriter } from '../../wire/byte-writer.ts';
+import type { FactCodec } from '../../wire/fact-codec.ts';
 import type { Disk, DiskFile } from './disk.ts';
 import {
   beginRecord,

@@ -5,9 +5,9 @@
 
 import type { DiskChange } from '../../exec/node-state.ts';
 import type { Fact } from '../../exec/value.ts';
-import { ByteReader } from '../wire/byte-reader.ts';
-import type { ByteWriter } from '../wire/byte-writer.ts';
-import type { FactCodec } from '../wire/fact-codec.ts';
+import { ByteReader } from '../../wire/byte-reader.ts';
+import type { ByteWriter } from '../../wire/byte-writer.ts';
+import type { FactCodec } from '../../wire/fact-codec.ts';
 import { RECORD_HEADER, sealRecord } from './record.ts';
 
 export const LOG_MAGIC: Buffer = Buffer.from('compart1');

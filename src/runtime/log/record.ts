@@ -5,7 +5,7 @@
  * damaged record with a whole one behind it has been on disk before, and so has one whose bytes are all there and
  * wrong. Those are corruption, which must not be cut: something may have been answered because of them.
  */
-import { viewOf } from '../wire/byte-writer.ts';
+import { viewOf } from '../../wire/byte-writer.ts';
 import { crc32c } from './crc32c.ts';
 
 export const RECORD_HEADER = 12;

@@ -4,8 +4,8 @@
  */
 import { err, ok, type Result } from '../../base/result.ts';
 import { type Fact, keyOfFact } from '../../exec/value.ts';
-import type { FactCodec } from '../wire/fact-codec.ts';
-import { WireFault } from '../wire/wire-fault.ts';
+import type { FactCodec } from '../../wire/fact-codec.ts';
+import { WireFault } from '../../wire/wire-fault.ts';
 import type { Disk } from './disk.ts';
 import {
   LOG_MAGIC,

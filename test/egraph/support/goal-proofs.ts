@@ -1,10 +1,10 @@
 /** Proofs of goals, in the languages that have explanations. */
 import type { EGraph } from '../../../src/egraph/egraph.ts';
-import { Explainer, type ExplainOptions } from '../../../src/egraph/explainer.ts';
+import { Explainer, type ExplainOptions } from '../../../src/egraph/explain/explainer.ts';
+import type { Proof } from '../../../src/egraph/explain/proof.ts';
 import type { NodeId } from '../../../src/egraph/ids.ts';
-import { matchesOf } from '../../../src/egraph/matcher.ts';
-import type { Pattern } from '../../../src/egraph/pattern.ts';
-import type { Proof } from '../../../src/egraph/proof.ts';
+import { matchesOf } from '../../../src/egraph/match/matcher.ts';
+import type { Pattern } from '../../../src/egraph/match/pattern.ts';
 import type { Rule } from '../../../src/egraph/rule.ts';
 import { type Term, term } from '../../../src/egraph/term.ts';
 import type { GoalText } from './goals.ts';

@@ -2,7 +2,7 @@
 import { at } from '../../../src/base/assert.ts';
 import { EGraph } from '../../../src/egraph/egraph.ts';
 import type { ClassId } from '../../../src/egraph/ids.ts';
-import { type Atom, atom } from '../../../src/egraph/pattern.ts';
+import { type Atom, atom } from '../../../src/egraph/match/pattern.ts';
 import { pattern } from './read.ts';
 
 export type JoinCase = {

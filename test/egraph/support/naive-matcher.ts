@@ -1,8 +1,13 @@
 /** Matching by its definition: every assignment of e-nodes to patterns, one at a time. */
 import type { EGraph } from '../../../src/egraph/egraph.ts';
 import type { ClassId, NodeId } from '../../../src/egraph/ids.ts';
-import type { Atom, ChildPattern, NodePattern, Pattern } from '../../../src/egraph/pattern.ts';
-import type { Binding } from '../../../src/egraph/substitution.ts';
+import type {
+  Atom,
+  ChildPattern,
+  NodePattern,
+  Pattern,
+} from '../../../src/egraph/match/pattern.ts';
+import type { Binding } from '../../../src/egraph/match/substitution.ts';
 
 type Bindings = ReadonlyMap<string, Binding<number>>;
 

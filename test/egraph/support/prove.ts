@@ -1,7 +1,7 @@
 /** Proofs about small terms, for tests of what makes and what checks them. */
 import { EGraph } from '../../../src/egraph/egraph.ts';
-import { explainTerms } from '../../../src/egraph/explain.ts';
-import type { Proof } from '../../../src/egraph/proof.ts';
+import { explainTerms } from '../../../src/egraph/explain/explain.ts';
+import type { Proof } from '../../../src/egraph/explain/proof.ts';
 import type { Rule } from '../../../src/egraph/rule.ts';
 import { saturate } from '../../../src/egraph/saturate.ts';
 import { printTerm } from '../../../src/egraph/term.ts';

@@ -1,13 +1,13 @@
 /** Patterns, terms and rules of tests from text; a text that doesn't parse fails the test. */
 
 import type { Result } from '../../../src/base/result.ts';
-import type { Pattern } from '../../../src/egraph/pattern.ts';
+import type { Pattern } from '../../../src/egraph/match/pattern.ts';
 import {
   type PayloadParser,
   parsePattern,
   parseRule,
   parseTerm,
-} from '../../../src/egraph/pattern-text.ts';
+} from '../../../src/egraph/match/pattern-text.ts';
 import type { Rule, RuleOptions } from '../../../src/egraph/rule.ts';
 import type { Term } from '../../../src/egraph/term.ts';
 

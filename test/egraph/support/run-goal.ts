@@ -1,6 +1,6 @@
 /** Saturates until a goal holds or a limit is reached. */
 import type { EGraph } from '../../../src/egraph/egraph.ts';
-import { Goal } from '../../../src/egraph/matcher.ts';
+import { Goal } from '../../../src/egraph/match/matcher.ts';
 import type { Rule } from '../../../src/egraph/rule.ts';
 import { type SaturateOptions, Saturation } from '../../../src/egraph/saturate.ts';
 import type { Term } from '../../../src/egraph/term.ts';

@@ -5,16 +5,16 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { Prng } from '../../../src/base/prng.ts';
+import { ClientConnection } from '../../../src/client/connection.ts';
 import { compileRole, defaultCompileOptions } from '../../../src/exec/compile.ts';
 import type { Fact } from '../../../src/exec/value.ts';
-import { ClientConnection } from '../../../src/runtime/client-connection.ts';
 import { defaultRuntimeLimits } from '../../../src/runtime/limits.ts';
 import { folderDisk } from '../../../src/runtime/log/disk.ts';
 import { recover } from '../../../src/runtime/log/recovery.ts';
 import { dialAddress, systemClock } from '../../../src/runtime/sockets.ts';
 import type { Supervisor } from '../../../src/runtime/supervisor.ts';
 import { topologyOf } from '../../../src/runtime/topology.ts';
-import { factCodec } from '../../../src/runtime/wire/fact-codec.ts';
+import { factCodec } from '../../../src/wire/fact-codec.ts';
 
 interface Client {
   id: number;

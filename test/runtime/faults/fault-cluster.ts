@@ -15,7 +15,7 @@ import type { NodeView } from '../../../src/runtime/slots.ts';
 import { systemClock } from '../../../src/runtime/sockets.ts';
 import { Supervisor } from '../../../src/runtime/supervisor.ts';
 import { restartsAlone } from '../../../src/sim/faults.ts';
-import { checkLinearizable } from '../../../src/sim/judge/linearizability.ts';
+import { checkLinearizable } from '../../../src/verify/history/linearizability.ts';
 import { CLIENTS, FaultNetwork } from './fault-network.ts';
 import { StoreAudit } from './store-audit.ts';
 

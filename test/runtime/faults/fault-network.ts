@@ -7,7 +7,7 @@ import type { Prng } from '../../../src/base/prng.ts';
 import { dialAddress, type Listener, listenAt, systemClock } from '../../../src/runtime/sockets.ts';
 import type { Address, Stream, StreamEvents } from '../../../src/runtime/stream.ts';
 import { clientFacing, peersOf, type Topology } from '../../../src/runtime/topology.ts';
-import { CHANNEL_0 } from '../../../src/runtime/wire/handshake.ts';
+import { CHANNEL_0 } from '../../../src/wire/handshake.ts';
 import { type Condition, type Liberty, type NetworkCounts, RelayPipe } from './relay-pipe.ts';
 
 /** All clients together are one party; a node is one by its position in the topology. */

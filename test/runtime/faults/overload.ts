@@ -4,8 +4,8 @@
  * What is answered then against what was answered before is the goodput.
  */
 import { Prng } from '../../../src/base/prng.ts';
+import { ClientConnection } from '../../../src/client/connection.ts';
 import type { Fact } from '../../../src/exec/value.ts';
-import { ClientConnection } from '../../../src/runtime/client-connection.ts';
 import { defaultRuntimeLimits } from '../../../src/runtime/limits.ts';
 import { dialAddress, systemClock } from '../../../src/runtime/sockets.ts';
 import type { Supervisor } from '../../../src/runtime/supervisor.ts';

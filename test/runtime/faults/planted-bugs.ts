@@ -116,14 +116,14 @@ const disk: readonly PlantedBug[] = [
 const wire: readonly PlantedBug[] = [
   {
     name: 'the length of a frame is not bounded',
-    file: 'src/runtime/wire/frame-reader.ts',
+    file: 'src/wire/frame-reader.ts',
     edits: edit('length < 2 || length > this.bytesMax', 'length < 2'),
     test: 'ends that connection only',
     testFile: unit('hostile-peers'),
   },
   {
     name: 'a bound of the codec is one too high',
-    file: 'src/runtime/wire/byte-reader.ts',
+    file: 'src/wire/byte-reader.ts',
     edits: edit(
       'if (this.at + count > this.end) throw',
       'if (this.at + count > this.end + 1) throw',
@@ -133,14 +133,14 @@ const wire: readonly PlantedBug[] = [
   },
   {
     name: 'bytes behind a fact are passed over',
-    file: 'src/runtime/wire/byte-reader.ts',
+    file: 'src/wire/byte-reader.ts',
     edits: edit('if (this.at !== this.end) throw', 'if (this.at > this.end) throw'),
     test: 'are never taken from a part of their bytes',
     testFile: unit('fact-codec'),
   },
   {
     name: 'numbers of members are not checked',
-    file: 'src/runtime/wire/value-codec.ts',
+    file: 'src/wire/value-codec.ts',
     edits: edit('if (value >= members) throw', 'if (value > members) throw'),
     test: 'values that no sender writes',
     testFile: unit('fact-codec'),

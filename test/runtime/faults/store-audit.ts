@@ -4,7 +4,7 @@
  * write and read keys that all share; those operations are recorded, to be judged for linearizability.
  */
 import { Prng } from '../../../src/base/prng.ts';
-import { ClientConnection } from '../../../src/runtime/client-connection.ts';
+import { ClientConnection } from '../../../src/client/connection.ts';
 import { defaultRuntimeLimits } from '../../../src/runtime/limits.ts';
 import { dialAddress, systemClock } from '../../../src/runtime/sockets.ts';
 import type { Address } from '../../../src/runtime/stream.ts';
@@ -13,7 +13,7 @@ import {
   type ClientEvent,
   type ClientOperation,
   operationsOf,
-} from '../../../src/sim/judge/client-history.ts';
+} from '../../../src/verify/history/client-history.ts';
 
 export interface AuditOptions {
   readonly topology: Topology;

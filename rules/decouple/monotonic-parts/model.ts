@@ -1,0 +1,128 @@
+/** The bounded obligation of `decouple/monotonic-parts`: two parts that tell each other what they derive. */
+
+import * as smt from '../../../src/smt/build.ts';
+import type { Formula, Term } from '../../../src/smt/formula.ts';
+import { type Obligation, obligation } from '../../../src/smt/obligation.ts';
+import {
+  flag,
+  hypothesis,
+  inOrder,
+  later,
+  past,
+  sends,
+  shown,
+  someTicks,
+  someWhole,
+  three,
+  tick,
+  withinBound,
+} from '../../shared/model/runs.ts';
+import { afterOne, m1, m2, m3, one, taken, two } from '../../shared/model/three-messages.ts';
+import {
+  afterHome,
+  both,
+  got,
+  grows,
+  home,
+  oneFirst,
+  ordered,
+} from '../../shared/model/two-parts.ts';
+
+const [there, told, back] = [
+  tick('the fact of m1 arrives'),
+  tick('the other fact is told'),
+  tick('the other fact arrives'),
+];
+const [forgets, reads] = [
+  flag('m3 makes the fact of m1 forgotten'),
+  flag('home is sent of what the other part reads'),
+];
+
+/** The other part has a fact when it has that of m1, and sends `one` of both. */
+const derived = (first: Formula): Formula => sends('other', [first]);
+const oneOf = (first: Formula): Formula => sends('one', [first, derived(first)]);
+const twoOf = (second: Formula, other: Formula): Formula => sends('two', [second, other]);
+const atHome = (inputs: readonly Term[], shared: Formula, now: Term): Formula =>
+  sends('home', [...past(inputs, now), smt.and([reads, shared])]);
+
+/** The whole has at once what the parts tell each other, unless it has forgotten it. */
+const holds = ([t1, , t3]: readonly [Term, Term, Term], now: Term): Formula =>
+  smt.and([smt.atMost(t1, now), smt.not(smt.and([forgets, smt.less(t3, now)]))]);
+const becomes = (is: (now: Term) => Formula, now: Term): Formula =>
+  smt.and([is(now), smt.not(is(smt.subtract(now, smt.integer(1))))]);
+
+/**
+ * m1 makes a fact that the other part is told, which makes a fact of it and tells that; m2 makes one that stays. The other part
+ * sends `one`, the staying part `two` of m2 and of what it was told, and `home` of whatever it has taken. m2 is sent
+ * after `home` was received, m3 after `one`. Not modelled are `unwatched` and `said-in-one-place`, which are about
+ * invariants and other clauses; `may-be-lost`, about runs that end; and `stutter-insensitive`, which every split asks.
+ */
+export function boundedMonotonicParts(): readonly Obligation[] {
+  return [
+    obligation({
+      rule: 'decouple/monotonic-parts',
+      lemma: 'refines-the-whole',
+      kind: 'bounded',
+      title:
+        'within 3 ticks and 3 messages, every history of two parts that tell each other is one of the whole',
+      hypotheses: [
+        withinBound([...taken, there, told, back], [one, two, home]),
+        hypothesis('told', 'what is told was derived in an earlier tick, or is never heard of', [
+          later(m1, there),
+          later(told, back),
+          smt.implies(smt.atMost(back, smt.integer(3)), derived(smt.atMost(there, told))),
+        ]),
+        hypothesis('needs-a-fact', 'nothing is derived of no fact at all', [
+          smt.not(derived(smt.falsity)),
+          smt.not(sends('one', [smt.falsity, smt.falsity])),
+          smt.not(twoOf(smt.falsity, smt.falsity)),
+        ]),
+        hypothesis('sent', 'what is received was sent', [
+          smt.implies(got.one, oneOf(smt.atMost(there, one))),
+          smt.implies(got.two, twoOf(smt.atMost(m2, two), smt.atMost(back, two))),
+          smt.implies(got.home, atHome(taken, smt.falsity, home)),
+          smt.implies(afterHome, smt.and([got.home, smt.less(home, m2)])),
+          smt.implies(afterOne, smt.and([got.one, smt.less(one, m3)])),
+          smt.implies(both, inOrder(oneFirst, one, two)),
+        ]),
+        hypothesis('monotonic(late)', 'more facts never take a message away', [
+          ...grows('one'),
+          ...grows('two'),
+        ]),
+        hypothesis('meets-what-lasts', 'what meets a late fact is never given up', [
+          smt.not(forgets),
+        ]),
+        hypothesis('mutually-independent', 'no relation is read in both parts', [smt.not(reads)]),
+        hypothesis('keeps-order', 'no ordered channel carries what is late', [smt.not(ordered)]),
+      ],
+      goal: someWhole(3, (run) => {
+        const t = three(run);
+        const first = (now: Term): Formula => holds(t, now);
+        return smt.and([
+          someTicks(1, ([sent = home]) =>
+            smt.and([
+              smt.implies(got.home, atHome(run, first(sent), sent)),
+              smt.implies(afterHome, smt.less(sent, t[1])),
+            ]),
+          ),
+          someTicks(2, ([sentOne = one, sentTwo = two]) =>
+            smt.and([
+              smt.implies(
+                got.one,
+                becomes((now) => oneOf(first(now)), sentOne),
+              ),
+              smt.implies(
+                got.two,
+                becomes((now) => twoOf(smt.atMost(t[1], now), derived(first(now))), sentTwo),
+              ),
+              smt.implies(afterOne, smt.less(sentOne, t[2])),
+              smt.implies(both, inOrder(oneFirst, sentOne, sentTwo)),
+            ]),
+          ),
+        ]);
+      }),
+      show: [...taken, there, told, back, one, two, home, oneFirst].map(shown),
+      conditions: ['monotonic(late)', 'meets-what-lasts', 'mutually-independent', 'keeps-order'],
+    }),
+  ];
+}

@@ -1,0 +1,124 @@
+/** The bounded obligations of `normalize/ask-quorum`: a member that isn't asked, and how a command ends without it. */
+
+import * as smt from '../../../src/smt/build.ts';
+import type { Formula, Term } from '../../../src/smt/formula.ts';
+import { type Obligation, obligation } from '../../../src/smt/obligation.ts';
+import {
+  flag,
+  hypothesis,
+  NEVER,
+  seen,
+  sends,
+  shown,
+  someTicks,
+  someWhole,
+  TICKS,
+  three,
+  tick,
+  withinBound,
+} from '../../shared/model/runs.ts';
+import { gotOne, gotTwo, one, two } from '../../shared/model/three-messages.ts';
+
+const [never, last] = [smt.integer(NEVER), smt.integer(TICKS)];
+const names = ['the one asked takes it', 'the other takes it', 'm2 is taken'];
+const taken = names.map((name) => tick(name));
+const [asked, other, m2] = three(taken);
+const before = flag('m2 is sent after one is received');
+const reliable = flag('the message always arrives');
+const stopped = flag('the one asked has stopped');
+const again = flag('it is told again to all');
+const needed = tick('answers that are needed');
+const told = flag('clients are told of each answer');
+
+/** The sender tells two members; a client sends m2 after it received `one`. What anybody sends may depend on all three. */
+function refinesTheWhole(): Obligation {
+  const reads = (output: string, run: readonly Term[], now: Term): Formula =>
+    sends(
+      output,
+      run.map((each) => seen(each, now)),
+    );
+  return obligation({
+    rule: 'normalize/ask-quorum',
+    lemma: 'refines-the-whole',
+    kind: 'bounded',
+    title: 'within 3 ticks and 3 messages, every history with one member asked is one with both',
+    hypotheses: [
+      withinBound(taken, [one, two]),
+      hypothesis('sent', 'what is received was sent, and the other member is not asked', [
+        smt.implies(gotOne, reads('one', taken, one)),
+        smt.implies(gotTwo, reads('two', taken, two)),
+        smt.implies(before, smt.and([gotOne, smt.less(one, m2)])),
+        smt.equal(other, never),
+      ]),
+      hypothesis('may-be-lost', 'a message may be lost', [smt.not(reliable)]),
+    ],
+    goal: someWhole(3, (run) => {
+      const [, otherOne, t2] = three(run);
+      return smt.and([
+        smt.implies(reliable, smt.atMost(otherOne, last)),
+        someTicks(2, ([first = one, second = two]) =>
+          smt.and([
+            smt.implies(gotOne, reads('one', run, first)),
+            smt.implies(gotTwo, reads('two', run, second)),
+            smt.implies(before, smt.less(first, t2)),
+          ]),
+        ),
+      ]);
+    }),
+    show: [...taken, one, two, gotOne, gotTwo, before].map(shown),
+    conditions: ['may-be-lost'],
+  });
+}
+
+/** Once everything has arrived, clients have the outputs that they have when both members were asked. */
+function endsAsTheWhole(): Obligation {
+  const isAnswered = (run: readonly Term[]): Formula => {
+    const answers = run.map((each) =>
+      smt.ite(smt.atMost(each, last), smt.integer(1), smt.integer(0)),
+    );
+    return smt.atMost(needed, smt.add(answers));
+  };
+  const ending = (run: readonly Term[]): Formula =>
+    sends('the ending', [
+      smt.ite(isAnswered(run), smt.integer(1), smt.integer(0)),
+      ...run.map((each) => smt.ite(told, seen(each, last), smt.integer(0))),
+    ]);
+  const plan = [asked, other];
+  return obligation({
+    rule: 'normalize/ask-quorum',
+    lemma: 'ends-as-the-whole',
+    kind: 'bounded',
+    title: 'within 3 ticks, a command ends with one member asked as it does with both',
+    hypotheses: [
+      withinBound([...plan, needed], []),
+      hypothesis(
+        'sent',
+        'who has stopped takes nothing; the other one is asked when it is told again',
+        [
+          smt.iff(stopped, smt.equal(asked, never)),
+          smt.iff(smt.and([stopped, again]), smt.atMost(other, last)),
+        ],
+      ),
+      hypothesis('enough', 'those asked are as many as have to answer', [
+        smt.equal(needed, smt.integer(1)),
+      ]),
+      hypothesis('told-again', 'after a time all are told again', [again]),
+      hypothesis('answers-alike', 'clients see no answer by itself', [smt.not(told)]),
+    ],
+    goal: someWhole(2, (run) => {
+      const [first = asked, second = other] = run;
+      return smt.and([
+        smt.iff(stopped, smt.equal(first, never)),
+        smt.atMost(second, last),
+        smt.iff(ending(plan), ending(run)),
+      ]);
+    }),
+    show: [...plan, needed, stopped, again, told].map(shown),
+    conditions: ['told-again', 'answers-alike'],
+  });
+}
+
+/** `takes-turns` and `may-take-longer` are about cost; `unwatched` is about what invariants say of messages. */
+export function boundedAskQuorum(): readonly Obligation[] {
+  return [refinesTheWhole(), endsAsTheWhole()];
+}

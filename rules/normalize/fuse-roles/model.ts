@@ -1,0 +1,86 @@
+/** The bounded obligation of `normalize/fuse-roles`: a tick of both is a tick of one, and then one of the other. */
+
+import * as smt from '../../../src/smt/build.ts';
+import type { Formula, Term } from '../../../src/smt/formula.ts';
+import { type Obligation, obligation } from '../../../src/smt/obligation.ts';
+import {
+  flag,
+  hypothesis,
+  seen,
+  sends,
+  shown,
+  someOrder,
+  someTicks,
+  three,
+  ticksOfOrder,
+  withinBound,
+} from '../../shared/model/runs.ts';
+import {
+  afterOne,
+  gotOne,
+  gotTwo,
+  m1,
+  m2,
+  m3,
+  one,
+  taken,
+  two,
+} from '../../shared/model/three-messages.ts';
+
+const spread = flag('m2 and m3 go to different processes of the part');
+const shared = flag('the role reads a name under which the part keeps m3');
+const unseen = smt.integer(0);
+
+/** The role takes m1, sends `one`, and tells its part m2. The part takes m3 as well, and sends `two`. */
+export function boundedFuse(): readonly Obligation[] {
+  const { last, never } = ticksOfOrder(3);
+  const some = (isSent: (now: Term) => Formula): Formula =>
+    someTicks(1, ([now = one]) => isSent(now), last);
+  return [
+    obligation({
+      rule: 'normalize/fuse-roles',
+      lemma: 'refines-the-whole',
+      kind: 'bounded',
+      title: 'within 3 ticks and 3 messages, every history of one process is one of the two',
+      hypotheses: [
+        withinBound(taken, [one, two]),
+        hypothesis(
+          'sent',
+          'what is received was sent, and what the role tells is there in the same tick',
+          [
+            smt.equal(m1, m2),
+            smt.implies(
+              gotOne,
+              sends('one', [seen(m1, one), smt.ite(shared, seen(m3, one), unseen)]),
+            ),
+            smt.implies(gotTwo, sends('two', [seen(m2, two), seen(m3, two)])),
+            smt.implies(afterOne, smt.and([gotOne, smt.less(one, m3)])),
+          ],
+        ),
+        hypothesis('one-process', 'the part is one process', [smt.not(spread)]),
+        hypothesis('owns-its-state', 'no name is of both', [smt.not(shared)]),
+      ],
+      goal: someOrder(3, (run) => {
+        const [t1, t2, t3] = three(run);
+        return smt.and([
+          smt.or([smt.less(t1, t2), smt.equal(t2, smt.integer(never))]),
+          smt.implies(
+            gotOne,
+            some((now) =>
+              smt.and([
+                sends('one', [seen(t1, now), unseen]),
+                smt.implies(afterOne, smt.less(now, t3)),
+              ]),
+            ),
+          ),
+          smt.implies(
+            gotTwo,
+            some((now) => sends('two', [seen(t2, now), smt.ite(spread, unseen, seen(t3, now))])),
+          ),
+        ]);
+      }),
+      show: [...taken, one, two, gotOne, gotTwo, afterOne].map(shown),
+      conditions: ['one-process', 'owns-its-state'],
+    }),
+  ];
+}

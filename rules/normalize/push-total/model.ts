@@ -1,0 +1,96 @@
+/** The bounded obligation of `normalize/push-total`: two messages that are added up before they are sent. */
+
+import * as smt from '../../../src/smt/build.ts';
+import type { Formula, Term } from '../../../src/smt/formula.ts';
+import { type Obligation, obligation } from '../../../src/smt/obligation.ts';
+import {
+  flag,
+  hypothesis,
+  NEVER,
+  order,
+  seen,
+  sends,
+  shown,
+  someWhole,
+  TICKS,
+  three,
+  tick,
+  withinBound,
+} from '../../shared/model/runs.ts';
+import {
+  afterOne,
+  gotOne,
+  gotTwo,
+  m1,
+  m2,
+  m3,
+  one,
+  sendsBoth,
+  taken,
+  two,
+} from '../../shared/model/three-messages.ts';
+
+const recorded = flag('the record of messages has m1 and m2');
+const [varies, value] = [
+  flag('the group is sent again with other facts'),
+  tick('what is added up'),
+];
+const [lost, routed] = [flag('m2 is lost'), flag('m2 goes elsewhere')];
+const [ordered, watched] = [flag('the channel is ordered'), flag('an invariant speaks of m2')];
+const [never, last] = [smt.integer(NEVER), smt.integer(TICKS)];
+
+function reads(
+  output: string,
+  [t1, t2, t3]: readonly [Term, Term, Term],
+  now: Term,
+  content: Term,
+): Formula {
+  return sends(output, [content, seen(t1, now), seen(t2, now), seen(t3, now), order(t1, t3, now)]);
+}
+
+/**
+ * The reader adds up m1 and m2, which a tick sends. m3 comes from a client, which may have received `one` before, or,
+ * where the channel has an order, from the same tick and stands between them. In the plan m1 and m2 are one message.
+ */
+export function boundedTotal(): readonly Obligation[] {
+  const whole = smt.integer(1);
+  const content = smt.ite(varies, value, whole);
+  return [
+    obligation({
+      rule: 'normalize/push-total',
+      lemma: 'refines-the-whole',
+      kind: 'bounded',
+      title: 'within 3 ticks and 3 messages, every history of a total is one of what it adds up',
+      hypotheses: [
+        withinBound(taken, [one, two]),
+        hypothesis('sent', 'what is received was sent', [
+          smt.equal(m1, m2),
+          smt.iff(lost, smt.equal(m1, never)),
+          smt.implies(gotOne, reads('one', [m1, m2, m3], one, content)),
+          smt.implies(gotTwo, reads('two', [m1, m2, m3], two, content)),
+          smt.implies(afterOne, smt.and([gotOne, smt.less(one, m3), smt.not(ordered)])),
+          smt.implies(watched, smt.not(recorded)),
+        ]),
+        hypothesis('unwatched', 'no invariant speaks of the messages', [smt.not(watched)]),
+        hypothesis('nothing-lost', 'the channel loses nothing', [smt.not(lost)]),
+        hypothesis('not-routed', 'both go to one process', [smt.not(routed)]),
+        hypothesis('keeps-order', 'the channel has no order', [smt.not(ordered)]),
+        hypothesis('group-says-all', 'a group is the same facts whenever it is sent', [
+          smt.not(varies),
+        ]),
+      ],
+      goal: someWhole(3, (run) => {
+        const [t1, t2, t3] = three(run);
+        return smt.and([
+          smt.atMost(t1, last),
+          smt.ite(smt.or([lost, routed]), smt.equal(t2, never), smt.atMost(t2, last)),
+          smt.implies(ordered, smt.and([smt.atMost(t1, t3), smt.atMost(t3, t2)])),
+          smt.implies(watched, recorded),
+          sendsBoth(t3, (output, now) => reads(output, [t1, t2, t3], now, whole)),
+        ]);
+      }),
+      show: [...taken, one, two, gotOne, gotTwo, afterOne, recorded].map(shown),
+      conditions: ['unwatched', 'nothing-lost', 'not-routed', 'keeps-order', 'group-says-all'],
+    }),
+  ];
+}

@@ -1,0 +1,93 @@
+/** The bounded obligation of `normalize/take-once`: what a second message says again isn't derived again. */
+
+import * as smt from '../../../src/smt/build.ts';
+import type { Formula, Term } from '../../../src/smt/formula.ts';
+import { type Obligation, obligation } from '../../../src/smt/obligation.ts';
+import {
+  flag,
+  hypothesis,
+  NEVER,
+  order,
+  recent,
+  seen,
+  sends,
+  shown,
+  someWhole,
+  three,
+  withinBound,
+} from '../../shared/model/runs.ts';
+import {
+  afterOne,
+  gotOne,
+  gotTwo,
+  m3,
+  one,
+  sendsBoth,
+  taken,
+  two,
+} from '../../shared/model/three-messages.ts';
+
+const recorded = flag('the record of facts has what m2 says');
+const givenUp = flag('the fact is given up before m2 comes, and something follows from it');
+const [watched, forgotten] = [
+  flag('an invariant speaks of the fact'),
+  flag('it is kept back though it was never derived'),
+];
+const [none, never] = [smt.integer(0), smt.integer(NEVER)];
+
+/** The earlier of the ticks that take m1 and m2. */
+function first([t1, t2]: readonly [Term, Term, Term]): Term {
+  return smt.ite(smt.atMost(t1, t2), t1, t2);
+}
+
+function second([t1, t2]: readonly [Term, Term, Term]): Term {
+  return smt.ite(smt.atMost(t1, t2), t2, t1);
+}
+
+/**
+ * `one` is sent of the fact, which is kept, and of m3; `two` of all else that m1 and m2 say. Where the fact may have been given
+ * up, its second coming can be told.
+ */
+function reads(output: 'one' | 'two', now: Term, run: readonly Term[], isPlan: boolean): Formula {
+  const [t1, t2, t3] = three(run);
+  const ticks = [t1, t2, t3] as const;
+  if (output === 'two') return sends('two', [seen(t1, now), seen(t2, now), seen(t3, now)]);
+  const since = isPlan ? smt.ite(forgotten, never, first(ticks)) : first(ticks);
+  const again = isPlan ? none : smt.ite(givenUp, recent(second(ticks), now), none);
+  return sends('one', [seen(since, now), again, seen(t3, now), order(since, t3, now)]);
+}
+
+/** m1 and m2 say the same of something that is kept. The client sends m3 after it received `one`. */
+export function boundedTakeOnce(): readonly Obligation[] {
+  return [
+    obligation({
+      rule: 'normalize/take-once',
+      lemma: 'refines-the-whole',
+      kind: 'bounded',
+      title:
+        'within 3 ticks and 3 messages, every history of facts derived once is one of facts derived again',
+      hypotheses: [
+        withinBound(taken, [one, two]),
+        hypothesis('sent', 'what is received was sent', [
+          smt.implies(gotOne, reads('one', one, taken, true)),
+          smt.implies(gotTwo, reads('two', two, taken, true)),
+          smt.implies(afterOne, smt.and([gotOne, smt.less(one, m3)])),
+          smt.implies(watched, smt.not(recorded)),
+        ]),
+        hypothesis('unwatched', 'no invariant speaks of the fact', [smt.not(watched)]),
+        hypothesis('repeats-harmless', 'nothing follows from a fact that was given up', [
+          smt.not(givenUp),
+        ]),
+        hypothesis('derived-before', 'what is kept back was derived before', [smt.not(forgotten)]),
+      ],
+      goal: someWhole(3, (run) =>
+        smt.and([
+          smt.implies(watched, recorded),
+          sendsBoth(three(run)[2], (output, now) => reads(output, now, run, false)),
+        ]),
+      ),
+      show: [...taken, one, two, gotOne, gotTwo, afterOne, recorded].map(shown),
+      conditions: ['unwatched', 'repeats-harmless', 'derived-before'],
+    }),
+  ];
+}

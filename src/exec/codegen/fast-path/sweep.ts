@@ -1,0 +1,113 @@
+/**
+ * A sweep marks all facts of a relation at once, as a timer does with what it will send again the next time:
+ *
+ *     r(x, old)  :+ r(x, old), .., !timer()
+ *     r(x, true) :+ r(x, _),   .., timer()
+ *
+ * A whole tick would make a second record for each fact and free the first. A reaction (reaction.ts) writes into the records that are there.
+ */
+import { type Expression, variablesOf } from '../../../ir/expression.ts';
+import { printClause, printLiteral } from '../../../ir/print-clause.ts';
+import { printExpression } from '../../../ir/print-expression.ts';
+import type { Goal } from '../../goal.ts';
+import { activeText } from '../clause-text.ts';
+import { JoinWriter } from '../join-text.ts';
+import type { ModuleContext } from '../module-context.ts';
+import type { ClausePlan } from '../plan/clause-plan.ts';
+import { ownGoal } from '../plan/own-goal.ts';
+import { isConstant } from '../plan/solutions.ts';
+import { namesIn } from '../plan/views.ts';
+import { block, comment, type Lines } from '../text.ts';
+import { carriersOf, goalsAbout } from './at-rest.ts';
+
+export interface Sweep {
+  /** Carries the facts as they are until the input comes. */
+  readonly keeps: ClausePlan;
+  /** Carries the same facts when it comes, with constants in some columns. */
+  readonly marks: ClausePlan;
+}
+
+/** The sweeps that the channel or timer of slot `input` starts. */
+export function sweepsOf(context: ModuleContext, input: number): readonly Sweep[] {
+  const { plan } = context;
+  return plan.clauses.flatMap((keeps) => {
+    const isCarrier = keeps.clause.kind === 'next' && keeps.strategy === 'delta';
+    if (!isCarrier || keeps.head.shape !== 'plain' || !reads(keeps, 'absent', input)) return [];
+    const { carry } = context.join.tableOf(keeps.slot).options;
+    if (carry !== 'next' || ownGoal(context, keeps) === null) return [];
+    const conditions = ({ clause }: ClausePlan): string => {
+      const names = [keeps.slot, input].map((slot) => plan.layout.names[slot]);
+      const others = clause.body.filter(
+        (literal) =>
+          !(
+            (literal.kind === 'atom' || literal.kind === 'negated') &&
+            names.includes(literal.atom.relation)
+          ),
+      );
+      return others.map(printLiteral).sort().join();
+    };
+    const marks = plan.clauses.find(
+      (each) =>
+        each.clause.kind === 'next' &&
+        each.slot === keeps.slot &&
+        reads(each, 'match', input) &&
+        goalsAbout(plan, each, each.slot) === 1 &&
+        setsConstants({ keeps, marks: each }) &&
+        conditions(each) === conditions(keeps),
+    );
+    return marks === undefined ? [] : [{ keeps, marks }];
+  });
+}
+
+/** The clause asks once for the slot, and only whether there is any fact of it. */
+function reads({ goals }: ClausePlan, kind: Goal['kind'], slot: number): boolean {
+  const [goal, ...more] = goals.filter((each) => 'slot' in each && each.slot === slot);
+  if (goal?.kind !== kind || more.length > 0 || !('args' in goal)) return false;
+  const isTested = goal.kind === 'absent' && goal.tests.length > 0;
+  return !isTested && goal.args.every((arg) => arg.kind === 'wildcard');
+}
+
+/** Each column stays, or is set whatever it was; whether a fact is kept doesn't depend on those that are set. */
+function setsConstants({ keeps, marks }: Sweep): boolean {
+  const from = marks.goals.find((goal) => goal.kind === 'match' && goal.slot === marks.slot);
+  if (from?.kind !== 'match' || marks.head.shape !== 'plain') return false;
+  const used = keeps.goals.flatMap(namesIn);
+  const isIgnored = (kept: Expression): boolean =>
+    variablesOf(kept).every((name) => used.indexOf(name) === used.lastIndexOf(name));
+  return keeps.head.row.every((kept, column) => {
+    const [was, is] = [from.args[column], marks.head.row[column]];
+    if (was === undefined || is === undefined) return false;
+    if (was.kind === 'wildcard') return isConstant(is) && isIgnored(kept);
+    return [was, is].every((each) => printExpression(each) === printExpression(kept));
+  });
+}
+
+/** Conditions under which another clause may carry a fact. While none does, the body of `keeps` holds for each record. */
+export function sweepBlocks(context: ModuleContext, { keeps }: Sweep): readonly string[] {
+  return carriersOf(context.plan, keeps.slot)
+    .filter((each) => each !== keeps)
+    .map((each) => activeText(context, each));
+}
+
+/** Marks each record; one whose marked fact has a record already goes. */
+export function sweepText({ join }: ModuleContext, { marks }: Sweep): Lines {
+  const table = join.tableOf(marks.slot);
+  const writer = new JoinWriter(join);
+  const { row } = marks.head;
+  const set = new Map(
+    row.flatMap((value, at) =>
+      isConstant(value) ? [[at, writer.expression(value)] as const] : [],
+    ),
+  );
+  const values = row.map((_, at) => `c${at} = ${set.get(at) ?? table.column('r', at)}`);
+  const { id, parameters } = table;
+  return [
+    ...comment(printClause(marks.clause)),
+    ...(table.tail?.sweep(set) ?? []),
+    ...block(table.probeRecords('r', [], []).head, [
+      `const ${[...values, `marked = ${table.seek}(${parameters})`].join(', ')};`,
+      `if (marked === null) ${table.replace}(r, ${parameters});`,
+      `else if (marked !== r) go_${id}(r);`,
+    ]),
+  ];
+}

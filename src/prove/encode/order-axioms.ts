@@ -1,0 +1,45 @@
+/** What the solver is told of the order of values that aren't integers. */
+
+import * as smt from '../../smt/build.ts';
+import { type Formula, type Term, termKey, visit } from '../../smt/formula.ts';
+import type { Hypothesis } from '../../smt/obligation.ts';
+import { sortKey } from '../../smt/sort.ts';
+import { less } from './sorts.ts';
+
+/** `<` on values that aren't integers orders them all: said of the values that the formulas compare. */
+export function ordersIn(formulas: readonly Formula[]): readonly Hypothesis[] {
+  const compared = new Map<string, Term>();
+  const note = (term: Term): void => {
+    if (term.kind === 'compound' && term.operator.kind === 'ite') term.args.slice(1).forEach(note);
+    else compared.set(termKey(term), term);
+  };
+  for (const formula of formulas) {
+    visit(formula, (term) => {
+      if (isOrder(term) && term.kind === 'compound') term.args.forEach(note);
+    });
+  }
+  const terms = [...compared.values()];
+  const laws = terms.flatMap((one) =>
+    terms
+      .filter((other) => sortKey(other.sort) === sortKey(one.sort))
+      .flatMap((other) => [
+        smt.not(smt.and([less(one, other), less(other, one)])),
+        smt.or([smt.equal(one, other), less(one, other), less(other, one)]),
+        ...terms
+          .filter((third) => sortKey(third.sort) === sortKey(one.sort))
+          .map((third) =>
+            smt.implies(smt.and([less(one, other), less(other, third)]), less(one, third)),
+          ),
+      ]),
+  );
+  if (laws.length === 0) return [];
+  return [{ name: 'order', formula: smt.and(laws), text: 'values are ordered one after another' }];
+}
+
+export function isOrder(term: Term): boolean {
+  return (
+    term.kind === 'compound' &&
+    term.operator.kind === 'apply' &&
+    term.operator.function.name === 'less'
+  );
+}

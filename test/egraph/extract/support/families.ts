@@ -1,0 +1,102 @@
+/** Graphs of choices by kind of structure, from small ones for brute force to 10^5 nodes; equal seeds give equal graphs. */
+import { Prng } from '../../../../src/base/prng.ts';
+import {
+  type ChoiceGraph,
+  type ChoiceNode,
+  choiceGraph,
+} from '../../../../src/egraph/extract/choice-graph.ts';
+import { choicesOfEGraph } from '../../../../src/egraph/extract/sources.ts';
+import { saturate } from '../../../../src/egraph/saturate.ts';
+import { mathGraph, mathRules } from '../../support/math-language.ts';
+
+export function made(
+  classes: readonly (readonly ChoiceNode[])[],
+  roots: readonly number[],
+): ChoiceGraph {
+  const graph = choiceGraph(classes, roots);
+  if (graph.kind === 'err') throw new Error(graph.error.map(({ message }) => message).join('; '));
+  return graph.value;
+}
+
+function listOf<T>(count: number, item: (index: number) => T): readonly T[] {
+  return Array.from({ length: count }, (_, index) => item(index));
+}
+
+/** Anything: cycles, free nodes, equal costs, classes without a finite term, empty classes. */
+export function anySmall(prng: Prng): ChoiceGraph {
+  const count = prng.between(1, 7);
+  const costMax = prng.pick([1, 2, 5, 100]);
+  const backwards = prng.pick([0, 0.2, 1]);
+  const childOf = (id: number): number =>
+    prng.chance(backwards) ? prng.below(count) : Math.min(count - 1, id + prng.between(1, 3));
+  const classes = listOf(count, (id) =>
+    listOf(prng.chance(0.03) ? 0 : prng.between(1, 3), () => ({
+      cost: prng.below(costMax + 1),
+      children: listOf(prng.below(4), () => childOf(id)).filter((child) => child !== id),
+    })),
+  );
+  return made(
+    classes,
+    listOf(prng.between(1, 3), () => prng.below(count)),
+  );
+}
+
+/** No cycles; each class needs some of the `span` classes after it, so that much is shared. */
+export function sharing(seed: number, classCount: number, span: number): ChoiceGraph {
+  const prng = Prng.fromSeed(seed);
+  const childrenOf = (id: number): readonly number[] =>
+    id >= classCount - span
+      ? []
+      : listOf(prng.between(1, 3), () => id + 1 + prng.below(Math.min(span, classCount - id - 1)));
+  return made(
+    listOf(classCount, (id) =>
+      listOf(prng.between(1, 4), () => ({ cost: prng.between(1, 20), children: childrenOf(id) })),
+    ),
+    [0],
+  );
+}
+
+/** Each item is in some sets, and all items are wanted: the cheapest sets that cover them. */
+export function covering(seed: number, items: number, sets: number): ChoiceGraph {
+  const prng = Prng.fromSeed(seed);
+  const all = { cost: 0, children: listOf(items, (item) => item + 1) };
+  return made(
+    [
+      [all],
+      ...listOf(items, () =>
+        listOf(prng.between(2, 5), () => ({ cost: 0, children: [items + 1 + prng.below(sets)] })),
+      ),
+      ...listOf(sets, () => [{ cost: prng.between(1, 9), children: [] }]),
+    ],
+    [0],
+  );
+}
+
+/** Most cheap nodes lead back up; leaves are few and dear. */
+export function cyclic(seed: number, classCount: number): ChoiceGraph {
+  const prng = Prng.fromSeed(seed);
+  const childOf = (id: number): number =>
+    prng.chance(0.5) ? prng.below(classCount) : Math.min(classCount - 1, id + prng.between(1, 5));
+  const nodeOf = (id: number, position: number): ChoiceNode =>
+    position === 0 && (prng.chance(0.15) || id > classCount - 5)
+      ? { cost: 5 * prng.between(1, 10), children: [] }
+      : { cost: prng.between(1, 10), children: listOf(prng.between(1, 2), () => childOf(id)) };
+  return made(
+    listOf(classCount, (id) => listOf(prng.between(1, 4), (position) => nodeOf(id, position))),
+    [0],
+  );
+}
+
+/** What saturation makes of symbolic mathematics, each operator at a cost of its own. */
+export function mathematics(seed: number, iterationsMax: number): ChoiceGraph {
+  const prng = Prng.fromSeed(seed);
+  const egraph = mathGraph();
+  const roots = egraph.classes().filter((id) => egraph.parentsOf(id).length === 0);
+  saturate(egraph, mathRules, { iterationsMax, nodesMax: 10_000_000, matchesMax: 100_000_000 });
+  const costs = new Map<string, number>();
+  return choicesOfEGraph(egraph, roots, ({ op }) => {
+    const cost = costs.get(op) ?? prng.between(1, 10);
+    costs.set(op, cost);
+    return cost;
+  }).graph;
+}
