@@ -1,31 +1,59 @@
-import { defineConfig, type ViteUserConfig } from 'vitest/config';
+/** `vitest run` runs the default tier. `--mode integration`, `soak` or `all` selects the others. */
 
-/** Files of the two slow projects; every other test file belongs to `unit`, so none can be lost. */
-const smtTests = ['test/smt/**/*.test.ts', 'test/obligations*.test.ts'];
-const simTests = ['test/sim/**/*.test.ts'];
+import { dirname, relative, resolve } from 'node:path';
+import { defineConfig, type Plugin, type ViteUserConfigFnObject } from 'vitest/config';
+import { tierReporter } from './test/harness/reporter.ts';
+import { filesOf, tagFilters, testFilesMatching } from './test/harness/tier-selection.ts';
+import { compiledFolders, compiledPath } from './test/support/compiled.ts';
+import { root } from './test/support/files.ts';
 
-const config: ViteUserConfig = defineConfig({
-  test: {
+/** Redirects imports of source files to their compiled copies, which Node loads natively. */
+const compiledSources: Plugin = {
+  name: 'compiled-sources',
+  enforce: 'pre',
+  resolveId(specifier, importer) {
+    if (importer === undefined || !/^\..*\.ts$/.test(specifier)) return null;
+    const path = relative(root, resolve(dirname(importer), specifier));
+    const isCompiled = compiledFolders.some((folder) => path.startsWith(`${folder}/`));
+    return isCompiled ? compiledPath(path) : null;
+  },
+};
+
+const config: ViteUserConfigFnObject = defineConfig(({ mode }) => {
+  const tier = mode === 'integration' || mode === 'soak' ? mode : 'default';
+  const files = filesOf(tier);
+  // Vitest can mock only the modules that it loads itself.
+  const mocking = testFilesMatching(/\bvi\.mock\(/);
+  const shared = {
     pool: 'forks',
-    maxWorkers: 2,
-    globalSetup: 'test/support/temporary-folder.ts',
-    sequence: { shuffle: false },
-    // Against tests that hang. How fast they are depends on what else the machine does, and is measured in bench/.
+    tags: [{ name: 'integration' }, { name: 'soak' }],
+    tagsFilter: mode === 'all' ? [] : [tagFilters[tier]],
+    // These limits only stop tests that hang. Speed is measured in bench/.
     testTimeout: 900_000,
     hookTimeout: 300_000,
-    projects: [
-      {
-        extends: true,
-        test: {
-          name: 'unit',
-          include: ['test/**/*.test.ts'],
-          exclude: [...smtTests, ...simTests],
+  };
+  return {
+    test: {
+      maxWorkers: 2,
+      globalSetup: 'test/harness/global-setup.ts',
+      reporters: [tierReporter(mode === 'all' ? null : tier)],
+      projects: [
+        {
+          plugins: [compiledSources],
+          test: {
+            ...shared,
+            name: 'compiled',
+            include: files,
+            exclude: mocking,
+            server: { deps: { external: [/\/compart-tests-[^/]*\/compiled-/] } },
+          },
         },
-      },
-      { extends: true, test: { name: 'smt', include: smtTests } },
-      { extends: true, test: { name: 'sim', include: simTests } },
-    ],
-  },
+        {
+          test: { ...shared, name: 'mocking', include: files.filter((f) => mocking.includes(f)) },
+        },
+      ],
+    },
+  };
 });
 
 export default config;

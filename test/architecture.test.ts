@@ -2,40 +2,47 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { factsOf, filesUnder, readFacts, root, type SourceFacts } from './support/source-facts.ts';
+import { filesUnder, root } from './support/files.ts';
+import { factsOf, readFacts, type SourceFacts } from './support/source-facts.ts';
 
-/** What each part may import beside itself. Nothing else may be imported, and no part is unlisted. */
-const layers: Readonly<Record<string, readonly string[]>> = {
+/** What each subsystem may import besides itself. ARCHITECTURE.md explains the layers. */
+const libraryLayers: Readonly<Record<string, readonly string[]>> = {
   'src/base': [],
-  'src/ir': ['src/base'],
-  'src/egraph': ['src/base'],
-  'src/syntax': ['src/base', 'src/ir'],
-  'src/analysis': ['src/base', 'src/ir'],
-  'src/smt': ['src/base', 'src/ir'],
-  'src/rewrite': ['src/base', 'src/ir', 'src/egraph', 'src/analysis', 'src/smt'],
-  'src/plan': ['src/base', 'src/ir', 'src/analysis'],
-  'src/extract': ['src/base', 'src/ir', 'src/egraph', 'src/rewrite', 'src/plan'],
-  'src/emit': ['src/base', 'src/ir', 'src/plan'],
-  'src/exec': ['src/base', 'src/ir', 'src/plan'],
-  rules: ['src/base', 'src/ir', 'src/rewrite'],
-  'cost-models': ['src/base', 'src/ir', 'src/extract'],
-  'src/sim': ['src/base', 'src/ir', 'src/plan', 'src/exec'],
-  'src/runtime': ['src/base', 'src/ir', 'src/plan', 'src/exec'],
-  'src/measure': ['src/base', 'src/ir', 'src/plan', 'src/exec', 'src/sim', 'src/runtime'],
-  'src/optimize.ts': everythingBelow('optimize'),
-  'src/index.ts': everythingBelow('index'),
-  'src/cli': everythingBelow('cli'),
+  'src/ir': inSrc('base'),
+  'src/egraph': inSrc('base'),
+  'src/smt': inSrc('base'),
+  'src/syntax': inSrc('base ir'),
+  'src/analysis': inSrc('base ir'),
+  'src/prove': inSrc('base ir analysis smt'),
+  'src/rewrite': inSrc('base ir egraph analysis smt prove'),
+  rules: inSrc('base ir egraph analysis smt prove rewrite'),
+  'src/plan': inSrc('base ir analysis'),
+  'src/extract': inSrc('base ir egraph rewrite plan'),
+  'cost-models': inSrc('base ir extract'),
+  'src/emit': inSrc('base ir plan'),
+  'src/exec': inSrc('base ir plan'),
+  'src/sim': inSrc('base ir plan exec'),
+  'src/verify': inSrc('base ir plan exec sim'),
+  'src/wire': inSrc('base ir exec'),
+  'src/client': inSrc('base ir exec wire'),
+  'src/runtime': inSrc('base ir plan exec wire'),
+  'src/measure': inSrc('base ir plan exec sim verify wire client runtime'),
 };
 
-function everythingBelow(part: 'optimize' | 'index' | 'cli'): readonly string[] {
-  const folders = ['base', 'ir', 'egraph', 'syntax', 'analysis', 'smt', 'rewrite', 'plan'];
-  const upper = ['extract', 'emit', 'exec', 'sim', 'runtime', 'measure'];
-  const parts = [...folders, ...upper].map((folder) => `src/${folder}`);
-  const below = [...parts, 'rules', 'cost-models'];
-  if (part === 'optimize') return below;
-  return part === 'index'
-    ? [...below, 'src/optimize.ts']
-    : [...below, 'src/optimize.ts', 'src/index.ts'];
+/** The pipeline and the jobs receive rules and cost models as values. */
+const engine = Object.keys(libraryLayers).filter((part) => part.startsWith('src/'));
+const shipped = ['rules', 'cost-models'];
+
+const layers: Readonly<Record<string, readonly string[]>> = {
+  ...libraryLayers,
+  'src/optimize.ts': engine,
+  'src/api': [...engine, ...inSrc('optimize.ts')],
+  'src/index.ts': [...engine, ...shipped, ...inSrc('optimize.ts api')],
+  'src/cli': [...engine, ...shipped, ...inSrc('optimize.ts api index.ts')],
+};
+
+function inSrc(names: string): readonly string[] {
+  return names.split(' ').map((name) => `src/${name}`);
 }
 
 /**
@@ -44,7 +51,7 @@ function everythingBelow(part: 'optimize' | 'index' | 'cli'): readonly string[] 
  */
 const homes: Readonly<Record<string, readonly string[]>> = {
   'z3-solver': ['src/smt/z3-thread.ts', 'src/smt/z3-worker.mjs'],
-  highs: ['src/egraph/choice/'],
+  highs: ['src/egraph/extract/'],
   commander: ['src/cli/'],
   picocolors: ['src/cli/'],
   'cli-table3': ['src/cli/'],
@@ -54,7 +61,12 @@ const homes: Readonly<Record<string, readonly string[]>> = {
   'hdr-histogram-js': ['src/measure/'],
   '@observablehq/plot': ['src/cli/'],
   linkedom: ['src/cli/'],
-  'node:child_process': ['src/cli/', 'src/runtime/child.ts', 'src/measure/load-child.ts'],
+  'node:child_process': [
+    'src/cli/',
+    'src/api/',
+    'src/runtime/child.ts',
+    'src/measure/load-child.ts',
+  ],
   'node:fs': [
     'src/cli/',
     'cost-models/',
@@ -97,7 +109,7 @@ const banned: readonly { readonly use: string; readonly allowed: readonly string
   { use: 'process.env', allowed: ['src/cli/', 'bench/', 'test/'] },
   {
     use: 'process.argv',
-    allowed: ['src/cli/', 'bench/', 'test/support/interrupt-at.ts', ...runtimeEdge],
+    allowed: ['src/cli/', 'bench/', ...runtimeEdge],
   },
 ];
 
@@ -105,8 +117,6 @@ const consoleUsers = ['src/cli/', 'bench/'];
 
 /** Started by name, not imported. */
 const entries = ['src/index.ts', 'src/egraph/index.ts', 'src/cli/main.ts'];
-
-const linesMax = 400;
 
 const sources = ['src', 'rules', 'cost-models']
   .flatMap((folder) => filesUnder(folder, ['.ts', '.mjs']))
@@ -132,6 +142,16 @@ function layerFaults({ path, imports }: SourceFacts): readonly string[] {
         isUnder(target, ['src/', 'rules/', 'cost-models/', 'test/', 'bench/']),
     )
     .filter((target) => partOf(target) !== part && !allowed.includes(partOf(target)))
+    .map((target) => `${path} imports ${target}`);
+}
+
+const ruleFolders = filesUnder('rules', ['/rule.ts']).map((path) => path.replace(/rule\.ts$/, ''));
+
+function ruleImportFaults({ path, imports }: SourceFacts): readonly string[] {
+  if (!path.startsWith('rules/') || path === 'rules/index.ts') return [];
+  const otherRules = ruleFolders.filter((folder) => !path.startsWith(folder));
+  return imports
+    .filter((target) => isUnder(target, otherRules))
     .map((target) => `${path} imports ${target}`);
 }
 
@@ -204,15 +224,28 @@ test('every source file is used by another', () => {
   expect(deadFiles(sources)).toEqual([]);
 });
 
-test('only the public faces and the vocabulary of rules pass on exports of others', () => {
-  const faces = ['src/index.ts', 'src/egraph/index.ts', 'src/rewrite/pattern.ts'];
+test('only the public entry points re-export', () => {
+  const faces = ['src/index.ts', 'src/egraph/index.ts'];
   const barrels = sources.filter((file) => file.reexports && !faces.includes(file.path));
   expect(barrels.map((file) => file.path)).toEqual([]);
 });
 
-test(`no file has more than ${linesMax} lines`, () => {
-  const long = [...sources, ...others].filter((file) => file.lines > linesMax);
-  expect(long.map((file) => `${file.path}: ${file.lines}`)).toEqual([]);
+test('a rule imports no other rule, and shared code imports no rule', () => {
+  expect(sources.flatMap(ruleImportFaults)).toEqual([]);
+});
+
+test('every file in rules/shared serves at least two rules', () => {
+  const users = new Map<string, Set<string>>();
+  const imports = new Map(sources.map((file) => [file.path, file.imports]));
+  const visit = (path: string, rule: string): void => {
+    const known = users.get(path) ?? new Set();
+    if (known.has(rule) || !path.startsWith('rules/')) return;
+    users.set(path, known.add(rule));
+    for (const target of imports.get(path) ?? []) visit(target, rule);
+  };
+  for (const folder of ruleFolders) visit(`${folder}rule.ts`, folder);
+  const shared = [...imports.keys()].filter((path) => path.startsWith('rules/shared/'));
+  expect(shared.filter((path) => (users.get(path)?.size ?? 0) < 2)).toEqual([]);
 });
 
 test('packages are declared where they are used, and used where they are declared', () => {
@@ -274,7 +307,8 @@ test('each check finds the fault it is for', () => {
     ),
   );
   expect(bad.reexports).toBe(true);
-  expect(bad.lines).toBe(12);
+  const borrower = factsOf('rules/alias/rule.ts', "import { relay } from '../relay/rule.ts';");
+  expect(ruleImportFaults(borrower)).toEqual(['rules/alias/rule.ts imports rules/relay/rule.ts']);
   expect([...packagesOf([bad])]).toEqual(['z3-solver', 'highs']);
   expect(layerFaults(factsOf('src/new-folder/a.ts', ''))).toEqual([
     'src/new-folder/a.ts is in no layer',

@@ -2,12 +2,12 @@
  * A deployment of the replicated store under one fault after the other, with clients that check every answer, until so
  * many commands have been acknowledged. Faults never exceed what the protocol survives for long: what is broken heals.
  */
-import { readFileSync } from 'node:fs';
+import { readFileSync, rmSync } from 'node:fs';
 import { Prng } from '../../src/base/prng.ts';
 import { loadProgram } from '../../src/syntax/load.ts';
-import { compileSources } from '../../test/runtime/compiled.ts';
 import { FaultCluster, pause } from '../../test/runtime/faults/fault-cluster.ts';
 import { CLIENTS } from '../../test/runtime/faults/fault-network.ts';
+import { compiledPath, compileSources } from '../../test/support/compiled.ts';
 
 export interface CampaignOptions {
   readonly file: string;
@@ -150,7 +150,7 @@ export async function campaign(options: CampaignOptions): Promise<Campaign> {
   const compiled = compileSources();
   const made = new FaultCluster({
     program,
-    entry: compiled.entry,
+    entry: compiledPath('src/runtime/node-process.ts', compiled),
     seed,
     clients,
     network: true,
@@ -210,6 +210,6 @@ export async function campaign(options: CampaignOptions): Promise<Campaign> {
     };
   } finally {
     made.remove();
-    compiled.remove();
+    rmSync(compiled, { recursive: true, force: true });
   }
 }

@@ -6,8 +6,8 @@ import type { Fact } from '../../src/exec/value.ts';
 import { defaultDeploymentOptions } from '../../src/runtime/deployment-options.ts';
 import { Supervisor } from '../../src/runtime/supervisor.ts';
 import { loadProgram } from '../../src/syntax/load.ts';
-import { compileSources } from '../../test/runtime/compiled.ts';
 import { type Overload, overload } from '../../test/runtime/faults/overload.ts';
+import { compiledPath, compileSources } from '../../test/support/compiled.ts';
 
 const cases: readonly {
   readonly file: string;
@@ -36,7 +36,13 @@ export async function overloads(factor: number): Promise<readonly (Overload & { 
       const loaded = loadProgram({ name: file, text: readFileSync(file, 'utf8') });
       if (loaded.kind === 'err') throw new Error(`${file}: ${loaded.error[0]?.message}`);
       const folder = mkdtempSync(join(tmpdir(), 'compart-overload-'));
-      const options = { clients, folder, entry: compiled.entry, execArgv: [], statusMs: 50 };
+      const options = {
+        clients,
+        folder,
+        entry: compiledPath('src/runtime/node-process.ts', compiled),
+        execArgv: [],
+        statusMs: 50,
+      };
       const supervisor = new Supervisor(loaded.value.program, {
         ...defaultDeploymentOptions,
         ...options,
@@ -53,7 +59,7 @@ export async function overloads(factor: number): Promise<readonly (Overload & { 
       }
     }
   } finally {
-    compiled.remove();
+    rmSync(compiled, { recursive: true, force: true });
   }
   return results;
 }

@@ -43,7 +43,7 @@ channel copy(x: ${type}): server -> store ${flags}
  * message, and hands it on under a second name after its tick.
  *
  * Never two independent deliveries: with `o@c(x) :~ in(x)` fed by its own copy of `in`, a client could get
- * o(1) and then, from `neg@c(x) :~ q(x), !s(x)` at the other place, neg(1), though `s(x) :+ in(x)` (soundness.md,
+ * o(1) and then, from `neg@c(x) :~ q(x), !s(x)` at the other place, neg(1), though `s(x) :+ in(x)` (docs/theory.md,
  * 4 and 10).
  *
  * Nor a message that may not be lost: when the member stops with the forward on its way, clients have what the rest of the tick

@@ -24,7 +24,7 @@ channel no(x: int): server -> client
  *
  * An unordered input may be delayed anyway; the relay adds to that delay. Every consumer of the channel
  * must be behind it: with one consumer left in front, a client could see the effect of a message on one
- * side and its absence on the other (soundness.md, 4 and 10).
+ * side and its absence on the other (docs/theory.md#equations-and-refinements and docs/theory.md#decoupling).
  */
 export const relay: RefinementRule = refinement({
   name: 'relay',

@@ -13,9 +13,10 @@ import { logicallyPersisted, monotone } from '../../src/analysis/monotonicity.ts
 import { messagesFollowKey } from '../../src/analysis/repeats.ts';
 import { stutterInsensitive } from '../../src/analysis/stutter.ts';
 import type { Channel, Program, Role } from '../../src/ir/program.ts';
+import type { Holds } from '../../src/prove/condition-result.ts';
 import { fromFinding } from '../../src/prove/questions.ts';
 import { atomsOf, type PartView, readsOf, unchangeableInputs } from '../../src/rewrite/part.ts';
-import type { Condition, Holds, Match } from '../../src/rewrite/rule.ts';
+import type { Condition, Match } from '../../src/rewrite/rule.ts';
 import { lateSends } from './late.ts';
 
 export { fromFinding };
@@ -33,7 +34,7 @@ export function asComponent(view: PartView): Component {
 
 /**
  * How many ticks the node takes can't be seen. Without it `s(k, n + 1) :+ s(k, n); out@c(k, n) :~ q(k), s(k, n)`
- * would show several ticks of one half within one of the other (soundness.md, 3).
+ * would show several ticks of one half within one of the other (docs/theory.md#stuttering).
  */
 export const stutters: Condition = {
   name: 'stutter-insensitive',
@@ -56,7 +57,7 @@ export const redirectable: Condition = {
 
 /**
  * Neither part reads what the other reads or derives. Disjoint references matter as much as unread
- * outputs: apart, `o@c(x) :~ in(x)` answers before the other place has taken `in(x)` (soundness.md, 4).
+ * outputs: apart, `o@c(x) :~ in(x)` answers before the other place has taken `in(x)` (docs/theory.md#equations-and-refinements).
  */
 export const partsMutuallyIndependent: Condition = {
   name: 'mutually-independent',
@@ -83,7 +84,7 @@ export const stayIndependent: Condition = {
 
 /**
  * Each channel is read at one place. Two independent deliveries of one channel would let a client see a
- * message's effect at one place and its absence at the other (soundness.md, 4).
+ * message's effect at one place and its absence at the other (docs/theory.md#equations-and-refinements).
  */
 export const oneDelivery: Condition = {
   name: 'one-delivery',
@@ -100,7 +101,7 @@ function readsName(view: PartView, name: string): boolean {
   return view.part.clauses.some((clause) => readsOf(clause).includes(name));
 }
 
-/** Each output fact of the moved part comes from one input fact (theory.md, 1.1). */
+/** Each output fact of the moved part comes from one input fact (docs/theory.md#decoupling). */
 export const moveFunctional: Condition = {
   name: 'functional(move)',
   holds: (match) =>
@@ -137,7 +138,7 @@ export const inputsLast: Condition = {
 
 /**
  * A channel that keeps the order of each sender must go on having one sender and one receiver here:
- * two parts of a member don't agree on an order (soundness.md, 10). Nor may what it carries come through
+ * two parts of a member don't agree on an order (docs/theory.md#decoupling). Nor may what it carries come through
  * forwards, which overtake each other: put(1) and put(2) in two ticks would be copied as copy(2), copy(1).
  */
 export const keepsOrder: Condition = {
@@ -196,7 +197,7 @@ export const ownsState: Condition = {
 /**
  * Forwarding one fact at a time may send a message twice that one tick sent once: `v@d(x) :~ r(x, _)` with
  * r(1, a), r(1, b). Harmless if the channel duplicates anyway, if the receiver can't tell, or if the message
- * determines the forwarded fact (soundness.md, 8).
+ * determines the forwarded fact (docs/theory.md#duplicates).
  */
 export const repeatsHarmless: Condition = {
   name: 'repeats-harmless',
@@ -233,7 +234,7 @@ export const repeatsHarmless: Condition = {
 /**
  * What two clauses say in one tick is one message, and from two places it is two: beside `note@d(x) :~ put(x)` a part
  * with `note@d(x) :~ known(x)`, where one put makes both true. Harmless if the channel duplicates anyway or the
- * reader can't tell (soundness.md, 8).
+ * reader can't tell (docs/theory.md#duplicates).
  */
 export const saidInOnePlace: Condition = {
   name: 'said-in-one-place',

@@ -1,6 +1,6 @@
 /**
  * A component: clauses of one role that run together, with the interface that the rest of the program sees
- * (theory.md, 1.0). A whole role is one; so is every candidate part of a cut.
+ * (docs/theory.md#correctness). A whole role is one; so is every candidate part of a cut.
  */
 
 import { defined, invariant } from '../base/assert.ts';

@@ -1,6 +1,6 @@
 /**
  * Where coordination is needed: clauses that must know that nothing more will come of what other nodes send. By the
- * CALM theorem these, and only these, are the places where a program waits for somebody (theory.md, 1.1).
+ * CALM theorem these, and only these, are the places where a program waits for somebody (docs/theory.md#decoupling).
  */
 
 import { groupBy, sortedStrings } from '../base/order.ts';

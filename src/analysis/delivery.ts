@@ -1,5 +1,5 @@
 /**
- * What each channel does to messages, and who would notice (soundness.md, 8): order, loss, duplicates, and whether
+ * What each channel does to messages, and who would notice (docs/theory.md#duplicates): order, loss, duplicates, and whether
  * a message that comes twice is told from one that comes once.
  *
  * It is by a counter: in `n(k + 1) :+ n(k), v(_)` every copy counts. It isn't by a receiver that keeps the fact for
@@ -156,7 +156,7 @@ function isDurable({ role }: Component, relation: string): boolean {
 /**
  * Whether the fact that a functional clause reads can be told from its head, so that two facts never make one
  * message. `v@d(x) :~ r(x, _)` with r(1, a) and r(1, b) sends v(1) once in one tick, and twice when the two
- * arrive apart (soundness.md, 8).
+ * arrive apart (docs/theory.md#duplicates).
  */
 export function headDeterminesFact(
   component: Component,

@@ -1,10 +1,10 @@
 /**
  * Who reads whom. Two components of one role can be placed apart without a new message when neither sees
- * what the other does (theory.md, 1.0 and 1.1).
+ * what the other does (docs/theory.md#correctness and docs/theory.md#decoupling).
  *
  * Disjoint references matter as much as unread outputs: with `o@c(x) :~ in(x)` apart from
  * `s(x) :+ in(x); neg@c(x) :~ q(x), !s(x)`, a client that got o(1) can still get neg(1), because the two places
- * take `in(1)` at different times (soundness.md, 4). A timer is such a reference too (soundness.md, 6).
+ * take `in(1)` at different times (docs/theory.md#equations-and-refinements). A timer is such a reference too (docs/theory.md#timers).
  */
 
 import { sortedStrings } from '../base/order.ts';

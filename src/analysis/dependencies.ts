@@ -1,6 +1,6 @@
 /**
  * Keys and functional dependencies of every relation and channel: declared, and inferred by variable sharing, by
- * inheritance, through functions, values bound and aggregates (theory.md, 1.4b), to a fixpoint over recursion.
+ * inheritance, through functions, values bound and aggregates (docs/theory.md#partitioningb), to a fixpoint over recursion.
  *
  * A dependency is kept as an equation `column = term over other columns` with the very function that gives the
  * value. Two clauses that each have a dependency `k -> v` give their head one only if the function is the same:

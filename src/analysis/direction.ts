@@ -1,6 +1,6 @@
 /**
  * How the value of an expression moves when the values of some of its variables grow: what makes a comparison with
- * a count a threshold (theory.md, 1.1: threshold operations over monotone lattices count as monotone).
+ * a count a threshold (docs/theory.md#decoupling: threshold operations over monotone lattices count as monotone).
  *
  * `count >= q` only turns from false to true; `count == q` turns back, so a reader that has seen it must not act
  * on it while more may arrive.

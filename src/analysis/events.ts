@@ -1,10 +1,10 @@
 /**
  * Existence and no-change: which relations are empty, and which stay as they are, in a tick without input
- * (theory.md, 1.2, as soundness.md, 14 corrects it). From the first follows when a clause sends: with an event
+ * (docs/theory.md#batching, as docs/theory.md#partitioning corrects it). From the first follows when a clause sends: with an event
  * in its body in every tick in which the body holds, without one only when the body becomes true.
  *
  * A persisted relation isn't an event: with `acks(x) :+ acks(x)`, `cert@c(x) :~ acks(x)` must send once and not
- * in every tick (soundness.md, 8). A guard that is itself state changes the relation in a tick without input:
+ * in every tick (docs/theory.md#duplicates). A guard that is itself state changes the relation in a tick without input:
  * `r(x) :+ r(x), !g(x)` with `g(x) :- r(x), full()` forgets one tick after `g` came to hold.
  */
 

@@ -46,8 +46,8 @@ export interface Reason {
 
 /**
  * A fact about the program's meaning that no syntactic test decides.
- * - `forgetting`: what `clause` no longer keeps of `relation` can't lead to a new output (soundness.md, 7);
- * - `settles`: from every state, empty ticks reach one that they don't change (soundness.md, 3).
+ * - `forgetting`: what `clause` no longer keeps of `relation` can't lead to a new output (docs/theory.md#garbage-collection);
+ * - `settles`: from every state, empty ticks reach one that they don't change (docs/theory.md#stuttering).
  */
 export interface Question {
   readonly kind: 'forgetting' | 'settles';

@@ -1,5 +1,5 @@
 /**
- * Which forgetting is invisible (soundness.md, 7). A condition under which a relation forgets is an obligation and
+ * Which forgetting is invisible (docs/theory.md#garbage-collection). A condition under which a relation forgets is an obligation and
  * not a permission: without the forgetting, the program must have the same histories, but for outputs repeated.
  *
  * `acc(x) :+ acc(x), !gc(x); out@c(x) :~ q(x), acc(x)` isn't such a one: a query that comes after the forgetting

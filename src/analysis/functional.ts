@@ -1,5 +1,5 @@
 /**
- * Functional: each output fact comes from one input fact, whatever the state and the tick (theory.md, 1.1).
+ * Functional: each output fact comes from one input fact, whatever the state and the tick (docs/theory.md#decoupling).
  * Such a component may run behind a forward, at any delay, with nothing kept.
  *
  * `done(x) :- vote(x), !stop(x)` isn't: apart from the clauses that derive `stop`, it answers before `stop` has

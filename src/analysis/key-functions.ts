@@ -1,6 +1,6 @@
 /**
  * Policies that spread facts by functions of their columns: `toStorage` by hash(v), where `stored` has the hash as a
- * column (theory.md, 1.4b). The functions are those that the clauses apply, or that relate columns of what they read.
+ * column (docs/theory.md#partitioningb). The functions are those that the clauses apply, or that relate columns of what they read.
  *
  * A function becomes a candidate for a relation where it gives what a relation that it meets has as a column, or as
  * another function; then relations that meet this one need it, too, and so on, until nothing is added. That

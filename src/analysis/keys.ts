@@ -1,10 +1,10 @@
 /**
  * Candidate distribution policies for co-hashing a component: for every relation that it reads, the columns whose
  * hash says which process holds a fact. Facts that meet in a body (joins, antijoins and groups alike), and the
- * head where it is read again, must agree on them (theory.md, 1.4a).
+ * head where it is read again, must agree on them (docs/theory.md#partitioninga).
  *
  * What has no key is on every process or on none: with a timer `t`, `cleared@c(k) :~ t(), s(k)` fires on one
- * process while another still answers from `s` (soundness.md, 5). Likewise initial facts, the ranks of a batch,
+ * process while another still answers from `s` (docs/theory.md#equations-and-refinements). Likewise initial facts, the ranks of a batch,
  * and an aggregate without groups, which would give a row on each process.
  *
  * This searches by unifying variables over bodies; that a policy is right is for the solver to prove.

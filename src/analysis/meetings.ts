@@ -1,6 +1,6 @@
 /**
  * Which facts meet: for each clause, the atoms whose facts have to be on one process, and which of their columns
- * are equal in every instance. What a distribution by key has to respect (theory.md, 1.4).
+ * are equal in every instance. What a distribution by key has to respect (docs/theory.md#partitioning).
  */
 
 import type { Atom, Clause } from '../ir/clause.ts';

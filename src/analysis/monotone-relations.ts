@@ -1,9 +1,9 @@
 /**
  * Which relations of a component only grow when its inputs grow, and which of their columns then move: a count
  * goes up, a minimum down. Read through a threshold such a column is harmless; joined, compared for equality or
- * sent, it takes back what was said (theory.md, 1.1).
+ * sent, it takes back what was said (docs/theory.md#decoupling).
  *
- * What `persist .. until` forgets is judged as if it were kept (soundness.md, 7); that this changes nothing is
+ * What `persist .. until` forgets is judged as if it were kept (docs/theory.md#garbage-collection); that this changes nothing is
  * for `forgetting.ts`.
  */
 

@@ -1,11 +1,11 @@
 /**
  * Monotone: more input, at whatever time, only adds output; so inputs may be late, spread over ticks and out of
- * order, if what has arrived is kept (theory.md, 1.1; the CALM theorem).
+ * order, if what has arrived is kept (docs/theory.md#decoupling; the CALM theorem).
  *
  * Every condition is needed. `neg@c(x) :~ q(x), !s(x)` takes back; an event of another part that is joined with
  * state must be in the same tick as that state, and a late one isn't; an input that clauses elsewhere read too can't
- * be late here only (soundness.md, 4); what forgets on a condition derived elsewhere answers queries that it
- * shouldn't (soundness.md, 7).
+ * be late here only (docs/theory.md#equations-and-refinements); what forgets on a condition derived elsewhere answers queries that it
+ * shouldn't (docs/theory.md#garbage-collection).
  */
 
 import type { Clause } from '../ir/clause.ts';

@@ -1,6 +1,6 @@
 /**
  * Recoverable: after a restart the component has, or rebuilds from disk, everything that it carried over. Only such
- * a part may restart alone; the restart of any other one takes its whole member down (soundness.md, 2).
+ * a part may restart alone; the restart of any other one takes its whole member down (docs/theory.md#faults).
  *
  * `a(x) :- putA(x); a(x) :+ a(x); ra@c(x) :~ getA(), a(x)` beside the same with `b`: apart, a restart of one half
  * lets a client see that `b` is forgotten and `a` isn't, which one node can't show.

@@ -2,7 +2,7 @@
  * Whether processes that share a component's facts by a key say twice what one process says once.
  *
  * `out@c(x) :~ r(x, y)` with `r` kept sends out(1) for the first of r(1, a) and r(1, b) only. Spread by `y`, the two
- * facts are on two processes, and each of them sends it (soundness.md, 8). It is harmless where messages may repeat
+ * facts are on two processes, and each of them sends it (docs/theory.md#duplicates). It is harmless where messages may repeat
  * anyway; else the message must say on which process it was made, the same way in all clauses that send it.
  */
 

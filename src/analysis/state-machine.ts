@@ -1,6 +1,6 @@
 /**
  * A state machine: what it reads is empty or unchanged in a tick without input, and it says nothing then
- * (theory.md, 1.2). Only such a component may be fed its inputs in sealed batches, with ticks in between.
+ * (docs/theory.md#batching). Only such a component may be fed its inputs in sealed batches, with ticks in between.
  *
  * `n(k + 1) :+ n(k)` isn't one: it counts the ticks in between. Neither is `alarm@c() :~ !seen(_)`, which speaks
  * without input.

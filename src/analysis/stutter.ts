@@ -1,6 +1,6 @@
 /**
  * Stutter-insensitive: how many ticks a node takes can't be seen. A precondition of every split that lets the parts
- * have clocks of their own (soundness.md, 3); a part that is functional behind a forward has no clock to see.
+ * have clocks of their own (docs/theory.md#stuttering); a part that is functional behind a forward has no clock to see.
  *
  * `s(k, n + 1) :+ s(k, n); out@c(k, n) :~ q(k), s(k, n)` passes every test of keys, and two shards of it show a
  * client q(1)->5, q(2)->1, q(2)->4, q(1)->6, which one node can't. So would `l(x) :+ put(x); hit@c(x) :~ l(x), q(x)`,

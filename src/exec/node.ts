@@ -3,7 +3,7 @@
  * the same in place.
  *
  * What is on disk after a tick is what a durable relation carries into the next one, so `stable r` is that
- * (soundness.md, 9); a durable relation that no clause carries over is a log, and what a tick derives is
+ * (docs/theory.md#durability); a durable relation that no clause carries over is a log, and what a tick derives is
  * flushed. An initial fact of a durable relation holds in the very first tick only; those of other relations
  * hold again after a restart, since everything that followed from them is lost.
  */

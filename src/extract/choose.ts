@@ -5,7 +5,7 @@
  * It is exact because nothing couples two parts. A rewrite adds no message between parts but its forwards,
  * which one part sends and one receives, and every message goes to one process of the addressed member; so
  * the load of a part depends on its own clauses and its own number of processes, and costs of parts add up
- * (soundness.md, 16, lists what would couple them: broadcasts to all processes, shared parts, co-location;
+ * (docs/theory.md#extraction, lists what would couple them: broadcasts to all processes, shared parts, co-location;
  * a rule that brings one needs another extraction). At a given time per command the processes of a part are
  * the fewest that suffice, and a plan is the sum of its two halves in every component of the order below, so
  * the best plans of a class are made of the best plans of its children.

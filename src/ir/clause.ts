@@ -1,4 +1,4 @@
-/** Clauses: the rules of a program. One head, one body, one of three times (theory.md, 1.0). */
+/** Clauses: the rules of a program. One head, one body, one of three times (docs/theory.md#correctness). */
 
 import { type Expression, variablesOf } from './expression.ts';
 
@@ -46,7 +46,7 @@ export interface Atom {
 /**
  * - `atom`: facts of a relation, channel, timer or role (`acceptor(a)` lists the members);
  * - `negated`: no such fact, after everything that derives it has settled within the tick;
- * - `stable`: facts of a durable relation that are on disk (soundness.md, 9);
+ * - `stable`: facts of a durable relation that are on disk (docs/theory.md#durability);
  * - `expired`: `after MS since r(..)`, true in one tick, an arbitrary later one, for each fact of `r`;
  * - `condition`: a boolean expression;
  * - `bind`: `x = e` gives a new variable its value.
@@ -68,7 +68,7 @@ export interface Clause {
   /**
    * How the clause was written: a `next` clause made by `persist r` (every fact stays), or by
    * `persist r(..) until g(..)` (every fact stays until it is garbage; that forgetting is invisible is an
-   * obligation, soundness.md, 7); else `clause`.
+   * obligation, docs/theory.md#garbage-collection); else `clause`.
    */
   readonly written: 'clause' | 'persist' | 'persist-until';
 }

@@ -115,7 +115,7 @@ const members = memoized((roles: readonly Role[]): ReadonlyMap<string, Visible> 
   return made;
 });
 
-/** True for names whose facts never change, so that reading them isn't a reference (theory.md, 1.0). */
+/** True for names whose facts never change, so that reading them isn't a reference (docs/theory.md#correctness). */
 export function isRigid(kind: Visible['kind']): boolean {
   return kind === 'static' || kind === 'members';
 }

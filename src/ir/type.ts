@@ -7,7 +7,7 @@ export type Type =
   | { readonly kind: 'int' }
   | { readonly kind: 'bool' }
   | { readonly kind: 'string' }
-  /** A logical id of a member of `role`. Never a physical address (soundness.md, 15). */
+  /** A logical id of a member of `role`. Never a physical address (docs/theory.md#addresses). */
   | { readonly kind: 'id'; readonly role: string }
   /** Declared by `type Name`: equality and order are all that is known. */
   | { readonly kind: 'opaque'; readonly name: string }

@@ -1,5 +1,5 @@
 /**
- * What makes a role a state machine (theory.md, 1.2), as lemmas about its clauses: what is said to hold only in ticks with
+ * What makes a role a state machine (docs/theory.md#batching), as lemmas about its clauses: what is said to hold only in ticks with
  * input is derived by none without it, and what is said to stay as it was does, once the node is settled.
  */
 

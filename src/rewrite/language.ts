@@ -13,7 +13,7 @@
  *   plan       alone(component) | partition<policy>(component)  implementations of a component
  *              | <decoupling rule><forwards>(plan stay, plan move)
  *
- * Refinement constructors are plans, never components, and determine what they implement (soundness.md, 11).
+ * Refinement constructors are plans, never components, and determine what they implement (docs/theory.md#equations-and-refinements).
  */
 
 import { canonicalJson } from '../base/order.ts';
@@ -45,7 +45,7 @@ export interface ComponentPayload {
   readonly role: string;
   /** Channels that this component receives through a relay and not from their senders. */
   readonly relayed: readonly string[];
-  /** Relations of the role that an invariant speaks of: no equation may do away with them (soundness.md, 11). */
+  /** Relations of the role that an invariant speaks of: no equation may do away with them (docs/theory.md#equations-and-refinements). */
   readonly observed: readonly string[];
 }
 

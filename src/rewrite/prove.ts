@@ -7,11 +7,12 @@ import { defined } from '../base/assert.ts';
 import { sha256 } from '../base/order.ts';
 import type { ProofRecord } from '../base/search-record.ts';
 import { nextTurn } from '../base/turns.ts';
+import { type Holds } from '../prove/condition-result.ts';
 import { printCounterexample } from '../prove/encode/counterexample.ts';
 import type { Obligation } from '../smt/obligation.ts';
 import type { Solver } from '../smt/solver.ts';
 import { describeVerdict, type Verdict, verdictWord } from '../smt/verdict.ts';
-import { boundedOf, type Holds, type ProvenRule } from './rule.ts';
+import { boundedOf, type ProvenRule } from './rule.ts';
 
 export interface Decided<R, M> {
   readonly rule: R;

@@ -1,7 +1,7 @@
 /**
  * What a rule file is written in. Three kinds: an *equation* unites equal terms and may be used in both
  * directions; a *refinement* adds an implementation to the plans of a component and is never united
- * with it (soundness.md, 4 and 11); a *program rule* rewrites the program before it is cut.
+ * with it (docs/theory.md#equations-and-refinements); a *program rule* rewrites the program before it is cut.
  */
 
 import type { ClassId } from '../egraph/ids.ts';
@@ -9,9 +9,9 @@ import type { Rule as EGraphRule } from '../egraph/rule.ts';
 import type { Term } from '../egraph/term.ts';
 import type { Clause } from '../ir/clause.ts';
 import type { Channel, Program, Relation } from '../ir/program.ts';
+import type { Holds, Inquiry } from '../prove/condition-result.ts';
 import type { HowDeclared } from '../prove/encode/dependencies.ts';
 import type { Obligation } from '../smt/obligation.ts';
-import type { Solver } from '../smt/solver.ts';
 import type { Forward, Payload, Policy } from './language.ts';
 import type { PartView } from './part.ts';
 import type { ProgramChange, ProgramFacts, ProgramProposal } from './program-change.ts';
@@ -106,34 +106,6 @@ export interface Match {
   /** Views of the two parts; for a partition both are the site. */
   readonly stay: PartView;
   readonly move: PartView;
-}
-
-/** What a condition says of a match. */
-export type Holds =
-  /** Decided by definition and use of names alone. */
-  | { readonly kind: 'yes'; readonly claim: string; readonly hypotheses: readonly string[] }
-  /** Shown by runs, and by no proof. */
-  | { readonly kind: 'seen'; readonly claim: string }
-  | {
-      readonly kind: 'no';
-      /** In the user's names: what is wrong and where. */
-      readonly reason: string;
-      /** Facts of the program that show it; empty when the reason is about names alone. */
-      readonly counterexample: readonly string[];
-    }
-  /** Only the solver can tell: all obligations must be proved. */
-  | {
-      readonly kind: 'ask';
-      readonly claim: string;
-      readonly obligations: readonly Obligation[];
-      /** What holds only if whoever binds the program's functions sees to it. */
-      readonly assumed?: readonly string[];
-    };
-
-/** It takes the solver to find out what it has to be asked, as in an induction. Begun when names have decided nothing against the match. */
-export interface Inquiry {
-  readonly kind: 'inquiry';
-  readonly run: (solver: Solver, signal: AbortSignal | undefined) => Promise<readonly Holds[]>;
 }
 
 /** A side condition: one value that decides, is proved and explains itself, so a guard can't be left out. */

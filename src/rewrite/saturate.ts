@@ -310,7 +310,7 @@ class Search {
     const plan = this.#space.planOf(this.#componentOf(match));
     const { node, spread } = this.#addPlan(rule, match);
     if (this.#space.egraph.same(node, plan)) return;
-    // Two specifications must never share an implementation (soundness.md, 11): the e-node is new, or
+    // Two specifications must never share an implementation (docs/theory.md#equations-and-refinements): the e-node is new, or
     // it stands for this component already.
     if (this.#applications.has(node)) {
       this.#cut('implementations of two specifications');

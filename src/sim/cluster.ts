@@ -101,7 +101,7 @@ export class Cluster {
     this.machine(index).load(restart(code, at, { lastFlush }));
   }
 
-  /** What parts of the old incarnation sent each other is void from now on (soundness.md, 2). */
+  /** What parts of the old incarnation sent each other is void from now on (docs/theory.md#faults). */
   newIncarnation(domain: number): void {
     this.#incarnations[domain] = this.incarnation(domain) + 1;
   }

@@ -1,6 +1,6 @@
 /**
  * The processes of a program: one for each part of each member of each role. A logical member with all its
- * parts is one fault domain (soundness.md, 2): `domain` numbers them.
+ * parts is one fault domain (docs/theory.md#faults): `domain` numbers them.
  */
 import { defined } from '../base/assert.ts';
 import { atOnce, type Turns } from '../base/turns.ts';

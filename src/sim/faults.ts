@@ -79,7 +79,7 @@ export const harshFaultRates: FaultRates = {
 
 /**
  * A process that may restart alone: whatever it carries from tick to tick is on disk, and it remembers no
- * message and no timer (soundness.md, 2).
+ * message and no timer (docs/theory.md#faults).
  */
 export function restartsAlone(code: NodeCode): boolean {
   const durable = new Set(code.durable.map(({ slot }) => slot));

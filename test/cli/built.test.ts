@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { transformSync } from 'esbuild';
 import { beforeAll, expect, test } from 'vitest';
 import { blockOf } from '../egraph/support/docs-page.ts';
-import { root } from '../support/source-facts.ts';
+import { root } from '../support/files.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'compart-'));
 

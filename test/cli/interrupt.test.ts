@@ -6,10 +6,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { PlanDocument } from '../../src/plan/document.ts';
-import { root } from '../support/source-facts.ts';
+import { compiledPath } from '../support/compiled.ts';
+import { root } from '../support/files.ts';
 
-const script = join(root, 'test/support/interrupt-at.ts');
-const loader = join(root, 'node_modules/tsx/dist/loader.mjs');
+const script = join(root, 'test/cli/interrupt-at.mjs');
+const modules = ['src/cli/run-cli.ts', 'src/cli/terminal/terminal.ts'].map((path) =>
+  compiledPath(path),
+);
 
 interface Interrupted {
   readonly status: number | null;
@@ -21,7 +24,7 @@ interface Interrupted {
 /** `at`: what the line of progress says when the signal is sent. */
 function interruptedAt(at: string, ...flags: readonly string[]): Interrupted {
   const cwd = mkdtempSync(join(tmpdir(), 'compart-'));
-  const args = ['--import', loader, script, at, 'optimize', 'voting.ir', '--json', ...flags];
+  const args = [script, ...modules, at, 'optimize', 'voting.ir', '--json', ...flags];
   const { status, stdout, stderr } = spawnSync(process.execPath, args, { cwd, encoding: 'utf8' });
   const runs = join(cwd, '.compart/runs');
   const [run = ''] = existsSync(runs) ? readdirSync(runs) : [];

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, test } from 'vitest';
-import { root } from '../support/source-facts.ts';
+import { root } from '../support/files.ts';
 
 test('the example of the library', () => {
   const readme = readFileSync(join(root, 'README.md'), 'utf8');

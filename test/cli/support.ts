@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runCli } from '../../src/cli/run-cli.ts';
 import { type Stream, styleOf, type Terminal } from '../../src/cli/terminal/terminal.ts';
-import { root } from '../support/source-facts.ts';
+import { compiledPath } from '../support/compiled.ts';
 
 export interface Ran {
   readonly status: number;
@@ -37,12 +37,6 @@ export async function run(...argv: readonly string[]): Promise<Ran> {
   return { status, ...text };
 }
 
-const command = [
-  '--import',
-  join(root, 'node_modules/tsx/dist/loader.mjs'),
-  join(root, 'src/cli/main.ts'),
-];
-
 export interface SpawnOptions {
   readonly input?: string;
   /** Sent once this text was seen on stderr. */
@@ -52,7 +46,9 @@ export interface SpawnOptions {
 }
 
 export function runProcess(argv: readonly string[], options: SpawnOptions = {}): Promise<Ran> {
-  const child = spawn(process.execPath, [...command, ...argv], { stdio: 'pipe' });
+  const child = spawn(process.execPath, [compiledPath('src/cli/main.ts'), ...argv], {
+    stdio: 'pipe',
+  });
   const text = { out: '', err: '' };
   let isInterrupted = false;
   child.stdout.on('data', (data) => {

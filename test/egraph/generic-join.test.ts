@@ -7,7 +7,7 @@ import { simpleScheduler } from '../../src/egraph/scheduler.ts';
 import { joinCases, largeClasses, smallClasses } from './support/join-cases.ts';
 import { mathGraph, mathRules } from './support/math-language.ts';
 
-vi.mock('../../src/egraph/generic-join.ts', { spy: true });
+vi.mock('../../src/egraph/match/generic-join.ts', { spy: true });
 
 test.each(joinCases)(
   '$name: all matches, or as many as are asked for',

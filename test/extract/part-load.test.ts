@@ -10,8 +10,8 @@ import type { Channel, Program } from '../../src/ir/program.ts';
 import type { Introduced, Part } from '../../src/rewrite/part.ts';
 import { viewPart } from '../../src/rewrite/part.ts';
 import { defaultLoadOptions, measureLoad } from '../../src/sim/profile/load-profile.ts';
+import { root } from '../support/files.ts';
 import { programOf, shipped } from '../support/protocols.ts';
-import { root } from '../support/source-facts.ts';
 
 function measure(program: Program): Measured {
   const profile = measureLoad(program, defaultLoadOptions);

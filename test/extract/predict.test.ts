@@ -9,8 +9,8 @@ import { optimize } from '../../src/optimize.ts';
 import type { Objective, PlanDocument } from '../../src/plan/document.ts';
 import { searchLimits } from '../../src/rewrite/saturate.ts';
 import { defaultLoadOptions, measureLoad } from '../../src/sim/profile/load-profile.ts';
+import { root } from '../support/files.ts';
 import { programOf, shipped, shippedSource } from '../support/protocols.ts';
-import { root } from '../support/source-facts.ts';
 
 function predicted(program: Program, commands: number = defaultLoadOptions.commands): Forecast {
   const profile = measureLoad(program, { ...defaultLoadOptions, commands });

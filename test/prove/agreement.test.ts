@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { proveByTicks } from '../../src/prove/invariants/by-ticks.ts';
 import { createSolver } from '../../src/smt/solver.ts';
+import { root } from '../support/files.ts';
 import { programOf } from '../support/protocols.ts';
-import { root } from '../support/source-facts.ts';
 
 const solver = createSolver();
 /** Enough to prove the synod, so that what it doesn't prove of a broken one isn't for want of work. */

@@ -10,7 +10,7 @@ import { planProblems } from '../../src/plan/check.ts';
 import type { PlanDocument } from '../../src/plan/document.ts';
 import type { Rule } from '../../src/rewrite/rule.ts';
 import { searchLimits } from '../../src/rewrite/saturate.ts';
-import { root } from '../support/source-facts.ts';
+import { root } from '../support/files.ts';
 import { load } from '../verify/judge.ts';
 
 async function compiled(

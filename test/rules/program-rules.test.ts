@@ -10,7 +10,7 @@ import { type Normalized, normalize } from '../../src/rewrite/normalize.ts';
 import type { ProgramRule } from '../../src/rewrite/rule.ts';
 import { createSolver } from '../../src/smt/solver.ts';
 import type { ClientCommand, ClientPool } from '../../src/verify/model/client-pool.ts';
-import { root } from '../support/source-facts.ts';
+import { root } from '../support/files.ts';
 import { load } from '../verify/judge.ts';
 import { commandsOf, judgeTiny, pairsOf, runFacts } from './support/rules-at-work.ts';
 

@@ -7,7 +7,7 @@ import type { Program } from '../../src/ir/program.ts';
 import type { Rule } from '../../src/rewrite/rule.ts';
 import type { Saturated } from '../../src/rewrite/saturate.ts';
 import { createSolver } from '../../src/smt/solver.ts';
-import { filesUnder, root } from '../support/source-facts.ts';
+import { filesUnder, root } from '../support/files.ts';
 import { load } from '../verify/judge.ts';
 import { choosing, planProgram } from './support/choose-plan.ts';
 import { judgeTiny, pairsOf, search } from './support/rules-at-work.ts';

@@ -1,25 +1,22 @@
 /** Real processes on loopback: answers, kill -9, graceful stop, and what must not be left behind. */
 import { spawn } from 'node:child_process';
-import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { afterEach, describe, expect, test } from 'vitest';
 import type { Fact } from '../../src/exec/value.ts';
 import type { DeploymentOptions } from '../../src/runtime/deployment-options.ts';
 import { systemClock } from '../../src/runtime/sockets.ts';
-import { root } from '../support/source-facts.ts';
+import { compiledPath } from '../support/compiled.ts';
+import { root } from '../support/files.ts';
 import { isAlive, TestCluster } from './cluster.ts';
-import { type Compiled, compileSources } from './compiled.ts';
 import { programOf } from './values.ts';
 
 const timeout = 300_000;
-let compiled: Compiled;
+const nodeEntry = compiledPath('src/runtime/node-process.ts');
 let cluster: TestCluster | null = null;
 
-beforeAll(() => {
-  compiled = compileSources();
-}, timeout);
-afterAll(() => compiled.remove());
 afterEach(() => {
   cluster?.remove();
   cluster = null;
@@ -31,7 +28,7 @@ async function started(
   text: string,
   options: Partial<DeploymentOptions> = {},
 ): Promise<TestCluster> {
-  const made = new TestCluster(programOf(text), compiled.entry, options);
+  const made = new TestCluster(programOf(text), nodeEntry, options);
   cluster = made;
   await made.start();
   return made;
@@ -235,11 +232,11 @@ test(
         .map((file) => readFileSync(join(folder, file), 'latin1'))
         .join();
     expect(text()).toContain('kept');
-    const again = new TestCluster(programOf(store), compiled.entry, { folder: made.folder });
+    const again = new TestCluster(programOf(store), nodeEntry, { folder: made.folder });
     // Two deployments in one folder would write to the same log.
-    expect(
-      () => new TestCluster(programOf(store), compiled.entry, { folder: made.folder }),
-    ).toThrow(`in use by process ${process.pid}`);
+    expect(() => new TestCluster(programOf(store), nodeEntry, { folder: made.folder })).toThrow(
+      `in use by process ${process.pid}`,
+    );
     await again.start();
     await again.stop();
     again.remove();
@@ -249,7 +246,7 @@ test(
       bytes[30] = (bytes[30] ?? 0) ^ 1;
       writeFileSync(join(folder, file), bytes);
     }
-    const third = new TestCluster(programOf(store), compiled.entry, { folder: made.folder });
+    const third = new TestCluster(programOf(store), nodeEntry, { folder: made.folder });
     expect(await third.supervisor.start()).toEqual({
       kind: 'log',
       message: expect.stringMatching(/server: .*corrupt at byte \d+.*restore the folder/),
@@ -266,7 +263,7 @@ test(
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
     const bound = server.address();
     const port = typeof bound === 'object' && bound !== null ? bound.port : 0;
-    const made = new TestCluster(programOf(store), compiled.entry, { portBase: port });
+    const made = new TestCluster(programOf(store), nodeEntry, { portBase: port });
     cluster = made;
     expect(await made.supervisor.start()).toEqual({
       kind: 'port',
@@ -281,16 +278,17 @@ test(
 test(
   'the end of the supervisor is the end of all processes',
   async () => {
-    const file = join(compiled.folder, 'parent.mjs');
-    const program = join(compiled.folder, 'program.json');
+    const scratch = mkdtempSync(join(tmpdir(), 'compart-'));
+    const file = join(scratch, 'parent.mjs');
+    const program = join(scratch, 'program.json');
     writeFileSync(program, JSON.stringify(programOf(source('protocols/voting.ir'))));
     writeFileSync(
       file,
       `import { readFileSync } from 'node:fs';
-       import { Supervisor } from './src/runtime/supervisor.js';
-       import { defaultDeploymentOptions } from './src/runtime/deployment-options.js';
+       import { Supervisor } from '${compiledPath('src/runtime/supervisor.ts')}';
+       import { defaultDeploymentOptions } from '${compiledPath('src/runtime/deployment-options.ts')}';
        const program = JSON.parse(readFileSync(${JSON.stringify(program)}, 'utf8'));
-       const folder = ${JSON.stringify(join(compiled.folder, 'orphans'))};
+       const folder = ${JSON.stringify(join(scratch, 'orphans'))};
        const made = new Supervisor(program, { ...defaultDeploymentOptions, folder });
        await made.start();
        process.stdout.write(JSON.stringify(made.nodes.map(({ pid }) => pid)) + '\\n');`,

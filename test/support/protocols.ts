@@ -12,7 +12,7 @@ import {
   parseFaults,
 } from '../../src/sim/faults.ts';
 import { type LoadOptions, loadProgram } from '../../src/syntax/load.ts';
-import { root } from './source-facts.ts';
+import { root } from './files.ts';
 
 export function shippedNames(): readonly string[] {
   const files = readdirSync(join(root, 'protocols')).filter((file) => file.endsWith('.ir'));

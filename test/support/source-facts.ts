@@ -1,14 +1,13 @@
 /** What `tidy.test.ts` judges: every source file, with its imports and the globals it uses. */
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { dirname, join, posix } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { readFileSync } from 'node:fs';
+import { join, posix } from 'node:path';
 import ts from 'typescript';
+import { root } from './files.ts';
 
 export type SourceFacts = {
   /** Path from the root of the project, with forward slashes. */
   readonly path: string;
   readonly text: string;
-  readonly lines: number;
   /** Imported files of the project by path, packages and `node:` modules by name. */
   readonly imports: readonly string[];
   /** Files that are started by name (`new URL('./worker.mjs', import.meta.url)`). */
@@ -18,17 +17,6 @@ export type SourceFacts = {
   /** True for a file that passes on what other files export. */
   readonly reexports: boolean;
 };
-
-export const root: string = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
-
-/** Paths under a folder with one of the extensions, sorted; none when the folder is absent. */
-export function filesUnder(folder: string, extensions: readonly string[]): readonly string[] {
-  if (!existsSync(join(root, folder))) return [];
-  return readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' })
-    .map((path) => posix.join(folder, path.split('\\').join('/')))
-    .filter((path) => extensions.some((extension) => path.endsWith(extension)))
-    .sort();
-}
 
 export function readFacts(path: string): SourceFacts {
   return factsOf(path, readFileSync(join(root, path), 'utf8'));
@@ -49,11 +37,9 @@ export function factsOf(path: string, text: string): SourceFacts {
     ts.forEachChild(node, visit);
   };
   visit(ts.createSourceFile(path, text, ts.ScriptTarget.Latest, true));
-  const lines = text.split('\n').length - (text.endsWith('\n') ? 1 : 0);
   return {
     path,
     text,
-    lines,
     imports: [...imports],
     started: [...started],
     uses: [...uses],

@@ -39,7 +39,7 @@ channel copy(x: ${type}): server -> store ${flags}
  * Each message of such a tail is computed from one forwarded fact and rigid data, so delaying or
  * reordering the forwards delays or reorders messages that may be delayed and reordered anyway; nothing
  * has to be kept at the new place. The forward is sent after the tick that took the input, so the other
- * clauses of the part have seen it (soundness.md, 4).
+ * clauses of the part have seen it (docs/theory.md#equations-and-refinements).
  *
  * It must not move a clause with negation: `done@c(x) :~ vote(x), !stop(x)` would answer before `stop`
  * arrives. Nor one that joins two facts: their forwards need not arrive in one tick.

@@ -3,7 +3,8 @@
 import { type Component, namesOf, referencesOf } from '../../../src/analysis/component.ts';
 import { monotone, readFromKept } from '../../../src/analysis/monotonicity.ts';
 import type { Clause } from '../../../src/ir/clause.ts';
-import type { Condition, Holds } from '../../../src/rewrite/rule.ts';
+import type { Holds } from '../../../src/prove/condition-result.ts';
+import type { Condition } from '../../../src/rewrite/rule.ts';
 import { fromFinding, no, yes } from '../../shared/conditions.ts';
 import { lateComponents } from '../../shared/late.ts';
 

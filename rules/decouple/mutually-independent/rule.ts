@@ -35,8 +35,8 @@ channel vote(src: member, c: client, id: int): member -> leader
  * Puts two parts of a node that have nothing to do with each other on two processes; no message is added.
  *
  * Neither reads what the other derives, and they share no reference: their inputs are disjoint, so any
- * interleaving of the two clocks is one of the single clock. Timers count as references (soundness.md, 6),
- * and ticks must not be countable (soundness.md, 3).
+ * interleaving of the two clocks is one of the single clock. Timers count as references (docs/theory.md#timers),
+ * and ticks must not be countable (docs/theory.md#stuttering).
  */
 export const decoupleMutuallyIndependent: RefinementRule = refinement({
   name: 'decouple/mutually-independent',

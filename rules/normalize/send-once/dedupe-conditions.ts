@@ -43,7 +43,7 @@ export const repeatsUnseen: ProgramCondition = {
 
 /**
  * A reader that restarts has forgotten what it was told, and a member that goes on would not tell it again. Parts
- * of one member restart together, so their sender has forgotten too (soundness.md, 2). But a part whose state is all on
+ * of one member restart together, so their sender has forgotten too (docs/theory.md#faults). But a part whose state is all on
  * disk may restart alone, and what was on its way to it is lost.
  */
 export const restartsTogether: ProgramCondition = {

@@ -44,7 +44,7 @@ channel old(x: int): store -> client
  * tells it once.
  *
  * On a channel that loses messages, what is sent again is what arrives. A reader of another member may restart and
- * forget, and would be told nothing more: the original tells it again with the next event (soundness.md, 2 and 8). A
+ * forget, and would be told nothing more: the original tells it again with the next event (docs/theory.md#faults and docs/theory.md#duplicates). A
  * reader that counts, `total(n + 1) :+ total(n), copy(_)`, counts repetitions.
  */
 export const sendOnce: ProgramRule = programRule({

@@ -1,6 +1,6 @@
 /**
  * What columns of a relation are of its other columns, as lemmas may use it: `h` is hash(v) in every `stored(h, v)`,
- * since `incoming` says so and every `stored` comes of one (theory.md, 1.4b: dependencies through functions, by variable sharing and by
+ * since `incoming` says so and every `stored` comes of one (docs/theory.md#partitioningb: dependencies through functions, by variable sharing and by
  * inheritance). The analysis proposes the equations, to a fixpoint over recursion; each is an obligation for
  * every clause that derives the relation, together an induction over ticks and stages.
  */

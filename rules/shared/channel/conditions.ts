@@ -15,7 +15,8 @@ import { variablesOf } from '../../../src/ir/expression.ts';
 import type { Channel, Program } from '../../../src/ir/program.ts';
 import { baseRole } from '../../../src/ir/schema.ts';
 import { membersOf } from '../../../src/ir/size.ts';
-import type { Holds, ProgramCondition, ProgramMatch } from '../../../src/rewrite/rule.ts';
+import type { Holds } from '../../../src/prove/condition-result.ts';
+import type { ProgramCondition, ProgramMatch } from '../../../src/rewrite/rule.ts';
 import { no, yes } from '../conditions.ts';
 import {
   type ChannelUse,
@@ -105,7 +106,7 @@ export const readAsPresent: ProgramCondition = {
 
 /**
  * A message that nothing is made of is still a tick. `ticks(n + 1) :+ ticks(n)` counts those that came, and
- * would count fewer (soundness.md, 3).
+ * would count fewer (docs/theory.md#stuttering).
  */
 export const readerStutters: ProgramCondition = {
   name: 'stutter-insensitive',

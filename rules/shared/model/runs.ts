@@ -1,7 +1,7 @@
 /**
  * Runs within a bound, as formulas: three ticks, at most three messages with the ticks that take them, and
  * outputs with the ticks that send them. A bounded obligation of a rule says that every history of the cut
- * component within the bound is one of the whole (soundness.md, 18). The component is symbolic: what a tick
+ * component within the bound is one of the whole (docs/theory.md#what-is-proved). The component is symbolic: what a tick
  * sends is an uninterpreted predicate over what the node has taken so far. The runs of the cut component are
  * the solver's to choose; those of the whole are enumerated, so no quantifier is left.
  *

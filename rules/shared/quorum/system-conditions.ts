@@ -4,18 +4,14 @@ import { defined } from '../../../src/base/assert.ts';
 import { atomOf, headVariables, type Literal, variablesIn } from '../../../src/ir/clause.ts';
 import type { Program } from '../../../src/ir/program.ts';
 import { shownBy } from '../../../src/ir/schema.ts';
+import { type Holds } from '../../../src/prove/condition-result.ts';
 import {
   type InvariantProof,
   proveInvariants,
 } from '../../../src/prove/invariants/prove-invariants.ts';
 import { overlapName } from '../../../src/prove/invariants/universe.ts';
 import { atLeast, isQuorum, type Substitution } from '../../../src/rewrite/quorum-system.ts';
-import {
-  type Holds,
-  type ProgramCondition,
-  type ProgramMatch,
-  RATE_MIN,
-} from '../../../src/rewrite/rule.ts';
+import { type ProgramCondition, type ProgramMatch, RATE_MIN } from '../../../src/rewrite/rule.ts';
 import * as smt from '../../../src/smt/build.ts';
 import type { Formula } from '../../../src/smt/formula.ts';
 import { obligation } from '../../../src/smt/obligation.ts';
@@ -142,7 +138,7 @@ function ofAllSets(
   };
 }
 
-/** Of 2 by 2, any two promises miss a whole column that has voted, and two values are decided (theory.md, 3). */
+/** Of 2 by 2, any two promises miss a whole column that has voted, and two values are decided (docs/theory.md#pitfalls). */
 const quorumsMeet = ofAllSets(
   'quorums-meet',
   'each quorum of the rare phase meets each of the common one, and is one itself',

@@ -1,5 +1,5 @@
 /**
- * Invisible forgetting (soundness.md, 7), for a relation that gives facts up on a condition: a fact that was given up,
+ * Invisible forgetting (docs/theory.md#garbage-collection), for a relation that gives facts up on a condition: a fact that was given up,
  * were it still there, would give nothing. So the program that keeps all facts derives what this one derives.
  *
  * Two ticks: in one the fact is given up, in a later one a clause reads it all the same. What lasts of the first is

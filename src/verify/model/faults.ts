@@ -1,5 +1,5 @@
 /**
- * Faults by logical member (soundness.md, 2). The parts of one member are one fault domain: when a part restarts that
+ * Faults by logical member (docs/theory.md#faults). The parts of one member are one fault domain: when a part restarts that
  * holds anything in memory, the whole member starts anew, and what its parts had sent each other is gone. A part
  * whose state is all on disk may restart alone; in the original, that is the member losing messages.
  */

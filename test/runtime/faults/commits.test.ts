@@ -2,12 +2,12 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
+import { afterEach, expect, test } from 'vitest';
 import { defaultDeploymentOptions } from '../../../src/runtime/deployment-options.ts';
 import { systemClock } from '../../../src/runtime/sockets.ts';
 import { Supervisor } from '../../../src/runtime/supervisor.ts';
-import { root } from '../../support/source-facts.ts';
-import { type Compiled, compileSources } from '../compiled.ts';
+import { compiledPath } from '../../support/compiled.ts';
+import { root } from '../../support/files.ts';
 import { programOf } from '../values.ts';
 import { CommitAudit, onDisk } from './commit-audit.ts';
 import { aloneIn, pause } from './fault-cluster.ts';
@@ -15,13 +15,9 @@ import { aloneIn, pause } from './fault-cluster.ts';
 const timeout = 300_000;
 const seed = 31;
 const clients = 12;
-let compiled: Compiled;
+const nodeEntry = compiledPath('src/runtime/node-process.ts');
 let made: Commits | null = null;
 
-beforeAll(() => {
-  compiled = compileSources();
-}, timeout);
-afterAll(() => compiled.remove());
 afterEach(() => {
   made?.remove();
   made = null;
@@ -41,7 +37,7 @@ class Commits {
       clients,
       statusMs: 100,
       folder: this.folder,
-      entry: compiled.entry,
+      entry: nodeEntry,
       execArgv: [],
       seed,
       restartsAlone: aloneIn(program),

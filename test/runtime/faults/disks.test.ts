@@ -11,26 +11,24 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
+import { afterEach, beforeAll, expect, test } from 'vitest';
 import type { DeploymentOptions } from '../../../src/runtime/deployment-options.ts';
 import { systemClock } from '../../../src/runtime/sockets.ts';
-import { root } from '../../support/source-facts.ts';
-import { type Compiled, compileSources } from '../compiled.ts';
+import { compiledPath } from '../../support/compiled.ts';
+import { root } from '../../support/files.ts';
 import { programOf } from '../values.ts';
 import { FaultCluster, pause } from './fault-cluster.ts';
 import { FaultyDisk } from './faulty-disk.ts';
 
 const timeout = 300_000;
 const seed = 40;
-let compiled: Compiled;
+const nodeEntry = compiledPath('src/runtime/node-process.ts');
 let disk: FaultyDisk;
 let cluster: FaultCluster | null = null;
 
 beforeAll(() => {
-  compiled = compileSources();
-  disk = new FaultyDisk(compiled);
+  disk = new FaultyDisk();
 }, timeout);
-afterAll(() => compiled.remove());
 afterEach(() => {
   cluster?.remove();
   cluster = null;
@@ -130,7 +128,7 @@ test(
   `a torn write is cut off; a damaged log, or an empty folder, keeps its member away (seed ${seed})`,
   async () => {
     const restart = { pauseMs: 400, pauseMaxMs: 400, aloneMax: 3, healthyMs: 1 };
-    const made = await started(compiled.entry, { restart });
+    const made = await started(nodeEntry, { restart });
     await killed(made, 'acceptor:0');
     const torn = logOf(made, 'acceptor-0');
     const bytes = readFileSync(torn);
@@ -198,7 +196,7 @@ test(
         context.skip('file systems can not be mounted here');
         return;
       }
-      const made = await started(compiled.entry, { folder });
+      const made = await started(nodeEntry, { folder });
       await made.until(failed(made, 'acceptor:2'));
       expect(made.supervisor.failures).toEqual([
         { kind: 'disk', message: expect.stringContaining('ENOSPC') },

@@ -1,7 +1,8 @@
 /** Processes whose disk fails on demand: what they ask of the system for their log goes through here first. */
-import { renameSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Compiled } from '../compiled.ts';
+import { compiledPath } from '../../support/compiled.ts';
 
 export interface DiskFault {
   /** Part of the names of the files that it is about. */
@@ -17,9 +18,10 @@ export class FaultyDisk {
   readonly entry: string;
   readonly #order: string;
 
-  constructor(compiled: Compiled) {
-    this.entry = join(compiled.folder, 'faulty-disk.mjs');
-    this.#order = join(compiled.folder, 'disk-fault.json');
+  constructor() {
+    const folder = mkdtempSync(join(tmpdir(), 'compart-'));
+    this.entry = join(folder, 'faulty-disk.mjs');
+    this.#order = join(folder, 'disk-fault.json');
     writeFileSync(this.entry, moduleText(this.#order));
     this.heal();
   }
@@ -74,5 +76,5 @@ for (const call of ['write', 'fdatasync']) {
   fs[call] = faulty;
 }
 syncBuiltinESMExports();
-await import('./src/runtime/node-process.js');
+await import('${compiledPath('src/runtime/node-process.ts')}');
 `;

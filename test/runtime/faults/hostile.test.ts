@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
+import { afterEach, expect, test } from 'vitest';
 import { Prng } from '../../../src/base/prng.ts';
 import { ClientConnection } from '../../../src/client/connection.ts';
 import { defaultRuntimeLimits, type RuntimeLimits } from '../../../src/runtime/limits.ts';
@@ -10,9 +10,9 @@ import { dialAddress, systemClock } from '../../../src/runtime/sockets.ts';
 import type { Address } from '../../../src/runtime/stream.ts';
 import { ByteWriter } from '../../../src/wire/byte-writer.ts';
 import { PROTOCOL, TAG, writeText } from '../../../src/wire/handshake.ts';
-import { root } from '../../support/source-facts.ts';
+import { compiledPath } from '../../support/compiled.ts';
+import { root } from '../../support/files.ts';
 import { TestCluster } from '../cluster.ts';
-import { type Compiled, compileSources } from '../compiled.ts';
 import { programOf } from '../values.ts';
 import { FaultCluster, pause } from './fault-cluster.ts';
 import { overload } from './overload.ts';
@@ -26,13 +26,9 @@ const limits: RuntimeLimits = {
   connectionsMax: 60,
   clientQueueBytes: 512 << 10,
 };
-let compiled: Compiled;
+const nodeEntry = compiledPath('src/runtime/node-process.ts');
 let cluster: FaultCluster | null = null;
 
-beforeAll(() => {
-  compiled = compileSources();
-}, timeout);
-afterAll(() => compiled.remove());
 afterEach(() => {
   cluster?.remove();
   cluster = null;
@@ -40,7 +36,7 @@ afterEach(() => {
 
 async function started(path = 'protocols/paxos.ir'): Promise<FaultCluster> {
   const program = programOf(readFileSync(join(root, path), 'utf8'), 'paxos');
-  const options = { program, entry: compiled.entry, seed, clients: 8, network: false };
+  const options = { program, entry: nodeEntry, seed, clients: 8, network: false };
   cluster = new FaultCluster({ ...options, deployment: { limits } });
   await cluster.start();
   await cluster.progress();
@@ -266,7 +262,7 @@ test(
   async () => {
     const made = new TestCluster(
       programOf(readFileSync(join(root, 'protocols/voting.ir'), 'utf8'), 'voting'),
-      compiled.entry,
+      nodeEntry,
       { clients: 4096, statusMs: 50 },
     );
     try {
@@ -309,7 +305,7 @@ test(
     );
     const other: FaultCluster = new FaultCluster({
       program,
-      entry: compiled.entry,
+      entry: nodeEntry,
       seed,
       clients: 1,
       network: false,

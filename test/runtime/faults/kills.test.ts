@@ -1,24 +1,20 @@
 /** Fault table, rows 1 and 6: processes killed and stopped, one after the other and more at once than the protocol survives. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { afterEach, describe, expect, test } from 'vitest';
 import type { DeploymentOptions } from '../../../src/runtime/deployment-options.ts';
 import { systemClock } from '../../../src/runtime/sockets.ts';
-import { root } from '../../support/source-facts.ts';
+import { compiledPath } from '../../support/compiled.ts';
+import { root } from '../../support/files.ts';
 import { isAlive } from '../cluster.ts';
-import { type Compiled, compileSources } from '../compiled.ts';
 import { programOf } from '../values.ts';
 import { FaultCluster, pause } from './fault-cluster.ts';
 
 const timeout = 300_000;
 const seed = 20;
-let compiled: Compiled;
+const nodeEntry = compiledPath('src/runtime/node-process.ts');
 let cluster: FaultCluster | null = null;
 
-beforeAll(() => {
-  compiled = compileSources();
-}, timeout);
-afterAll(() => compiled.remove());
 afterEach(() => {
   cluster?.remove();
   cluster = null;
@@ -29,7 +25,7 @@ async function started(
   deployment: Partial<DeploymentOptions> = {},
 ): Promise<FaultCluster> {
   const program = programOf(readFileSync(join(root, path), 'utf8'), 'paxos');
-  const options = { program, entry: compiled.entry, seed, clients: 12, network: false, deployment };
+  const options = { program, entry: nodeEntry, seed, clients: 12, network: false, deployment };
   cluster = new FaultCluster(options);
   await cluster.start();
   return cluster;

@@ -1,23 +1,19 @@
 /** Fault table, rows 4, 5 and 6: lost, repeated, late and overtaking messages, partitions, and processes that stand still. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { afterEach, describe, expect, test } from 'vitest';
 import { systemClock } from '../../../src/runtime/sockets.ts';
-import { root } from '../../support/source-facts.ts';
-import { type Compiled, compileSources } from '../compiled.ts';
+import { compiledPath } from '../../support/compiled.ts';
+import { root } from '../../support/files.ts';
 import { programOf } from '../values.ts';
 import { FaultCluster, pause } from './fault-cluster.ts';
 import { CLIENTS } from './fault-network.ts';
 
 const timeout = 300_000;
 const seed = 30;
-let compiled: Compiled;
+const nodeEntry = compiledPath('src/runtime/node-process.ts');
 let cluster: FaultCluster | null = null;
 
-beforeAll(() => {
-  compiled = compileSources();
-}, timeout);
-afterAll(() => compiled.remove());
 afterEach(() => {
   cluster?.remove();
   cluster = null;
@@ -25,7 +21,7 @@ afterEach(() => {
 
 async function started(path: string): Promise<FaultCluster> {
   const program = programOf(readFileSync(join(root, path), 'utf8'), 'paxos');
-  const options = { program, entry: compiled.entry, seed, clients: 12, network: true };
+  const options = { program, entry: nodeEntry, seed, clients: 12, network: true };
   // However slow the machine is, none of them is to be taken for dead.
   cluster = new FaultCluster({ ...options, deployment: { leaseMs: 600_000 } });
   await cluster.start();

@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { root } from '../../support/source-facts.ts';
+import { root } from '../../support/files.ts';
 import type { PlantedBug } from './planted-bugs.ts';
 
 export interface Copy {
@@ -11,7 +11,7 @@ export interface Copy {
   readonly remove: () => void;
 }
 
-const parts = ['src', 'protocols', 'test/runtime', 'test/support', 'test/data/runtime', 'test/cli'];
+const parts = ['src', 'rules', 'cost-models', 'protocols', 'test'];
 const files = ['package.json', 'tsconfig.json', 'vitest.config.ts'];
 
 /** What the tests of the runtime need. */
@@ -65,7 +65,7 @@ async function run({ folder }: Copy, testFile: string, name: string): Promise<Ve
   const report = join(folder, 'report.json');
   rmSync(report, { force: true });
   const pattern = name.replaceAll(/[.*+?^${}()|[\]\\]/g, '\\$&').replace(/^ /, '^');
-  const argv = ['node_modules/vitest/vitest.mjs', 'run', testFile, '--project', 'unit'];
+  const argv = ['node_modules/vitest/vitest.mjs', 'run', testFile, '--mode', 'all'];
   const flags = ['-t', pattern, '--reporter=json', `--outputFile=${report}`];
   const inherited = Object.entries(process.env).filter(([key]) => !key.startsWith('VITEST'));
   const child = spawn(process.execPath, [...argv, ...flags], {

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { root } from '../../support/source-facts.ts';
+import { root } from '../../support/files.ts';
 import { type Copy, copyOfProject, planted, verdictOn } from './plant.ts';
 import { plantedBugs } from './planted-bugs.ts';
 

@@ -1,15 +1,13 @@
 /** The command `run` when things go wrong around it: killed processes, a killed supervisor, a closed terminal, an impatient user. */
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
-import { join } from 'node:path';
 import { afterEach, describe, expect, test } from 'vitest';
 import { freshFolder } from '../../cli/support.ts';
-import { root } from '../../support/source-facts.ts';
+import { compiledPath } from '../../support/compiled.ts';
 import { isAlive } from '../cluster.ts';
 import { pause } from './fault-cluster.ts';
 
 const timeout = 300_000;
 const argv = ['run', 'voting.ir', '--set', 'participants=1', '--load', '4', '--json'];
-const loader = join(root, 'node_modules/tsx/dist/loader.mjs');
 
 class Run {
   readonly child: ChildProcessWithoutNullStreams;
@@ -20,7 +18,7 @@ class Run {
 
   constructor() {
     freshFolder();
-    const flags = ['--import', loader, join(root, 'src/cli/main.ts'), ...argv];
+    const flags = [compiledPath('src/cli/main.ts'), ...argv];
     this.child = spawn(process.execPath, flags, { stdio: 'pipe' });
     this.child.stdout.on('data', (text) => {
       this.out += text;

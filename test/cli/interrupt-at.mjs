@@ -1,16 +1,18 @@
-/** `interrupt-at TEXT ARGUMENTS...`: the command line, with Ctrl-C when progress first says TEXT. */
+/**
+ * `interrupt-at RUN_CLI TERMINAL TEXT ARGUMENTS...` runs the command line and sends itself SIGINT when
+ * the progress line first contains TEXT. RUN_CLI and TERMINAL are the paths of compiled modules.
+ */
 
-import { runCli } from '../../src/cli/run-cli.ts';
-import { processTerminal } from '../../src/cli/terminal/terminal.ts';
-
-const [text = '', ...argv] = process.argv.slice(2);
+const [cliModule, terminalModule, text, ...argv] = process.argv.slice(2);
+const { runCli } = await import(cliModule);
+const { processTerminal } = await import(terminalModule);
 const terminal = processTerminal();
 let isSent = false;
 // On a terminal a phase is announced when it begins, not when it is over.
 const err = {
   ...terminal.err,
   isTerminal: true,
-  write: (written: string): void => {
+  write: (written) => {
     terminal.err.write(written);
     if (isSent || !written.includes(text)) return;
     isSent = true;
