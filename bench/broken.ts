@@ -1,36 +1,37 @@
 /**
- * The known ways to get the shipped programs wrong (test/data/programs/broken), judged against the programs that they were
- * made of, each at a small scope that has what the mistake takes (test/support/broken-scopes.ts): how each is caught, after
- * how many states, steps and processor seconds. Stops at the first violation. A table, and JSON with `--json`; names
- * select programs.
+ * Model-checks each known protocol bug (test/data/programs/broken) against the correct protocol, at
+ * the scope given in test/support/broken-scopes.ts. It reports how the bug is caught, and the
+ * states, steps and CPU seconds needed.
+ *
+ *     node --import tsx bench/broken.ts [PROGRAM ..] [--json]
  */
 
-import { judgeExhaustively } from '../src/verify/search/exhaustive.ts';
+import { modelCheck } from '../src/verify/search/model-check.ts';
 import { type BrokenScope, brokenScopes } from '../test/support/broken-scopes.ts';
-import { brokenPrograms, programOf, shipped } from '../test/support/protocols.ts';
+import { programOf, protocolMutants, shipped } from '../test/support/protocols.ts';
 import { headerLines, tableLine } from './markdown-table.ts';
 
 interface Row {
   readonly name: string;
-  /** The invariant that is violated, or the verdict. */
+  /** The name of the violated invariant, or else the verdict. */
   readonly caught: string;
-  /** Of all searches, also of those for invariants alone. */
+  /** The states of all searches, including the delay-bounded one. */
   readonly states: number;
-  /** Of the run that shows it. */
+  /** The length of the counterexample. */
   readonly steps: number;
   readonly cpuSeconds: number;
 }
 
-const programs = new Map(brokenPrograms().map((each) => [each.name, each]));
+const programs = new Map(protocolMutants().map((each) => [each.name, each]));
 
-function measure({ name, scope, pools }: BrokenScope): Row {
+function measure({ name, scope, commandSets }: BrokenScope): Row {
   const broken = programs.get(name);
-  if (broken === undefined) throw new Error(`${name} is kept as a patch`);
+  if (broken === undefined) throw new Error(`no broken program is named ${name}`);
   const started = process.cpuUsage();
-  const { verdict, report, counterexample } = judgeExhaustively(
+  const { verdict, report, counterexample } = modelCheck(
     shipped(broken.base),
     programOf(broken.source),
-    { scope, functions: {}, pools },
+    { scope, functions: {}, commandSets },
   );
   const used = process.cpuUsage(started);
   const violated = report.invariants.find((each) => each.verdict === 'violated');

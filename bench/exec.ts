@@ -1,7 +1,9 @@
 /**
- * CPU per command at the process that does most, for histories of growing length: is it flat? The process is fed with what it
- * was sent in a run of the whole protocol, once as the machine that keeps its state in place, and once, for as many
- * commands as it takes patience for, as values: a state that each tick is loaded from and saved to.
+ * Measures whether the CPU time per command at the busiest process stays constant as the history
+ * grows.
+ *
+ * The process replays the inputs that it received in a run of the whole protocol. It runs once in
+ * place (`Machine`), and for short histories also with immutable states (`settle`).
  *
  *     npx tsx bench/exec.ts                 the table
  *     npx tsx bench/exec.ts --json paxos    one program, as JSON
@@ -12,7 +14,7 @@ import { initialState, settle } from '../src/exec/node.ts';
 import type { Program } from '../src/ir/program.ts';
 import { loadProgram } from '../src/syntax/load.ts';
 import { type Recorded, recordInputs } from './recorded-inputs.ts';
-import { shippedText } from './whole-run.ts';
+import { shippedText } from './shipped.ts';
 
 interface Case {
   readonly name: string;
@@ -26,22 +28,25 @@ const cases: readonly Case[] = [
 ];
 
 const histories = [1_000, 10_000, 100_000] as const;
-/** As values a tick costs what the state holds. */
+/**
+ * The longest history that also runs with immutable states, where a tick costs time linear in the
+ * state.
+ */
 const valueCommandsMax = 1_000;
 
 interface Row {
   readonly name: string;
   readonly process: string;
-  /** Commands that may share a batch. */
+  /** The number of concurrent commands, which may share a batch. */
   readonly clients: number;
   readonly commands: number;
   readonly how: 'in place' | 'as values';
-  /** Over the last fifth of the history. */
+  /** Measured over the last fifth of the history. */
   readonly cpuUsPerCommand: number;
   readonly ticksPerCommand: number;
-  /** Inputs and messages per CPU-second. */
+  /** Inputs and sent messages per CPU second. */
   readonly factsPerSecond: number;
-  /** What the machine holds in the end. */
+  /** The growth of the heap during the replay. */
   readonly heapMb: number;
 }
 
@@ -51,13 +56,13 @@ function programOf(name: string): Program {
   return loaded.value.program;
 }
 
-/** Runs one wake-up until the process is settled: ticks, and messages sent. */
-type Wake = (inputs: Recorded['wakeUps'][number]) => {
+/** Runs one batch until the process is settled, and counts its ticks and sent messages. */
+type RunBatch = (inputs: Recorded['batches'][number]) => {
   readonly ticks: number;
   readonly sent: number;
 };
 
-function inPlace({ process }: Recorded): Wake {
+function inPlace({ process }: Recorded): RunBatch {
   const machine = new Machine(process.code, process.member);
   return (inputs) => {
     let ticks = 0;
@@ -74,7 +79,7 @@ function inPlace({ process }: Recorded): Wake {
   };
 }
 
-function asValues({ process }: Recorded): Wake {
+function asValues({ process }: Recorded): RunBatch {
   let state = initialState(process.code, process.member);
   return (inputs) => {
     const result = settle(process.code, state, inputs);
@@ -85,15 +90,19 @@ function asValues({ process }: Recorded): Wake {
   };
 }
 
-function measure(recorded: Recorded, commands: number, wake: Wake): Omit<Row, 'name' | 'how'> {
+function measure(
+  recorded: Recorded,
+  commands: number,
+  runBatch: RunBatch,
+): Omit<Row, 'name' | 'how'> {
   const counted = commands / 5;
   let ticks = 0;
   let facts = 0;
   let start: NodeJS.CpuUsage | null = null;
   const heapBefore = heapMb();
-  for (const [at, inputs] of recorded.wakeUps.entries()) {
+  for (const [at, inputs] of recorded.batches.entries()) {
     if ((recorded.answered[at] ?? 0) >= commands - counted) start ??= process.cpuUsage();
-    const done = wake(inputs);
+    const done = runBatch(inputs);
     if (start === null) continue;
     ticks += done.ticks;
     facts += inputs.length + done.sent;
@@ -111,7 +120,7 @@ function measure(recorded: Recorded, commands: number, wake: Wake): Omit<Row, 'n
   };
 }
 
-/** Live memory where the process was started with `--expose-gc`; else an upper bound. */
+/** Returns the live heap in MiB if Node runs with `--expose-gc`, and otherwise an upper bound. */
 function heapMb(): number {
   globalThis.gc?.();
   return process.memoryUsage().heapUsed / 2 ** 20;

@@ -1,20 +1,26 @@
 /**
- * Do the tests of the runtime notice bugs? And how much is lost when processes die and networks part for long?
+ * Mutation testing, fault-injection campaigns and overload measurements for the runtime
+ * (docs/faults.md).
  *
- *   npx tsx bench/faults.ts kill [--json] [NAME..]
- *   npx tsx bench/faults.ts campaign [--json] [--commands N] [--seconds S] [--seed N] [--clients N]
- *     [--only FAULT] [FILE.ir..]
- *   npx tsx bench/faults.ts overload [--json] [--factor N]
+ *     npx tsx bench/faults.ts kill [--json] [NAME..]
+ *     npx tsx bench/faults.ts campaign [--json] [--commands N] [--seconds S] [--seed N]
+ *       [--clients N] [--only FAULT] [FILE.ir..]
+ *     npx tsx bench/faults.ts overload [--json] [--factor N]
  *
- * `kill` plants bugs in a copy of the project, one after the other, and runs the test that should notice; a name that is
- * given chooses the bugs whose name has it. Every test that is named passes without a bug, or nothing is claimed.
- * `campaign` runs each program until so many commands are acknowledged or so many seconds are over, under faults.
- * `overload` sends so many times as many requests as are answered at the peak.
+ * - `kill` applies each mutant whose name contains a NAME (by default all) to a copy of the
+ *   project, and runs its killing test. A mutant counts as caught only if that test passes without
+ *   it.
+ * - `campaign` runs each program under faults until N commands are acknowledged or S seconds pass.
+ * - `overload` offers N times the peak throughput.
  */
 import { parseArgs } from 'node:util';
+import { type Mutant, mutants } from '../test/runtime/faults/mutants.ts';
+import {
+  copyProject,
+  runKillingTest,
+  type Verdict,
+} from '../test/runtime/faults/mutation-runner.ts';
 import type { Overload } from '../test/runtime/faults/overload.ts';
-import { copyOfProject, type Verdict, verdictOn } from '../test/runtime/faults/plant.ts';
-import { type PlantedBug, plantedBugs } from '../test/runtime/faults/planted-bugs.ts';
 import { type Campaign, campaign } from './faults/campaign.ts';
 import { overloads } from './faults/overloads.ts';
 
@@ -27,24 +33,31 @@ interface Row {
 }
 
 async function kill(names: readonly string[], json: boolean): Promise<boolean> {
-  const chosen = plantedBugs.filter(
+  const chosen = mutants.filter(
     ({ name }) => names.length === 0 || names.some((part) => name.includes(part)),
   );
-  const copy = copyOfProject();
+  const copy = copyProject();
   const rows: Row[] = [];
   try {
-    const sound = new Map<string, boolean>();
-    for (const bug of chosen) {
+    const passesUnmutated = new Map<string, boolean>();
+    for (const mutant of chosen) {
       const began = performance.now();
-      const key = `${bug.testFile} ${bug.test}`;
-      if (!sound.has(key)) sound.set(key, (await verdictOn(copy, bug, false)).kind === 'survived');
-      const verdict: Verdict = sound.get(key)
-        ? await verdictOn(copy, bug, true)
-        : { kind: 'broken', text: 'the test fails without the bug' };
+      const key = `${mutant.testFile} ${mutant.test}`;
+      if (!passesUnmutated.has(key))
+        passesUnmutated.set(key, (await runKillingTest(copy, mutant, false)).kind === 'survived');
+      const verdict: Verdict = passesUnmutated.get(key)
+        ? await runKillingTest(copy, mutant, true)
+        : { kind: 'broken', text: 'the test fails without the mutant' };
       const seconds = (performance.now() - began) / 1000;
-      const row = { bug: bug.name, file: bug.file, verdict, testFile: bug.testFile, seconds };
+      const row = {
+        bug: mutant.name,
+        file: mutant.file,
+        verdict,
+        testFile: mutant.testFile,
+        seconds,
+      };
       rows.push(row);
-      if (!json) console.log(lineOf(row, bug));
+      if (!json) console.log(lineOf(row, mutant));
     }
   } finally {
     copy.remove();
@@ -55,7 +68,7 @@ async function kill(names: readonly string[], json: boolean): Promise<boolean> {
   return caught === rows.length;
 }
 
-function lineOf({ verdict, seconds }: Row, { name, testFile }: PlantedBug): string {
+function lineOf({ verdict, seconds }: Row, { name, testFile }: Mutant): string {
   const file = testFile.replace('test/runtime/', '').replace('.test.ts', '');
   const by =
     verdict.kind === 'caught'
@@ -86,18 +99,18 @@ async function campaigns(files: readonly string[], flags: Flags, json: boolean):
     for (const [name, count] of Object.entries(result.faults)) console.log(`  ${count} x ${name}`);
     console.log(`  frames: ${JSON.stringify(result.network)}`);
     console.log(
-      `  answered again after the death of the leader: p50 ${quantile(0.5)} ms, p99 ${quantile(0.99)} ms (${sortedMs.length})`,
+      `  recovery after a leader crash: p50 ${quantile(0.5)} ms, p99 ${quantile(0.99)} ms (${sortedMs.length})`,
     );
     const megabytes = (result.residentMax / 2 ** 20).toFixed(0);
     console.log(
-      `  ${result.restarts} restarts, ${result.retried} retries, at most ${megabytes} MB a process`,
+      `  ${result.restarts} restarts, ${result.retried} retries, at most ${megabytes} MB per process`,
     );
   }
   if (json) console.log(JSON.stringify({ schema: 'compart/campaign@1', results }, null, 2));
   return results.every(({ wrong, failures }) => wrong.length === 0 && failures.length === 0);
 }
 
-async function overloaded(factor: number, json: boolean): Promise<void> {
+async function reportOverload(factor: number, json: boolean): Promise<void> {
   const results = await overloads(factor);
   if (json) console.log(JSON.stringify({ schema: 'compart/overload@1', factor, results }, null, 2));
   else for (const each of results) console.log(overloadLine(each));
@@ -116,8 +129,8 @@ function overloadLine({
     `peak ${peak.perSecond.toFixed(0)}/s`,
     `offered ${offered.toFixed(0)}/s`,
     `answered ${goodput.perSecond.toFixed(0)}/s (${ratio(goodput.perSecond, peak.perSecond)} of the peak`,
-    `for each second of processor time ${ratio(goodput.perCpuSecond, peak.perCpuSecond)})`,
-    `at most ${(residentMax / 2 ** 20).toFixed(0)} MB a process`,
+    `per CPU second ${ratio(goodput.perCpuSecond, peak.perCpuSecond)})`,
+    `at most ${(residentMax / 2 ** 20).toFixed(0)} MB per process`,
   ].join(', ');
 }
 
@@ -153,7 +166,7 @@ else if (command === 'campaign') {
     only: values.only,
   };
   process.exitCode = (await campaigns(files, flags, values.json)) ? 0 : 1;
-} else if (command === 'overload') await overloaded(Number(values.factor), values.json);
+} else if (command === 'overload') await reportOverload(Number(values.factor), values.json);
 else {
   console.error('usage: npx tsx bench/faults.ts kill [NAME..] | campaign [FILE.ir..] | overload');
   process.exitCode = 2;

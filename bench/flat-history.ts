@@ -1,39 +1,43 @@
 /**
- * Does a deployment stay as fast and as small however long its history? Runs many commands on real processes in stretches
- * of equal length, and compares resident memory at the end with that after the first.
+ * Checks that a deployment's speed and memory do not degrade as its history grows. It runs many
+ * commands on real processes in stretches of equal length, and compares peak resident memory with
+ * that after the first stretch.
  *
- *     npx tsx bench/flat-history.ts [paxos] [--commands N] [--stretch N] [--clients N] [--pairs N] [--json]
+ *     npx tsx bench/flat-history.ts [paxos] [--commands N] [--stretch N] [--clients N]
+ *       [--pairs N] [--json]
  *
- * Rates can't be compared like that: a shared machine changes its speed by a half within a minute, and the first stretches are slow
- * because the engine still compiles, which would hide a loss. So a young deployment is started beside the old one, and they take
- * `--pairs` of stretches in turn. The first pair is "after one stretch"; in the later half the young one has its code compiled, too.
+ * Rates cannot be compared that way. A shared machine changes speed by 50% within a minute, and JIT
+ * compilation slows the first stretches, which would hide a regression. So a young deployment is
+ * started beside the old one, and the two alternate for `--pairs` stretches each. In the second
+ * half of the pairs, the young one is warmed up too.
  *
- * Exit status 1: the old one is worse by more than a tenth, in memory, or in rate or processor time of the later half.
+ * The exit status is 1 if the old deployment is more than 10% worse in memory, or in the rate or
+ * CPU time of that second half.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { defined } from '../src/base/assert.ts';
-import {
-  type Contender,
-  readNodes,
-  startContender,
-  stopContender,
-  troubleOf,
-} from '../src/measure/contender.ts';
-import { aimAtLeader } from '../src/measure/leader-search.ts';
+import { targetLeader } from '../src/measure/leader-search.ts';
 import { median } from '../src/measure/statistics.ts';
-import { defaultDeploymentOptions } from '../src/runtime/deployment-options.ts';
+import {
+  failureOf,
+  readNodes,
+  type SystemUnderTest,
+  startSystem,
+  stopSystem,
+} from '../src/measure/system-under-test.ts';
+import { defaultDeploymentOptions } from '../src/runtime/supervisor/deployment-options.ts';
 import { loadProgram } from '../src/syntax/load.ts';
-import { shippedText } from './whole-run.ts';
+import { shippedText } from './shipped.ts';
 
 interface Stretch {
-  /** Commands answered from the start to its end. */
+  /** Commands answered from the start of the deployment to the end of this stretch. */
   readonly commands: number;
   readonly perSecond: number;
   readonly p50Ms: number;
-  /** Of all processes together. */
+  /** Summed over all processes. */
   readonly cpuUsPerCommand: number;
   readonly residentMb: number;
   readonly largestMb: number;
@@ -50,28 +54,28 @@ const { values, positionals } = parseArgs({
   },
 });
 
-/** A tenth to the worse. */
+/** The largest tolerated degradation, as a ratio. */
 const limit = 1.1;
 
 function fail(message: string): never {
   throw new Error(message);
 }
 
-/** A deployment, and what each stretch of its history took. */
+/** A deployment, with the measurements of each stretch that it has run. */
 class History {
   readonly stretches: Stretch[] = [];
-  readonly contender: Contender;
+  readonly system: SystemUnderTest;
   readonly #name: string;
 
-  constructor(name: string, contender: Contender) {
+  constructor(name: string, system: SystemUnderTest) {
     this.#name = name;
-    this.contender = contender;
+    this.system = system;
   }
 
   static async start(name: string): Promise<History> {
-    const started = await startContender('original', program, {
+    const started = await startSystem('original', program, {
       deployment: { ...defaultDeploymentOptions, folder: join(folder, name), clients },
-      patience: { retryMs: program.workload?.retryMs ?? null, timeoutMs: 60_000 },
+      retryPolicy: { retryMs: program.workload?.retryMs ?? null, timeoutMs: 60_000 },
       clients,
       historyFile: null,
     });
@@ -79,17 +83,17 @@ class History {
   }
 
   async extend(): Promise<void> {
-    const { contender } = this;
-    const { load } = contender;
-    await aimAtLeader(contender);
+    const { system } = this;
+    const { load } = system;
+    await targetLeader(system);
     const before = await load.read();
-    const cpuBefore = (await readNodes(contender)).map(({ status }) => status?.cpuUs ?? 0);
+    const cpuBefore = (await readNodes(system)).map(({ status }) => status?.cpuUs ?? 0);
     load.start({ kind: 'closed', clients, commands: size });
-    await load.quiet();
+    await load.drain();
     const after = await load.read();
-    const trouble = troubleOf(contender);
-    if (trouble !== null || before === null || after === null) fail(trouble ?? 'no reading');
-    const nodes = await readNodes(contender);
+    const problem = failureOf(system);
+    if (problem !== null || before === null || after === null) fail(problem ?? 'no reading');
+    const nodes = await readNodes(system);
     const cpuUs = nodes.reduce(
       (sum, { status }, at) => sum + (status?.cpuUs ?? 0) - (cpuBefore[at] ?? 0),
       0,
@@ -140,10 +144,10 @@ await young.extend();
 for (let pair = 0; pair < pairs; pair++) {
   for (const each of pair % 2 === 0 ? [old, young] : [young, old]) await each.extend();
 }
-for (const { contender } of [old, young]) await stopContender(contender);
+for (const { system } of [old, young]) await stopSystem(system);
 rmSync(folder, { recursive: true });
 
-/** Of the old deployment over the young one, pair by pair. */
+/** Returns the ratio of the old deployment to the young one for each pair. */
 function ratios(figure: 'perSecond' | 'cpuUsPerCommand'): readonly number[] {
   const youngs = young.stretches.slice(-pairs);
   return old.stretches

@@ -1,16 +1,24 @@
 /**
- * The compiled Paxos against one written by hand (`bench/handwritten`): user and system time per command, at the leader
- * and at the other roles. Both send the same messages, over the same transport and codec, and keep the same records on disk.
+ * Compares compiled Paxos with a hand-written one (bench/handwritten) by user and system time per
+ * command at each role. Both send the same messages over the same transport and codec, and keep the
+ * same records on disk.
  *
- *     npx tsx bench/handwritten.ts [--json] [--repeats N] [--windows N] [--commands N] [--warm-up N] [--clients N] [--only steps|processes]
+ *     npx tsx bench/handwritten.ts [--json] [--repeats N] [--windows N] [--commands N]
+ *         [--warm-up N] [--clients N] [--only steps|processes]
  *
- * `steps`: only what the code of a process does with its inputs, which were recorded in a run of all processes; nothing is
- * sent or written, and each has a process of its own. `processes`: real processes, whose time has the transport in it, in `--windows` of so many
- * `--commands`, after those of the `--warm-up`: the engine that runs them compiles what is run often, and generated code is long.
- * Seconds would say little, as a busy machine answers a tenth as many commands in them. They take turns, window by window.
- * `warm-up` is what those first commands took, with the compiling, which goes on for about a million of them. All starts take half an hour.
- * The runtime collects garbage early, for flat memory, and the code by hand leaves more of it: so that is also run with `late` collection.
+ * There are three kinds of rows:
+ * - `steps`: the role's code alone, replaying recorded inputs without network or disk.
+ * - `warm-up`: the first `--warm-up` commands on real processes. They include JIT compilation,
+ *   which lasts about a million commands.
+ * - `processes`: real processes after the warm-up, including the transport, in `--windows`
+ *   interleaved windows of `--commands` commands each. Windows are counted in commands, because a
+ *   busy machine answers as few as a tenth as many per second.
+ *
+ * The runtime collects garbage early to keep memory flat, and the hand-written code produces more
+ * garbage. It is therefore also measured with V8's default (`late`) collection. A run with the
+ * default options takes about 30 minutes.
  */
+
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -19,39 +27,43 @@ import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { serialize } from 'node:v8';
 import { defined } from '../src/base/assert.ts';
+import { sum } from '../src/base/collections.ts';
 import { median, spreadOf } from '../src/measure/statistics.ts';
 import { loadProgram } from '../src/syntax/load.ts';
-import type { Played } from './handwritten/play.ts';
 import {
+  measureInterleaved,
   type ProcessOptions,
   type Side,
   type Window,
-  windowsInTurn,
-} from './handwritten/processes.ts';
+} from './handwritten/interleaved.ts';
+import type { ReplayJob } from './handwritten/replay.ts';
 import { type Recorded, recordInputs } from './recorded-inputs.ts';
-import { shippedText } from './whole-run.ts';
+import { shippedText } from './shipped.ts';
 
 const kinds = ['compiled', 'by hand'] as const;
 type Kind = (typeof kinds)[number];
 
 interface Row {
   readonly what: 'steps' | 'warm-up' | 'processes';
-  /** When the code by hand has its garbage collected: as the compiled code does, or as late as the engine likes. */
+  /** The garbage collector setting of the hand-written code: the runtime's, or V8's default. */
   readonly collection: 'same' | 'late';
   readonly role: string;
-  /** Closed loop: so many commands are under way. */
+  /** The number of closed-loop clients. */
   readonly clients: number;
-  /** Microseconds of CPU per command, one for each repeat or window. */
+  /** The CPU time per command in microseconds, for each repeat or window. */
   readonly compiled: readonly number[];
   readonly byHand: readonly number[];
-  /** Median of the ratios of pairs; half of them are within `mad` of it. */
+  /** The median of the pairwise ratios. `mad` is their median absolute deviation. */
   readonly ratio: number;
   readonly mad: number;
-  /** Ratio of the sums, which counts what is dear and seldom too. */
+  /** The ratio of the sums, which also reflects rare expensive windows. */
   readonly inSum: number;
-  /** That for each start of the processes: windows of one start aren't independent. */
+  /**
+   * The ratio of the sums for each start of the processes. Windows of one start are not
+   * independent.
+   */
   readonly starts: readonly number[];
-  /** Standard error of the mean of `starts`; null for a single one. */
+  /** The standard error of the mean of `starts`, or null for a single start. */
   readonly error: number | null;
 }
 
@@ -62,19 +74,22 @@ const loaded = loadProgram({ name: 'paxos.ir', text: shippedText('paxos') });
 if (loaded.kind === 'err') throw new Error('shipped programs load');
 const { program } = loaded.value;
 
-/** CPU of the last two thirds of the history, in a fresh process. */
-function playedUs(recorded: Recorded, kind: Kind, repeats: number): readonly number[] {
-  const { process: its, clients, wakeUps, answered } = recorded;
+/**
+ * Replays the inputs in a fresh process. Returns the microseconds per command of each repeat, over
+ * the last two thirds of the history.
+ */
+function replayUs(recorded: Recorded, kind: Kind, repeats: number): readonly number[] {
+  const { process: target, clients, batches, answered } = recorded;
   const from = answered.findIndex((count) => count >= recordedCommands / 3);
   const commands = (recordedCommands * 2) / 3;
-  const played: Played = { kind, index: its.index, clients, wakeUps, from, commands, repeats };
+  const job: ReplayJob = { kind, index: target.index, clients, batches, from, commands, repeats };
   const folder = mkdtempSync(join(tmpdir(), 'compart-bench-'));
   try {
     const file = join(folder, 'inputs');
-    writeFileSync(file, serialize(played));
-    const entry = fileURLToPath(new URL('handwritten/play.ts', import.meta.url));
-    const said = execFileSync(process.execPath, [...process.execArgv, entry, file]);
-    return JSON.parse(said.toString()) as readonly number[];
+    writeFileSync(file, serialize(job));
+    const entry = fileURLToPath(new URL('handwritten/replay.ts', import.meta.url));
+    const output = execFileSync(process.execPath, [...process.execArgv, entry, file]);
+    return JSON.parse(output.toString()) as readonly number[];
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
@@ -84,7 +99,7 @@ function stepRows(repeats: number): readonly Row[] {
   return [1, 8, 64].flatMap((clients) =>
     roles.map((role) => {
       const recorded = recordInputs(program, { role, commands: recordedCommands, clients });
-      const [compiled = [], byHand = []] = kinds.map((kind) => playedUs(recorded, kind, repeats));
+      const [compiled = [], byHand = []] = kinds.map((kind) => replayUs(recorded, kind, repeats));
       return rowOf({ what: 'steps', collection: 'same', role, clients, compiled, byHand });
     }),
   );
@@ -96,10 +111,12 @@ async function processRows(repeats: number, options: ProcessOptions): Promise<re
   );
   const entries = [null, ...byHand];
   const starts: (readonly Side[])[] = [];
-  // New processes each time: what the engine makes of the same code differs from start to start. And another side goes first.
+  // Start new processes each time, because JIT results vary between starts, and rotate their order.
   for (let repeat = 0; repeat < repeats; repeat++) {
     const first = repeat % entries.length;
-    starts.push(rotated(await windowsInTurn(program, rotated(entries, first), options), -first));
+    starts.push(
+      rotated(await measureInterleaved(program, rotated(entries, first), options), -first),
+    );
   }
   const { clients } = options;
   const rowsOf = (what: Row['what'], windowsOf: (side: Side) => readonly Window[]): Row[] =>
@@ -121,10 +138,6 @@ async function processRows(repeats: number, options: ProcessOptions): Promise<re
 
 function rotated<T>(items: readonly T[], by: number): readonly T[] {
   return [...items.slice(by), ...items.slice(0, by)];
-}
-
-function sum(values: readonly number[]): number {
-  return values.reduce((all, value) => all + value, 0);
 }
 
 function standardError(values: readonly number[]): number | null {

@@ -1,4 +1,8 @@
-/** How long the linearizability of a long history takes: `node --import tsx bench/histories.ts [OPERATIONS]`. */
+/**
+ * Measures the linearizability checker on long synthetic histories.
+ *
+ *     node --import tsx bench/histories.ts [OPERATIONS]
+ */
 import { Prng } from '../src/base/prng.ts';
 import type { ClientOperation, ClientValue } from '../src/verify/history/client-history.ts';
 import { checkLinearizable } from '../src/verify/history/linearizability.ts';
@@ -6,9 +10,9 @@ import { checkLinearizable } from '../src/verify/history/linearizability.ts';
 interface Shape {
   readonly name: string;
   readonly keys: number;
-  /** Operations that are open at a time. */
+  /** The number of concurrent operations. */
   readonly clients: number;
-  /** Of a thousand writes, those without an answer. */
+  /** The number of unanswered writes per 1,000 writes. */
   readonly lost: number;
 }
 
@@ -23,7 +27,10 @@ const shapes: readonly Shape[] = [
   },
 ];
 
-/** A history that registers made: each operation takes effect at one moment between its invocation and its answer. */
+/**
+ * Generates a linearizable history, in which each operation takes effect between its invocation and
+ * its response.
+ */
 function history(operations: number, { keys, clients, lost }: Shape): readonly ClientOperation[] {
   const prng = Prng.fromSeed(1);
   const store = new Map<number, ClientValue>();

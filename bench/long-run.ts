@@ -1,24 +1,26 @@
 /**
- * Is Paxos flat in its history? All processes in one, without a network, over a million commands: CPU per command and
- * memory around the fifty thousandth and at the end. Nothing but the protocol's own state is kept.
+ * Checks that the cost of Paxos does not grow with its history. All nodes run in this process
+ * without a network, by default for a million commands. CPU time per command and memory are
+ * reported after 50,000 commands, halfway, and at the end. Only the protocol's own state is
+ * retained.
  *
  *     node --expose-gc --import tsx bench/long-run.ts [--json] [--commands N]
  */
 import { parseArgs } from 'node:util';
 import { Prng } from '../src/base/prng.ts';
 import type { Fact } from '../src/exec/value.ts';
-import { Machine, type MakeReactive } from '../src/runtime/machine.ts';
+import { CompiledEvaluator, type EvaluatorFactory } from '../src/runtime/node/evaluator.ts';
 import type { ClientMessage } from '../src/sim/clients.ts';
 import { loadProgram } from '../src/syntax/load.ts';
 import { type Load, runWhole } from './recorded-inputs.ts';
-import { shippedText } from './whole-run.ts';
+import { shippedText } from './shipped.ts';
 
 const clients = 64;
 const keys = 100;
-/** Commands over which CPU is measured, before each of the counts. */
+/** The number of commands before each report over which CPU time is measured. */
 const window = 20_000;
 
-/** Half puts, half gets; each client has one command open. */
+/** Closed-loop clients that send equal shares of puts and gets. */
 class StoreClients implements Load {
   readonly #prng = Prng.fromSeed(1);
   readonly #commands: number;
@@ -41,7 +43,7 @@ class StoreClients implements Load {
     const key = this.#prng.below(keys);
     const isPut = this.#prng.below(2) === 0;
     const fact = isPut ? [client, id, key, String(id).padStart(16, '0')] : [client, id, key];
-    // Timers fire such that the second proposer leads.
+    // The order in which timers fire makes the second proposer the leader.
     return { client, channel: isPut ? 'put' : 'get', destination: 1, fact, command: id };
   }
 
@@ -55,12 +57,12 @@ class StoreClients implements Load {
 
 interface Point {
   readonly commands: number;
-  /** Of all processes together. */
+  /** Summed over all nodes. */
   readonly cpuUsPerCommand: number;
-  /** Live, where the process was started with `--expose-gc`. */
+  /** Counts only live objects if Node.js runs with `--expose-gc`. */
   readonly heapMb: number;
   readonly residentMb: number;
-  /** Facts and groups that all processes remember. */
+  /** Facts and aggregate groups held by all nodes. */
   readonly records: number;
 }
 
@@ -73,10 +75,10 @@ const { values: flags } = parseArgs({
 const commands = Number(flags.commands);
 const counts = [50_000, commands / 2, commands];
 const loaded = loadProgram({ name: 'paxos.ir', text: shippedText('paxos') });
-if (loaded.kind === 'err') throw new Error('shipped programs load');
-const machines: Machine[] = [];
-const make: MakeReactive = (code, me, recovered) => {
-  const machine = new Machine(code, me, recovered);
+if (loaded.kind === 'err') throw new Error('paxos.ir has errors');
+const machines: CompiledEvaluator[] = [];
+const make: EvaluatorFactory = (code, me, recovered) => {
+  const machine = new CompiledEvaluator(code, me, recovered);
   machines.push(machine);
   return machine;
 };

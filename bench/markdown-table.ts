@@ -1,5 +1,6 @@
-/** Tables of the benchmarks, as Markdown: line by line, since a row may take minutes. */
+/** Formats Markdown tables line by line, because a benchmark may take minutes for one row. */
 
+/** The header row and the separator below it. */
 export function headerLines(columns: readonly string[]): string {
   return `${tableLine(columns)}\n|${columns.map(() => '---|').join('')}`;
 }

@@ -1,7 +1,8 @@
 /**
- * Who notices when a rule is wrong: each rule without one of its conditions, and each kind of plan with something broken
- * (test/rules/support/mutants.ts), on programs that were written for it. `judge` says what an exhaustive search found, `schedules` whether
- * random ones find it too. `--random` also leaves conditions out on random programs, which takes minutes.
+ * Reports which mutants are caught: rules without one of their conditions, and plans with an
+ * injected bug (docs/fuzzing.md). The `verdict` column is the result of the exhaustive search, and
+ * `schedules` shows whether random schedules catch the mutant too. `--random` also drops conditions
+ * on random programs, which takes minutes.
  *
  *     node --import tsx bench/mutants.ts [RULE ..] [--random] [--json]
  */
@@ -24,7 +25,8 @@ const { values: flags, positionals } = parseArgs({
     random: { type: 'boolean', default: false },
   },
 });
-const isAsked = (rule: string): boolean => positionals.length === 0 || positionals.includes(rule);
+const isSelected = (rule: string): boolean =>
+  positionals.length === 0 || positionals.includes(rule);
 const solver = createSolver({ workersMax: 1 });
 
 function print(columns: readonly (string | number)[], isHeader = false): void {
@@ -33,7 +35,7 @@ function print(columns: readonly (string | number)[], isHeader = false): void {
 }
 
 async function listed(mutants: AsyncGenerator<Mutant>, what: string): Promise<readonly Mutant[]> {
-  print(['rule', what, 'judge', 'schedules', 'why it does no harm'], true);
+  print(['rule', what, 'verdict', 'schedules', 'why it is harmless'], true);
   const found: Mutant[] = [];
   for await (const mutant of mutants) {
     found.push(mutant);
@@ -43,13 +45,13 @@ async function listed(mutants: AsyncGenerator<Mutant>, what: string): Promise<re
   return found;
 }
 
-const conditions = await listed(weakenedRules(solver, isAsked), 'without');
-const plans = await listed(brokenPlans(solver, isAsked), 'what is broken');
+const conditions = await listed(weakenedRules(solver, isSelected), 'without');
+const plans = await listed(brokenPlans(solver, isSelected), 'injected bug');
 const random: (RandomMutants & { readonly rule: string })[] = [];
 if (flags.random) {
   print(['rule', 'without', 'plans', 'caught after'], true);
   for (const rule of rules) {
-    if (rule.kind !== 'refinement' || !isAsked(rule.name)) continue;
+    if (rule.kind !== 'refinement' || !isSelected(rule.name)) continue;
     const size = { seed: 1, programs: 100, plansMax: 12 };
     for (const each of await withoutConditions(rule, { solver, ...size })) {
       random.push({ rule: rule.name, ...each });

@@ -1,13 +1,15 @@
 /**
- * What a user waits for: processor seconds by phase and peak memory of `optimize`, for the shipped programs
- * and for made-up ones of growing size. Each program is a process of its own; prints a table, and JSON with
- * `--json`. Seconds are of this machine and this hour: compare rows, not runs.
+ * Measures the CPU time per phase and the peak memory of `optimize`, for the shipped protocols and
+ * for synthetic programs of growing size. It prints a table, or JSON with `--json`. Times depend on
+ * the machine, so compare rows of one run only.
  */
 
+import { execFileSync } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
 import type { Optimized } from '../src/optimize.ts';
 import { headerLines, tableLine } from './markdown-table.ts';
+import { type Case, optimizeText, shippedText } from './shipped.ts';
 import { syntheticProgram } from './synthetic.ts';
-import { type Case, inProcess, optimizeText, shippedText } from './whole-run.ts';
 
 const cases: readonly Case[] = [
   { name: 'voting', machines: 26 },
@@ -27,7 +29,7 @@ interface Row {
   readonly stop: string;
   readonly enodes: number;
   readonly eclasses: number;
-  /** Processor seconds by phase, all threads together. */
+  /** CPU seconds per phase, summed over all threads. */
   readonly seconds: Readonly<Record<string, number>>;
   readonly cpuSeconds: number;
   readonly wallSeconds: number;
@@ -59,6 +61,12 @@ async function measureOne({ name, machines }: Case): Promise<Row> {
     wallSeconds: (performance.now() - started) / 1e3,
     peakMb: process.resourceUsage().maxRSS / 1024,
   };
+}
+
+/** A process per program keeps peak memory and JIT warm-up independent of the other programs. */
+function measureInChildProcess({ name, machines }: Case): Row {
+  const argv = [...process.execArgv, fileURLToPath(import.meta.url), '--one', name, `${machines}`];
+  return JSON.parse(execFileSync(process.execPath, argv, { encoding: 'utf8' }));
 }
 
 function sizesOf({
@@ -112,7 +120,7 @@ if (flag === '--one' && name !== undefined) {
   const wanted = process.argv.slice(2).filter((each) => !each.startsWith('--'));
   const rows = cases
     .filter((each) => wanted.length === 0 || wanted.includes(each.name))
-    .map((each) => inProcess(import.meta.url, each) as Row);
+    .map(measureInChildProcess);
   if (flag === '--json') console.log(JSON.stringify({ schema: 'compart/optimize-bench@1', rows }));
   else printTable(rows);
 }

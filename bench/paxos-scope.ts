@@ -1,6 +1,7 @@
 /**
- * The scope at which Paxos is judged: a put and a get of one key to the proposer that leads, every interleaving, every batch of up
- * to three, and one change of leaders from each of the states after the start, without other faults.
+ * The scope at which Paxos is model-checked: a put and a get of one key, both sent to the leading
+ * proposer, with batches of up to three inputs and one leader change from each start state. There
+ * are no retries, losses, duplicates or crashes.
  */
 
 import type { Scope } from '../src/verify/model/scope.ts';

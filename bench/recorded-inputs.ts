@@ -1,13 +1,18 @@
 /**
- * What the busiest process of a role is given while clients run a workload: each list is one wake-up. Recorded from a run
- * of all processes without a network, in which a message arrives as soon as its receiver wakes up, and timers fire
- * at their periods against a nominal rate of commands.
+ * Records the input batches of a role's busiest process while clients run a workload.
+ *
+ * All processes run in memory, and messages arrive without delay. Timers fire on a virtual clock
+ * that advances at a nominal rate of commands.
  */
 
 import { Prng } from '../src/base/prng.ts';
 import type { NodeInput } from '../src/exec/node-state.ts';
 import type { Program } from '../src/ir/program.ts';
-import { Machine, type MakeReactive, type Reactive } from '../src/runtime/machine.ts';
+import {
+  type BatchEvaluator,
+  CompiledEvaluator,
+  type EvaluatorFactory,
+} from '../src/runtime/node/evaluator.ts';
 import { type ClientMessage, Clients } from '../src/sim/clients.ts';
 import {
   type Deployment,
@@ -20,42 +25,44 @@ import type { History } from '../src/sim/history.ts';
 export interface Recorded {
   readonly process: Process;
   readonly clients: number;
-  readonly wakeUps: readonly (readonly NodeInput[])[];
-  /** By wake-up: commands that had been answered before it. */
+  /** The inputs of the process, one list per batch. */
+  readonly batches: readonly (readonly NodeInput[])[];
+  /** By batch: the number of commands answered before it. */
   readonly answered: readonly number[];
-  /** What the clients saw. */
+  /** The clients' history. */
   readonly history: History;
 }
 
 export interface RecordOptions {
   readonly role: string;
   readonly commands: number;
-  /** Commands that are under way at once; as many may share a batch. */
+  /** The number of concurrent commands, which may share a batch. */
   readonly clients: number;
-  /** What the processes run; the compiled code if not said. */
-  readonly make?: MakeReactive;
+  /** Creates the code that a process runs. The default is the compiled role. */
+  readonly make?: EvaluatorFactory;
 }
 
-/** Who issues commands and takes answers. */
+/** A source of commands that also receives their answers. */
 export type Load = Pick<Clients, 'isDone' | 'answered' | 'issue' | 'receive'>;
 
 export interface RunOptions extends RecordOptions {
-  /** In place of the program's workload, of which everything is remembered. */
+  /** Replaces the program's workload, which would keep the whole history in memory. */
   readonly load: Load;
-  /** Called now and then. */
+  /** Called after each round of deliveries. */
   readonly onProgress: () => void;
 }
 
-const compiled: MakeReactive = (code, me, recovered) => new Machine(code, me, recovered);
+const compiled: EvaluatorFactory = (code, me, recovered) =>
+  new CompiledEvaluator(code, me, recovered);
 
-/** Microseconds that a command takes in the time of the timers: ten thousand a second. */
+/** The virtual time per command, which gives 10,000 commands per second. */
 const commandUs = 100;
 const warmUpUs = 3_000_000;
 
 class Recorder {
   readonly deployment: Deployment;
   readonly clients: Load;
-  readonly #machines: readonly Reactive[];
+  readonly #machines: readonly BatchEvaluator[];
   readonly #inboxes: NodeInput[][];
   readonly #due: { process: number; timer: string; periodUs: number; at: number }[] = [];
   readonly #toClients: {
@@ -63,24 +70,24 @@ class Recorder {
     channel: string;
     fact: NodeInput & { kind: 'message' };
   }[] = [];
-  readonly #keeps: boolean;
-  readonly wakeUps: NodeInput[][][];
+  readonly #isRecording: boolean;
+  readonly batches: NodeInput[][][];
   readonly answered: number[][];
   #now = 0;
 
-  constructor(program: Program, options: RecordOptions, load: Load, keeps: boolean) {
+  constructor(program: Program, options: RecordOptions, load: Load, isRecording: boolean) {
     this.deployment = deploy(program, { ...defaultDeployOptions, clients: options.clients });
     this.clients = load;
-    this.#keeps = keeps;
+    this.#isRecording = isRecording;
     const { processes } = this.deployment;
     const make = options.make ?? compiled;
     this.#machines = processes.map(({ code, member }) => make(code, member, null));
     this.#inboxes = processes.map(() => []);
-    this.wakeUps = processes.map(() => []);
+    this.batches = processes.map(() => []);
     this.answered = processes.map(() => []);
     for (const { index, code } of processes) {
       for (const [timer, { periodMs }] of code.timers) {
-        // Members fire one after the other, so that one of them leads.
+        // Stagger the timers, so that one member wins the election.
         const at = periodMs * 1000 + index;
         this.#due.push({ process: index, timer, periodUs: periodMs * 1000, at });
       }
@@ -88,9 +95,9 @@ class Recorder {
   }
 
   run(clients: number, onProgress: () => void): void {
-    for (const { index } of this.deployment.processes) this.#wake(index, []);
+    for (const { index } of this.deployment.processes) this.#runBatch(index, []);
     while (this.#now < warmUpUs) {
-      this.#pass(1000);
+      this.#advanceClock(1000);
       this.#deliver();
     }
     for (let client = 0; client < clients; client++) this.#issue(client);
@@ -99,11 +106,11 @@ class Recorder {
       this.#deliver();
       this.#answerAll();
       onProgress();
-      this.#pass(Math.max(this.clients.answered - before, 1) * commandUs);
+      this.#advanceClock(Math.max(this.clients.answered - before, 1) * commandUs);
     }
   }
 
-  #pass(us: number): void {
+  #advanceClock(us: number): void {
     this.#now += us;
     for (const due of this.#due) {
       if (due.at > this.#now) continue;
@@ -113,7 +120,7 @@ class Recorder {
     }
   }
 
-  /** Wakes whoever has input until nobody has. */
+  /** Runs the processes until all inboxes are empty. */
   #deliver(): void {
     for (let busy = true; busy; ) {
       busy = false;
@@ -121,19 +128,19 @@ class Recorder {
         if (inbox.length === 0) continue;
         busy = true;
         this.#inboxes[index] = [];
-        this.#wake(index, inbox);
+        this.#runBatch(index, inbox);
       }
     }
   }
 
-  #wake(index: number, inbox: NodeInput[]): void {
+  #runBatch(index: number, inbox: NodeInput[]): void {
     const machine = this.#machines[index];
     if (machine === undefined) throw new Error('a process of the deployment');
-    if (this.#keeps) {
-      this.wakeUps[index]?.push(inbox);
+    if (this.#isRecording) {
+      this.batches[index]?.push(inbox);
       this.answered[index]?.push(this.clients.answered);
     }
-    const { ticks, fault } = machine.react(inbox);
+    const { ticks, fault } = machine.evaluate(inbox);
     if (fault !== null) throw new Error(fault.message);
     for (const { channel, destination, fact } of ticks.flatMap(({ outbox }) => outbox)) {
       const address = this.deployment.resolve(channel, destination, fact);
@@ -155,29 +162,33 @@ class Recorder {
     if (message === null) return;
     const { channel, destination, fact } = message;
     const address = this.deployment.resolve(channel, destination, fact);
-    if (address.kind !== 'process') throw new Error('clients speak to processes');
+    if (address.kind !== 'process') throw new Error('a client must send to a process');
     this.#inboxes[address.process]?.push({ kind: 'message', channel, fact });
   }
 }
 
+/**
+ * Runs the program's workload and returns the inputs of the process of `role` that received the
+ * most.
+ */
 export function recordInputs(program: Program, options: RecordOptions): Recorded {
   const clients = new Clients(program, options, Prng.fromSeed(1));
   const recorder = new Recorder(program, options, clients, true);
   recorder.run(options.clients, () => undefined);
   const size = (index: number): number =>
-    (recorder.wakeUps[index] ?? []).reduce((sum, inputs) => sum + inputs.length, 0);
+    (recorder.batches[index] ?? []).reduce((sum, inputs) => sum + inputs.length, 0);
   const candidates = recorder.deployment.processes.filter(({ role }) => role === options.role);
   const busiest = candidates.reduce((a, b) => (size(b.index) > size(a.index) ? b : a));
   return {
     process: busiest,
     clients: options.clients,
-    wakeUps: recorder.wakeUps[busiest.index] ?? [],
+    batches: recorder.batches[busiest.index] ?? [],
     answered: recorder.answered[busiest.index] ?? [],
     history: clients.history,
   };
 }
 
-/** The same run, of which nothing is kept. */
+/** Runs a workload in the same way without recording anything. */
 export function runWhole(program: Program, options: RunOptions): void {
   new Recorder(program, options, options.load, false).run(options.clients, options.onProgress);
 }

@@ -1,35 +1,42 @@
 /**
- * What each rule takes of a search with all rules on, and what the bounds of the search have left out.
+ * Measures the time that each rule takes in a search with all proved rules, and reports what the
+ * search bounds left out.
  *
  *     npx tsx bench/rules.ts [PROGRAM] [--machines N] [--json]
  *
- * Rules are values, so each is handed in with a stopwatch around what it does. The solver works beside the search and for all
- * rules at once; here a new one is asked the questions of each rule again, one rule after the other. Analyses are remembered, and
- * count for the rule that asks first. Equations run inside the e-graph: each is timed in a search that has no other rule.
+ * Each rule is wrapped in timers. In a real search the solver runs concurrently for all rules, so
+ * here a fresh solver checks each rule's queries again, one rule at a time. Analyses are cached and
+ * count for the first rule that needs them. Equations run inside the e-graph, so each is timed in a
+ * search of its own.
  */
 import { parseArgs } from 'node:util';
 import { provedRules } from '../rules/index.ts';
 import type { Program } from '../src/ir/program.ts';
-import { boundedOf, type ProvenRule, type Rule, type Site } from '../src/rewrite/rule.ts';
+import {
+  boundedObligationsOf,
+  type ConditionalRule,
+  type Rule,
+  type Site,
+} from '../src/rewrite/rule.ts';
 import { saturate, searchLimits } from '../src/rewrite/saturate.ts';
 import type { Obligation } from '../src/smt/obligation.ts';
 import { createSolver } from '../src/smt/solver.ts';
 import { headerLines, tableLine } from './markdown-table.ts';
-import { optimizeText, shippedText } from './whole-run.ts';
+import { optimizeText, shippedText } from './shipped.ts';
 
-class Account {
+class RuleTimings {
   proposed = 0;
   readonly ms = { matching: 0, conditions: 0, solver: 0 };
   readonly questions = new Map<string, Obligation>();
 
-  timed<T>(what: keyof Account['ms'], work: () => T): T {
+  timed<T>(what: keyof RuleTimings['ms'], work: () => T): T {
     const started = performance.now();
     const result = work();
     this.ms[what] += performance.now() - started;
     return result;
   }
 
-  /** The search takes no more proposals than it wants, so they are timed one by one. */
+  /** Times the proposals one by one, because the search consumes them lazily. */
   *proposals<P>(choose: () => Iterable<P>): Iterable<P> {
     const all = this.timed('matching', () => choose()[Symbol.iterator]());
     for (;;) {
@@ -40,44 +47,44 @@ class Account {
     }
   }
 
-  conditions<M, H extends ReturnType<ProvenRule<M>['where'][number]['holds']>>(
+  conditions<M, H extends ReturnType<ConditionalRule<M>['where'][number]['holds']>>(
     where: readonly { readonly name: string; readonly holds: (match: M) => H }[],
   ): typeof where {
     return where.map(({ name, holds }) => ({
       name,
       holds: (match) => {
-        const said = this.timed('conditions', () => holds(match));
-        if (said.kind === 'ask') this.asks(said.obligations);
-        return said;
+        const result = this.timed('conditions', () => holds(match));
+        if (result.kind === 'ask') this.recordQueries(result.obligations);
+        return result;
       },
     }));
   }
 
-  asks(obligations: readonly Obligation[]): readonly Obligation[] {
+  recordQueries(obligations: readonly Obligation[]): readonly Obligation[] {
     for (const each of obligations) this.questions.set(each.id, each);
     return obligations;
   }
 }
 
-function watched(rule: Rule, account: Account): Rule {
+function withTimers(rule: Rule, timings: RuleTimings): Rule {
   if (rule.kind === 'equation') return rule;
   const bounded = (): readonly Obligation[] =>
-    account.asks(account.timed('conditions', () => boundedOf(rule)));
+    timings.recordQueries(timings.timed('conditions', () => boundedObligationsOf(rule)));
   if (rule.kind === 'program') {
-    const where = account.conditions(rule.where);
+    const where = timings.conditions(rule.where);
     return {
       ...rule,
       bounded,
       where,
-      choose: (program: Program) => account.proposals(() => rule.choose(program)),
+      choose: (program: Program) => timings.proposals(() => rule.choose(program)),
     };
   }
-  const where = account.conditions(rule.where);
+  const where = timings.conditions(rule.where);
   return {
     ...rule,
     bounded,
     where,
-    choose: (site: Site) => account.proposals(() => rule.choose(site)),
+    choose: (site: Site) => timings.proposals(() => rule.choose(site)),
   };
 }
 
@@ -89,8 +96,8 @@ const { values: flags, positionals } = parseArgs({
   },
 });
 const [name = 'paxos'] = positionals;
-const accounts = provedRules.map((rule) => ({ rule, account: new Account() }));
-const using = accounts.map(({ rule, account }) => watched(rule, account));
+const measured = provedRules.map((rule) => ({ rule, account: new RuleTimings() }));
+const using = measured.map(({ rule, account: timings }) => withTimers(rule, timings));
 const { document, saturated } = await optimizeText(
   { name, machines: Number(flags.machines) },
   shippedText(name),
@@ -100,9 +107,9 @@ const { document, saturated } = await optimizeText(
 
 const solver = createSolver({ workersMax: 1 });
 await solver.warm();
-for (const { rule, account } of accounts) {
+for (const { rule, account: timings } of measured) {
   const started = performance.now();
-  if (rule.kind !== 'equation') await solver.checkMany([...account.questions.values()]);
+  if (rule.kind !== 'equation') await solver.checkMany([...timings.questions.values()]);
   else
     await saturate(saturated.space.base, {
       rules: [rule],
@@ -110,12 +117,12 @@ for (const { rule, account } of accounts) {
       limits: searchLimits,
       rate: () => 1,
     });
-  account.ms[rule.kind === 'equation' ? 'matching' : 'solver'] = performance.now() - started;
+  timings.ms[rule.kind === 'equation' ? 'matching' : 'solver'] = performance.now() - started;
 }
 await solver.dispose();
 
 const { search } = document;
-const rows = accounts.map(({ rule, account: { proposed, questions, ms } }) => {
+const rows = measured.map(({ rule, account: { proposed, questions, ms } }) => {
   return {
     rule: rule.name,
     proposed,

@@ -1,22 +1,24 @@
 /**
- * What a process of the engine takes, beside a bare socket in the same run: 16-byte payloads, one connection, all that
- * has arrived makes one tick and all of its answers one write.
+ * Measures the per-message cost of a node process against a bare socket in the same run, with
+ * 16-byte payloads, one connection and full batching.
  *
  *     npx tsx bench/runtime.ts [--json] [--seconds N] [--repeats N]
  *
- * `echo` answers every message, with 1024 of them open; `sink` takes them as fast as they come. `socket` is a bare
- * socket that copies bytes, `frames` adds handshake and codecs, `engine` is a whole process of a program with a stateless
- * role. The driver is the same loop over bare bytes for all. Throughput is that of this machine in that moment; `cpu` is
- * user and system time of the serving process per message, which other work on the machine disturbs least.
+ * With `echo` traffic every message gets a reply and 1024 are in flight; with `sink` traffic none
+ * does. The `socket` server only copies bytes, `frames` adds the handshake and codecs, and `engine`
+ * is a whole node with a stateless role. All use the same driver.
+ *
+ * Throughput depends on the machine's current load. `cpu`, the server's user plus system time per
+ * message, is less sensitive to it.
  */
 import { fork } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { defaultDeploymentOptions } from '../src/runtime/deployment-options.ts';
 import { planHash } from '../src/runtime/plan-hash.ts';
-import { Supervisor } from '../src/runtime/supervisor.ts';
+import { defaultDeploymentOptions } from '../src/runtime/supervisor/deployment-options.ts';
+import { Supervisor } from '../src/runtime/supervisor/supervisor.ts';
 import { loadProgram } from '../src/syntax/load.ts';
 import { type DriveResult, drive, type Shape, type Traffic } from './runtime/drive.ts';
 import { type ServerKind, type ServerReport, serve } from './runtime/serve.ts';
@@ -35,7 +37,7 @@ channel last(x: string): server -> client
 
 const SERVE = '--serve';
 const loaded = loadProgram({ name: 'echo.ir', text });
-if (loaded.kind === 'err') throw new Error('the program of the benchmark has errors');
+if (loaded.kind === 'err') throw new Error('the benchmark program has errors');
 const { program } = loaded.value;
 const clients = 4;
 const plan = planHash(program, clients);
@@ -44,7 +46,7 @@ type Kind = ServerKind | 'engine';
 
 interface Server {
   readonly port: number;
-  /** User and system time so far, in microseconds. */
+  /** User plus system CPU time so far, in microseconds. */
   readonly cpuUs: () => Promise<number>;
   readonly stop: () => Promise<void>;
 }
@@ -72,19 +74,19 @@ async function startServer(kind: Kind): Promise<Server> {
 
 async function forked(kind: ServerKind): Promise<Server> {
   const child = fork(fileURLToPath(import.meta.url), [SERVE, kind]);
-  const ask = (): Promise<ServerReport> =>
+  const requestReport = (): Promise<ServerReport> =>
     new Promise((resolve) => {
       child.once('message', (report: ServerReport) => resolve(report));
       child.send('report');
     });
-  const { port } = await ask();
+  const { port } = await requestReport();
   return {
     port,
-    cpuUs: async () => (await ask()).cpuUs,
+    cpuUs: async () => (await requestReport()).cpuUs,
     stop: async () => {
-      const gone = new Promise((resolve) => child.once('exit', resolve));
+      const exited = new Promise((resolve) => child.once('exit', resolve));
       child.kill();
-      await gone;
+      await exited;
     },
   };
 }
@@ -93,9 +95,9 @@ interface Row {
   readonly traffic: Traffic;
   readonly kind: Kind;
   readonly perSecond: number;
-  /** Of the server, per message. */
+  /** The server's CPU time per message. */
   readonly cpuUs: number;
-  /** Throughput and processor time as shares of the bare socket's. */
+  /** Throughput and CPU time relative to the bare socket. */
   readonly ofSocket: { readonly perSecond: number; readonly cpuUs: number };
 }
 
@@ -113,15 +115,15 @@ function median(values: readonly number[]): number {
 }
 
 async function main(argv: readonly string[]): Promise<void> {
-  const after = (flag: string, otherwise: number): number =>
+  const numericFlag = (flag: string, otherwise: number): number =>
     argv.includes(flag) ? Number(argv[argv.indexOf(flag) + 1]) : otherwise;
-  const seconds = after('--seconds', 3);
-  const repeats = after('--repeats', 3);
+  const seconds = numericFlag('--seconds', 3);
+  const repeats = numericFlag('--repeats', 3);
   const kinds: readonly Kind[] = ['socket', 'frames', 'engine'];
   const rows: Row[] = [];
   for (const traffic of ['echo', 'sink'] as const) {
     const results = new Map<Kind, DriveResult[]>(kinds.map((kind) => [kind, []]));
-    // Interleaved, so that a slow minute of the machine hits all of them.
+    // Interleave the servers, so that a slow period of the machine affects all of them.
     for (let repeat = 0; repeat < repeats; repeat++) {
       for (const kind of kinds) results.get(kind)?.push(await measure(kind, traffic, seconds));
     }

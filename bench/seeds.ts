@@ -1,20 +1,22 @@
 /**
- * How fast random runs are judged, the program itself and its plan: seeds a minute and events per processor second. Runs are
- * those of `optimize verify`: seed by seed another mix of faults, until the time is up, on one core.
+ * Measures the speed of random testing, for each program and its plan, in seeds per minute and
+ * events per CPU second. The runs are those of `optimize verify`: each seed has a different mix of
+ * faults. They use one core and continue until the time limit.
  *
  *     npx tsx bench/seeds.ts [PROGRAM ..] [--json] [--seconds N] [--commands N]
  *
- * `sim` only simulates, with invariants and declared dependencies watched; `judged` also judges what the clients saw. An event is
- * a tick of a process or a message that arrived. The first seeds are run twice and counted once: they warm the engine up.
+ * Rows marked `sim` only simulate, while monitoring invariants and declared dependencies. Rows
+ * marked `judged` also check the client history. An event is a tick of a process or a delivered
+ * message. The first seeds are run an extra time, unmeasured, to warm up the JIT compiler.
  */
 import { parseArgs } from 'node:util';
 import type { Program } from '../src/ir/program.ts';
 import { loadProgram } from '../src/syntax/load.ts';
 import { defaultScope } from '../src/verify/model/scope.ts';
-import { randomTasks } from '../src/verify/random/random.ts';
-import { judgeTask, type RandomTask, simulated } from '../src/verify/random/random-run.ts';
+import { checkRandomRun, type RandomTask, simulateRun } from '../src/verify/random/random-run.ts';
+import { randomTasks } from '../src/verify/random/random-testing.ts';
 import { headerLines, tableLine } from './markdown-table.ts';
-import { type Case, optimizeText, shippedText } from './whole-run.ts';
+import { type Case, optimizeText, shippedText } from './shipped.ts';
 
 const cases: readonly Case[] = [
   { name: 'paxos', machines: 20 },
@@ -35,7 +37,7 @@ interface Row {
   readonly seeds: number;
   readonly cpuSeconds: number;
   readonly seedsPerMinute: number;
-  /** Null where the run doesn't tell. */
+  /** Null for runs that do not count events. */
   readonly eventsPerCpuSecond: number | null;
 }
 
@@ -45,8 +47,11 @@ interface Measured {
   readonly events: number;
 }
 
-/** By kind of run, what it took; a seed is run in both ways before the next one, so that the machine treats them alike. */
-function measured(
+/**
+ * Measures both kinds of run. They alternate seed by seed, so that machine noise affects them
+ * equally.
+ */
+function measureRuns(
   tasks: readonly RandomTask[],
   run: Readonly<Record<Row['what'], (task: RandomTask) => number>>,
 ): Readonly<Record<Row['what'], Measured>> {
@@ -82,15 +87,15 @@ function rowsOf(
     comparedSeeds: 0,
     comparedCommands: 0,
     scope: defaultScope,
-  }).filter(({ kind }) => kind === 'judged');
-  const judge = { original, plan: subject, functions: {}, scope: defaultScope };
-  const total = measured(tasks, {
+  }).filter(({ kind }) => kind === 'checked');
+  const subjects = { original, plan: subject, functions: {}, scope: defaultScope };
+  const total = measureRuns(tasks, {
     sim: ({ run }) => {
-      const { figures } = simulated(subject, run, {});
+      const { figures } = simulateRun(subject, run, {});
       return figures.ticks + figures.delivered;
     },
     judged: (task) => {
-      const { finding } = judgeTask(judge, task);
+      const { finding } = checkRandomRun(subjects, task);
       if (finding !== null) throw new Error(`${name} ${which}: ${finding.claim}`);
       return 0;
     },

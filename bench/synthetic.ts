@@ -1,12 +1,13 @@
 /**
- * Made-up protocols of any size, to see how the cost of optimizing grows: a chain of stages at one server. Each
- * stage keeps what it got, asks a cluster of workers, counts their answers and hands on to the next stage.
+ * Generates protocols of any size, to measure how the optimizer scales. Each is a pipeline of
+ * stages on one server. A stage broadcasts to a cluster of workers, stores and counts their
+ * replies, and then triggers the next stage.
  */
 
-/** Clauses of one stage. */
+/** The number of clauses per stage. */
 const stageClauses = 5;
 
-/** About `clauses` clauses; at least one stage. */
+/** Returns the text of a program with about `clauses` clauses and at least one stage. */
 export function syntheticProgram(clauses: number): string {
   const stages = Math.max(1, Math.round(clauses / stageClauses));
   const numbers = Array.from({ length: stages }, (_, index) => index);
@@ -43,7 +44,7 @@ function stageRelations(at: number): string {
   relation many${at}(n: int, c: client, id: int)`;
 }
 
-/** The last stage answers; a workload of one command in flight touches each stage once. */
+/** Returns the clauses of stage `at`. The last stage also replies to the client. */
 function stage(at: number, stages: number): string {
   const input = at === 0 ? 'request(c, id)' : `many${at - 1}(n, c, id), n >= workers`;
   const last = at === stages - 1 ? `\n  response@c(id) :~ many${at}(n, c, id), n >= workers` : '';

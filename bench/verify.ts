@@ -1,31 +1,43 @@
 /**
- * What judging costs: every run of the shipped programs' plans at verification size, as `verify` searches them, state by
- * state with reductions, and without any. Processor seconds, states per second, and how much of the scope was searched to its end
- * within the states that each may take. Each row is a process of its own; prints a table, and JSON with `--json`.
+ * Measures the model checker on the plans of the shipped protocols: states, client histories and
+ * CPU seconds, with each search algorithm and with each reduction switched off (ADR 18).
  *
- * `paxos` is judged at a scope of its own (paxos-scope.ts), with 10 machines; `paxos-20` with 20. `--batch N`: messages and timers
- * that one tick takes together, by default three.
+ *     node --import tsx bench/verify.ts [CASE ..] [--variants A,B] [--states N] [--batch N]
+ *     node --import tsx bench/verify.ts --ablation [CASE ..] [--variants A,B]
+ *
+ * The first form runs the full scopes. The second runs the small scopes of ADR 18 with every
+ * variant. `--states` limits the states of one row, and `--batch` the inputs of one tick. Every row
+ * runs in its own process, so rows share neither memory nor JIT warm-up. `--json` prints JSON.
  */
 
 import { spawnSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { parseArgs } from 'node:util';
 import type { Program } from '../src/ir/program.ts';
 import { loadProgram } from '../src/syntax/load.ts';
-import { defaultScope, type Reductions, type Scope } from '../src/verify/model/scope.ts';
-import { type ExhaustiveReport, judgeExhaustively } from '../src/verify/search/exhaustive.ts';
+import { ClientInterface } from '../src/verify/model/client-interface.ts';
+import { defaultScope, type Scope } from '../src/verify/model/scope.ts';
+import { System } from '../src/verify/model/system.ts';
+import { AmpleSets } from '../src/verify/reduction/partial-order/ample-sets.ts';
+import { ClosedSets } from '../src/verify/reduction/partial-order/closed-sets.ts';
+import { PreciseAnalysisBudget } from '../src/verify/reduction/partial-order/precise-analysis-budget.ts';
+import { emptySleepSet, SleepSets } from '../src/verify/reduction/partial-order/sleep-sets.ts';
+import { Symmetry } from '../src/verify/reduction/symmetry.ts';
+import { type ExhaustiveReport, modelCheck } from '../src/verify/search/model-check.ts';
 import { headerLines, tableLine } from './markdown-table.ts';
 import { paxosScope } from './paxos-scope.ts';
-import { optimizeText, shippedText } from './whole-run.ts';
+import { optimizeText, shippedText } from './shipped.ts';
 
 interface Case {
   readonly name: string;
-  /** By default the one of this name. */
+  /** The shipped protocol. The default is `name`. */
   readonly program?: string;
   readonly machines: number;
   readonly scope?: Partial<Scope>;
 }
 
-const cases: readonly Case[] = [
+const fullCases: readonly Case[] = [
   { name: 'voting', machines: 26 },
   { name: '2pc', machines: 46 },
   { name: '2pc-recovery', machines: 46 },
@@ -38,41 +50,109 @@ const cases: readonly Case[] = [
   { name: 'paxos-20', program: 'paxos', machines: 20, scope: paxosScope },
 ];
 
+/** One put, and a leader change that the second proposer starts. */
+const onePut: Partial<Scope> = {
+  ...paxosScope,
+  sends: [{ channel: 'put', member: 0 }],
+  firing: 'proposer 1',
+};
+
+/** Scopes that take seconds, so that all variants together take minutes. */
+const ablationCases: readonly Case[] = [
+  { name: 'voting', machines: 26 },
+  { name: '2pc', machines: 46, scope: { crashes: 0, retries: 0 } },
+  { name: 'verified-kvs', machines: 20, scope: { crashes: 0, retries: 0 } },
+  { name: 'chain', machines: 20, scope: { crashes: 0 } },
+  { name: 'paxos', machines: 10, scope: onePut },
+  { name: 'paxos-20', program: 'paxos', machines: 20, scope: onePut },
+];
+
+/**
+ * The variants of the model checker. Each entry returns changes to the scope. A reduction without
+ * an option is switched off by replacing one of its methods, which affects only the row's process.
+ */
+const variants: Readonly<Record<string, () => Partial<Scope>>> = {
+  all: () => ({ reductions: 'all' }),
+  members: () => ({ reductions: 'members' }),
+  eager: () => ({ reductions: 'eager' }),
+  none: () => ({ reductions: 'none' }),
+  'no-ample-sets': () =>
+    replaceMethods(
+      AmpleSets.prototype,
+      { *candidates() {}, recordTransition() {} },
+      { version: Infinity },
+    ),
+  'no-closed-sets': () => replaceMethods(ClosedSets.prototype, { of: () => [] }),
+  'no-precise-analysis': () => replaceMethods(PreciseAnalysisBudget.prototype, { at: () => null }),
+  // Pre-exploration stops as soon as enough local steps are known.
+  'no-pre-exploration': () => replaceMethods(AmpleSets.prototype, {}, { version: Infinity }),
+  'no-sleep-sets': () =>
+    replaceMethods(SleepSets.prototype, {
+      after: (_asleep, _world, steps) => steps.map(() => emptySleepSet),
+    }),
+  'no-symmetry': () => replaceMethods(Symmetry.prototype, {}, { order: 1 }),
+  'no-eager-delivery': () => {
+    const { place } = System.prototype;
+    const eager = new Set<string>();
+    const places = new WeakMap<object, ReturnType<typeof place>>();
+    return replaceMethods(System.prototype, {
+      place(this: System, process) {
+        const found = place.call(this, process);
+        const changed = places.get(found) ?? { ...found, eager };
+        places.set(found, changed);
+        return changed;
+      },
+    });
+  },
+  'no-batch-reduction': () => replaceMethods(System.prototype, { redundant: () => false }),
+  // Searches are never split by key once a process has failed.
+  'no-independent-keys': () => replaceMethods(ClientInterface.prototype, {}, { hasFailures: true }),
+};
+
+/** Overrides methods and getters of a class. Returns no changes to the scope. */
+function replaceMethods<T extends object>(
+  prototype: T,
+  methods: Partial<T>,
+  getters: Partial<T> = {},
+): Partial<Scope> {
+  for (const [name, value] of Object.entries({ ...methods, ...getters })) {
+    Object.defineProperty(prototype, name, { value });
+  }
+  return {};
+}
+
+/** The input of one row's process. Programs are given as source text. */
+interface Job {
+  readonly name: string;
+  readonly variant: string;
+  readonly original: string;
+  readonly plan: string;
+  readonly scope: Partial<Scope>;
+}
+
 interface Row extends Omit<ExhaustiveReport, 'scope'> {
   readonly name: string;
-  readonly reductions: Reductions;
+  readonly variant: string;
   readonly verdict: string;
   readonly cpuSeconds: number;
   readonly peakMb: number;
 }
 
-interface Limits {
-  readonly reductions: Reductions;
-  readonly states: number;
-  readonly batch: number;
-}
-
-/** States of one row, unless `--states N` says otherwise. */
-const statesDefault = 200_000;
-
-async function measureOne(
-  { name, program = name, machines, scope = {} }: Case,
-  { reductions, states, batch }: Limits,
-): Promise<Row> {
-  const text = shippedText(program);
-  const { document } = await optimizeText({ name: program, machines }, text);
-  const limits = { reductions, batchMax: batch, statesMax: states, statesPerSearchMax: states };
+function measure({ name, variant, scope, ...texts }: Job): Row {
+  const changes = variants[variant]?.();
+  if (changes === undefined) throw new Error(`unknown variant ${variant}`);
+  const [original, plan] = [load(name, texts.original), load(name, texts.plan)];
   const started = process.cpuUsage();
-  const { verdict, report } = judgeExhaustively(loaded(name, text), loaded(name, document.ir), {
-    scope: { ...defaultScope, ...scope, ...limits },
+  const { verdict, report } = modelCheck(original, plan, {
+    scope: { ...defaultScope, ...scope, ...changes },
     functions: {},
-    pools: null,
+    commandSets: null,
   });
   const used = process.cpuUsage(started);
   const { scope: _, ...rest } = report;
   return {
     name,
-    reductions,
+    variant,
     verdict,
     ...rest,
     cpuSeconds: (used.user + used.system) / 1e6,
@@ -80,69 +160,75 @@ async function measureOne(
   };
 }
 
-function loaded(name: string, text: string): Program {
+function load(name: string, text: string): Program {
   const result = loadProgram({ name: `${name}.ir`, text });
   if (result.kind === 'err') throw new Error(result.error.map((each) => each.message).join('\n'));
   return result.value.program;
 }
 
-function printTable(rows: readonly Row[]): void {
-  const header = ['program', 'reductions', 'verdict', 'processes', 'searches', 'composed'];
-  const figures = ['states', 'histories', 'ends', 'quiet', 'open', 'CPU s', 'states/s', 'peak MB'];
-  const columns = [...header, ...figures];
-  console.log(headerLines(columns));
-  for (const row of rows) {
-    const cells = [
-      row.name,
-      row.reductions,
-      row.verdict,
-      row.nodes,
-      `${row.searches}/${row.searchesPlanned}`,
-      row.composed,
-      row.states,
-      row.histories,
-      row.completions,
-      row.quietCompletions,
-      row.openCompletions,
-      row.cpuSeconds.toFixed(1),
-      Math.round(row.states / row.cpuSeconds),
-      row.peakMb.toFixed(0),
-    ];
-    console.log(tableLine(cells));
-  }
-}
-
-/** Runs this file with `--one NAME REDUCTIONS STATES BATCH`, so that memory and warm-up are each row's own. */
-function inProcess(name: string, { reductions, states, batch }: Limits): Row {
-  const script = fileURLToPath(import.meta.url);
-  const args = ['--import', 'tsx', script, '--one', name, reductions, `${states}`, `${batch}`];
-  const run = spawnSync(process.execPath, args, { encoding: 'utf8' });
-  if (run.status !== 0) throw new Error(`${name}: ${run.stderr}`);
+function measureInChild(job: Job): Row {
+  const args = ['--import', 'tsx', fileURLToPath(import.meta.url), '--child'];
+  const run = spawnSync(process.execPath, args, { encoding: 'utf8', input: JSON.stringify(job) });
+  if (run.status !== 0) throw new Error(`${job.name}: ${run.stderr}`);
   return JSON.parse(run.stdout) as Row;
 }
 
-function option(args: readonly string[], name: string): string | null {
-  const at = args.indexOf(name);
-  return at < 0 ? null : (args[at + 1] ?? null);
-}
+const columns: Readonly<Record<string, (row: Row) => string | number>> = {
+  program: (row) => row.name,
+  variant: (row) => row.variant,
+  verdict: (row) => row.verdict,
+  processes: (row) => row.nodes,
+  searches: (row) => `${row.searches}/${row.searchesPlanned}`,
+  composed: (row) => row.composed,
+  states: (row) => row.states,
+  histories: (row) => row.histories,
+  terminal: (row) => row.completions,
+  quiet: (row) => row.quietCompletions,
+  open: (row) => row.openCompletions,
+  'CPU s': (row) => row.cpuSeconds.toFixed(1),
+  'states/s': (row) => Math.round(row.states / row.cpuSeconds),
+  'peak MB': (row) => row.peakMb.toFixed(0),
+};
 
-const args = process.argv.slice(2);
-const [flag, one, how, most, together = defaultScope.batchMax] = args;
-if (flag === '--one') {
-  const found = cases.find((each) => each.name === one);
-  if (found === undefined) throw new Error(`no case of the name ${one}`);
-  const limits = { reductions: how as Reductions, states: Number(most), batch: Number(together) };
-  console.log(JSON.stringify(await measureOne(found, limits)));
+const { values: flags, positionals: names } = parseArgs({
+  allowPositionals: true,
+  options: {
+    child: { type: 'boolean' },
+    ablation: { type: 'boolean' },
+    json: { type: 'boolean' },
+    variants: { type: 'string' },
+    states: { type: 'string' },
+    batch: { type: 'string' },
+  },
+});
+
+if (flags.child) {
+  console.log(JSON.stringify(measure(JSON.parse(readFileSync(0, 'utf8')) as Job)));
 } else {
-  const states = Number(option(args, '--states') ?? statesDefault);
-  const kinds = (option(args, '--reductions') ?? 'all,eager,none').split(',') as Reductions[];
-  const named = cases.filter((each) => args.includes(each.name));
-  const wanted = named.length === 0 ? cases : named;
-  const batch = Number(option(args, '--batch') ?? defaultScope.batchMax);
-  const rows = wanted.flatMap(({ name }) =>
-    kinds.map((reductions) => inProcess(name, { reductions, states, batch })),
-  );
-  if (args.includes('--json')) {
-    console.log(JSON.stringify({ schema: 'compart/verify-bench@1', states, rows }));
-  } else printTable(rows);
+  const states = Number(flags.states ?? (flags.ablation ? 40_000 : 200_000));
+  const limits: Partial<Scope> = {
+    statesMax: states,
+    statesPerSearchMax: states,
+    batchMax: Number(flags.batch ?? defaultScope.batchMax),
+    // The ablation skips the delay-bounded search, which precedes both algorithms alike.
+    delaysMax: flags.ablation ? -1 : defaultScope.delaysMax,
+  };
+  const chosen =
+    flags.variants?.split(',') ??
+    (flags.ablation ? Object.keys(variants) : ['all', 'eager', 'none']);
+  const rows: Row[] = [];
+  if (!flags.json) console.log(headerLines(Object.keys(columns)));
+  for (const each of flags.ablation ? ablationCases : fullCases) {
+    const { name, program = name, machines } = each;
+    if (names.length > 0 && !names.includes(name)) continue;
+    const original = shippedText(program);
+    const { document } = await optimizeText({ name: program, machines }, original);
+    for (const variant of chosen) {
+      const scope = { ...each.scope, ...limits };
+      const row = measureInChild({ name, variant, original, plan: document.ir, scope });
+      rows.push(row);
+      if (!flags.json) console.log(tableLine(Object.values(columns).map((cell) => cell(row))));
+    }
+  }
+  if (flags.json) console.log(JSON.stringify({ schema: 'compart/verify-bench@2', states, rows }));
 }

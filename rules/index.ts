@@ -1,4 +1,6 @@
-import type { Rule } from '../src/rewrite/rule.ts';
+/** The rule book. To add a rule, create its folder and list it in `rules`. */
+
+import type { EquationRule, PassRule, Rule } from '../src/rewrite/rule.ts';
 import { alias } from './alias/rule.ts';
 import { decoupleAsymmetric } from './decouple/asymmetric/rule.ts';
 import { decoupleAsymmetricPartitioned } from './decouple/asymmetric-partitioned/rule.ts';
@@ -7,17 +9,58 @@ import { decoupleMonotonic } from './decouple/monotonic/rule.ts';
 import { decoupleMonotonicParts } from './decouple/monotonic-parts/rule.ts';
 import { decoupleMutuallyIndependent } from './decouple/mutually-independent/rule.ts';
 import { decoupleStateMachine } from './decouple/state-machine/rule.ts';
-import { equations, programRules } from './normalize/index.ts';
+import { askQuorum } from './normalize/ask-quorum/rule.ts';
+import { batchMessages } from './normalize/batch-messages/rule.ts';
+import { broadcastTree } from './normalize/broadcast-tree/rule.ts';
+import { flexibleQuorums } from './normalize/flexible-quorums/rule.ts';
+import { fuseClauses } from './normalize/fuse-clauses/rule.ts';
+import { fuseRoles } from './normalize/fuse-roles/rule.ts';
+import { gridQuorums } from './normalize/grid-quorums/rule.ts';
+import { joinRigidLast } from './normalize/join-rigid-last/rule.ts';
+import { pushAggregation } from './normalize/push-aggregation/rule.ts';
+import { pushProjection } from './normalize/push-projection/rule.ts';
+import { pushSelection } from './normalize/push-selection/rule.ts';
+import { pushSemiJoin } from './normalize/push-semi-join/rule.ts';
+import { pushTotal } from './normalize/push-total/rule.ts';
+import { quorumFirst } from './normalize/quorum-first/rule.ts';
+import { sendOnce } from './normalize/send-once/rule.ts';
+import { shareDefinitions } from './normalize/share-definitions/rule.ts';
+import { shareProxies } from './normalize/share-proxies/rule.ts';
+import { splitMessage } from './normalize/split-message/rule.ts';
+import { takeOnce } from './normalize/take-once/rule.ts';
 import { partitionCoHashing } from './partition/co-hashing/rule.ts';
 import { partitionDependencies } from './partition/dependencies/rule.ts';
 import { partitionPartial } from './partition/partial/rule.ts';
 import { partitionSealing } from './partition/sealing/rule.ts';
 import { relay } from './relay/rule.ts';
 
-/** All rules: program rules come before the search; equations open cuts, refinements make parts, partitioning comes last. */
+/** All rules. Passes and refinements are tried in this order. */
 export const rules: readonly Rule[] = [
-  ...programRules,
-  ...equations,
+  // Whole-program passes. The quorum systems come first because their proofs need the program's
+  // lemmas, which every pass drops.
+  gridQuorums,
+  flexibleQuorums,
+  fuseRoles,
+  shareDefinitions,
+  splitMessage,
+  takeOnce,
+  pushSelection,
+  pushSemiJoin,
+  pushProjection,
+  sendOnce,
+  pushAggregation,
+  pushTotal,
+  batchMessages,
+  broadcastTree,
+  shareProxies,
+  askQuorum,
+  quorumFirst,
+
+  // Equations, which expose places to cut a clause.
+  joinRigidLast,
+  fuseClauses,
+
+  // Refinements: first decoupling, then partitioning.
   relay,
   alias,
   decoupleMutuallyIndependent,
@@ -33,7 +76,11 @@ export const rules: readonly Rule[] = [
   partitionSealing,
 ];
 
-/** What plans are made of unless somebody asks for more: every condition is proved, and the judge can search their runs. */
+/** The default rules: all except the passes that are used only on request. */
 export const provedRules: readonly Rule[] = rules.filter(
   (rule) => rule.kind !== 'program' || rule.taken !== 'on-request',
 );
+
+export const passes: readonly PassRule[] = rules.filter((rule) => rule.kind === 'program');
+
+export const equations: readonly EquationRule[] = rules.filter((rule) => rule.kind === 'equation');

@@ -1,6 +1,9 @@
 /**
- * What `tsc` leaves undone in `dist`, where it writes declarations only: the code, in a few files instead of six hundred, which load
- * three times as fast; files that aren't code, at the place where it looks for them; and the command's execute bit and its two names.
+ * Completes `dist` after `tsc` has written the type declarations.
+ *
+ * It bundles the code into a few files, which load three times as fast as one file per module. It
+ * also copies the assets that are read at run time, and makes the command executable under both of
+ * its names.
  */
 
 import { existsSync } from 'node:fs';
@@ -8,7 +11,8 @@ import { chmod, cp, mkdir, readdir, rm, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { build } from 'esbuild';
 
-// What several entries share. As deep as the modules themselves, so that paths relative to these lead to the same files.
+// The folder for shared chunks. It is as deep as the modules that resolve paths relative to their
+// own location, so those paths stay valid.
 const shared = 'src/shared';
 await rm(join('dist', shared), { recursive: true, force: true });
 await build({
@@ -16,7 +20,7 @@ await build({
     'src/index.ts',
     'src/egraph/index.ts',
     'src/cli/main.ts',
-    // Processes of their own, which load no more than they need.
+    // Child processes have their own entry points, so that they load only what they need.
     'src/api/verify-worker.ts',
     'src/measure/load-process.ts',
     'src/runtime/node-process.ts',
@@ -48,7 +52,7 @@ for (const { folder, extensions } of copied.filter((entry) => existsSync(entry.f
 const command = 'dist/src/cli/main.js';
 if (existsSync(command)) {
   await chmod(command, 0o755);
-  // npx would install the package into its cache instead, and remember for ever a link made before the build.
+  // Without these links, npx installs the package into its cache and keeps a stale link there.
   const names = 'node_modules/.bin';
   await mkdir(names, { recursive: true });
   for (const name of ['compart', 'optimize']) {

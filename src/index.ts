@@ -1,40 +1,45 @@
 /**
- * compart as a library. Mistakes in programs and plans come back as values; nothing is printed, no process is left,
- * and equal inputs give equal results.
+ * The compart library, with one function per job of the command line.
+ *
+ * Errors in programs and plans are returned as diagnostics, which `renderDiagnostics` formats. An
+ * exception indicates a bug in compart. Nothing is printed, and no thread or process outlives a
+ * call. Equal inputs give equal results, unless an abort signal ends a job early.
  */
 
 import { costModels, throughputModel } from '../cost-models/index.ts';
 import { provedRules, rules } from '../rules/index.ts';
-import type { ProgramReport } from './analysis/report.ts';
-import { analyzeProgram } from './analysis/report.ts';
+import { type Analysis, analyzeWithRules } from './api/analyze.ts';
+import { missingFunctions } from './api/external-functions.ts';
+import { invariantProofs } from './api/invariant-proofs.ts';
+import { type LoadedPlan, loadPlan } from './api/load.ts';
+import { planProofs, replaySettings } from './api/plan-proofs.ts';
+import { type CheckedObligation, overallVerdict, type Proofs, scriptFiles } from './api/proofs.ts';
+import { ruleProofs } from './api/rule-proofs.ts';
+import { type SimulateOptions, type Simulation, simulateAndCheck } from './api/simulate.ts';
 import type { Diagnostic } from './base/diagnostic.ts';
-import { err, ok, type Result } from './base/result.ts';
+import { err, mapErr, ok, type Result } from './base/result.ts';
 import type { Source } from './base/source.ts';
+import type { ExternalFunctions } from './exec/functions.ts';
 import type { Program } from './ir/program.ts';
-import { type Optimized, type OptimizeRequest, optimize as optimizeWhole } from './optimize.ts';
-import { checkDocument } from './plan/check-document.ts';
+import { type Optimized, type OptimizeRequest, optimize as runOptimizer } from './optimize.ts';
+import type { PlanUse } from './plan/check-document.ts';
 import type { PlanDocument } from './plan/document.ts';
+import type { Rule } from './rewrite/rule.ts';
 import { searchLimits } from './rewrite/saturate.ts';
-import {
-  defaultSimulationOptions,
-  type SimulationOptions,
-  type SimulationResult,
-  simulate as simulateWhole,
-} from './sim/simulate.ts';
 import { type Checked, type LoadOptions, loadProgram } from './syntax/load.ts';
 import {
   defaultVerifyOptions,
-  verify as judge,
   type VerificationResult,
   type VerifyOptions,
+  verify as verifyPrograms,
 } from './verify/verify.ts';
 
-export { renderDiagnostics } from './base/render.ts';
+export { renderDiagnostics } from './base/diagnostic-text.ts';
 export { diagramOf } from './emit/diagram.ts';
 export { printDot } from './emit/dot.ts';
 export { printMermaid } from './emit/mermaid.ts';
 export { drawSvg } from './emit/svg.ts';
-export { printProgram } from './ir/print.ts';
+export { printProgram } from './ir/print/program.ts';
 export { readPlan, writePlan } from './plan/codec.ts';
 export { existenceDependency } from './prove/lemmas/existence-dependency.ts';
 export { latticeLaws } from './prove/lemmas/lattice.ts';
@@ -42,35 +47,56 @@ export { noChangeDependency } from './prove/lemmas/no-change-dependency.ts';
 export { createSolver } from './smt/solver.ts';
 export { format } from './syntax/format.ts';
 export type {
+  Analysis,
   Checked,
+  CheckedObligation,
   Diagnostic,
   LoadOptions,
   Optimized,
   PlanDocument,
   Program,
-  ProgramReport,
   Result,
-  SimulationResult,
+  Rule,
+  SimulateOptions,
+  Simulation,
   Source,
   VerificationResult,
+  VerifyOptions,
 };
 export { costModels, provedRules, rules };
 
-type Findings = readonly Diagnostic[];
+type Diagnostics = readonly Diagnostic[];
 
-/** Parses and checks a program; `name` is what messages call it. */
-export function load(source: Source, options: LoadOptions = {}): Result<Checked, Findings> {
+/**
+ * Parses and checks a program.
+ *
+ * @param source The text of an `.ir` file, and the name that diagnostics use for it.
+ * @param options `set` overrides parameters of the program, as in `{ set: { f: 2 } }`.
+ * @returns The program with its warnings and source spans, or all its errors.
+ */
+export function load(source: Source, options: LoadOptions = {}): Result<Checked, Diagnostics> {
   return loadProgram(source, options);
 }
 
 export type OptimizeOptions = Partial<Omit<OptimizeRequest, 'source'>>;
 
-/** The cheapest proved deployment: for throughput, with all proved rules and the shipped cost model unless said otherwise. */
+/**
+ * Searches for the best deployment of a program, by equality saturation (Tate et al., POPL 2009)
+ * over the rewrites of Chu et al., "Optimizing Distributed Protocols with Query Rewrites"
+ * (SIGMOD 2024). A rewrite is applied only where its side conditions hold.
+ *
+ * @param options By default, predicted throughput is maximized with `provedRules` on at most three
+ *   times the machines of the original. `target` is in commands per second. If `signal` aborts, the
+ *   best plan so far is returned.
+ * @returns `document` is the plan that `optimize --json` prints; its figures are predictions.
+ *   `reached` is false if no plan meets the target within the machine limit. Fails if the program
+ *   has errors or its workload cannot be simulated.
+ */
 export function optimize(
   source: Source,
   options: OptimizeOptions = {},
-): Promise<Result<Optimized, Findings>> {
-  return optimizeWhole({
+): Promise<Result<Optimized, Diagnostics>> {
+  return runOptimizer({
     objective: 'throughput',
     model: throughputModel,
     rules: provedRules,
@@ -84,33 +110,143 @@ export function optimize(
   });
 }
 
-/** What holds of each role, relation and channel, and where coordination is needed. */
-export function analyze(program: Program): ProgramReport {
-  return analyzeProgram(program);
+export interface AnalyzeOptions {
+  /** The rules whose legality is checked. The default is `provedRules`. */
+  readonly rules?: readonly Rule[];
+  /** Ends the analysis early. The result then covers the work done so far. */
+  readonly signal?: AbortSignal;
 }
 
-/** Judges a plan against its original, without trusting what made it. May take long: it doesn't wait for anything. */
+/**
+ * Analyzes a program without running it.
+ *
+ * @returns The document that `analyze --json` prints: the monotonicity, keys and dependencies of
+ *   each role, relation and channel; the clauses that need coordination; the `legal` rewrites; and
+ *   the rejected ones (`declined`), each with the side condition that fails.
+ */
+export function analyze(program: Program, options: AnalyzeOptions = {}): Promise<Analysis> {
+  return analyzeWithRules(program, options.rules ?? provedRules, options.signal ?? neverAborted());
+}
+
+/** The three modes of `prove`. */
+export type ProofGoal =
+  /** The obligations of every step of a plan. Its program is optimized again to rebuild them. */
+  | { readonly plan: PlanDocument }
+  /** The obligations of these rules, on their examples and on random mutations of those. */
+  | { readonly rules: readonly Rule[] }
+  /**
+   * The declared invariants, by induction. Those without a proof are model-checked within bounds.
+   */
+  | { readonly invariants: Program | PlanDocument };
+
+export interface ProveOptions {
+  /** For a plan: the implementations of the program's `extern` functions. */
+  readonly functions?: ExternalFunctions;
+  /** For rules: the number of generated programs per rule. The default is 5. */
+  readonly programs?: number;
+  /** Ends the job early. Obligations that are still open get the verdict `unknown`. */
+  readonly signal?: AbortSignal;
+}
+
+export interface ProofReport {
+  /**
+   * `refuted` if any obligation is refuted, `proved` if all are proved, and otherwise `unknown`.
+   */
+  readonly verdict: CheckedObligation['verdict'];
+  /** The list that `prove --json` prints. */
+  readonly obligations: readonly CheckedObligation[];
+  /** An SMT-LIB script per solver query, by file name, as `prove --smt2` writes them. */
+  readonly scripts: ReadonlyMap<string, string>;
+}
+
+/**
+ * Checks the obligations of a plan, of rules, or of declared invariants with a new Z3 instance.
+ *
+ * The verdict `proved` is not a machine-checked proof of a plan or rule. Z3 proves side conditions
+ * and bounded models, other conditions are checked syntactically, and the step to whole runs is
+ * proved on paper (docs/theory.md#what-is-proved). The `kind` of each obligation says which
+ * applies.
+ *
+ * @returns A refuted obligation is a result. The call fails only if a plan is malformed or its
+ *   program cannot be optimized.
+ */
+export async function prove(
+  goal: ProofGoal,
+  options: ProveOptions = {},
+): Promise<Result<ProofReport, Diagnostics>> {
+  const { functions = {}, programs = 5, signal = neverAborted() } = options;
+  if ('rules' in goal) return reportOf(await ruleProofs(goal.rules, rules, { programs, signal }));
+  if ('invariants' in goal) {
+    const program = asProgram(goal.invariants);
+    return program.kind === 'err'
+      ? program
+      : reportOf(await invariantProofs(program.value, signal));
+  }
+  const plan = checkedPlan(goal.plan, 'trusted');
+  if (plan.kind === 'err') return plan;
+  const missing = missingFunctions(plan.value.original, functions);
+  if (missing !== null) return err([missing]);
+  const { source, ...settings } = replaySettings(goal.plan, rules);
+  const search = await optimize(source, { ...settings, functions, signal });
+  if (search.kind === 'err') return search;
+  return reportOf(await planProofs(goal.plan, search.value.saturated, signal));
+}
+
+/**
+ * Checks that a plan refines its original, without relying on the optimizer or its proofs. It
+ * model-checks all runs within small bounds, and then simulates random runs with faults
+ * (docs/theory.md#correctness). The call is synchronous and can take minutes.
+ *
+ * @param options `scope` holds the bounds, and null skips model checking. `seeds` is the number of
+ *   simulated runs.
+ * @returns The document that `verify --json` prints, with a counterexample if there is a violation.
+ *   Fails if the plan is malformed or an `extern` function has no implementation.
+ */
 export function verify(
   document: PlanDocument,
   options: Partial<VerifyOptions> = {},
-): Result<VerificationResult, Findings> {
-  const { program, ir } = document;
-  const { name, text, parameters } = program;
-  const original = loadProgram({ name: `${name}.ir`, text }, { set: parameters });
-  if (original.kind === 'err') return original;
-  const plan = loadProgram({ name: `${name}.plan.ir`, text: ir });
+): Result<VerificationResult, Diagnostics> {
+  const plan = checkedPlan(document, 'to-verify');
   if (plan.kind === 'err') return plan;
-  const programs = { original: original.value.program, plan: plan.value.program };
-  const problems = checkDocument(document, programs, name, 'judged');
-  if (problems.length > 0) return err(problems);
-  const all = { ...defaultVerifyOptions, ...options };
-  return ok(judge(original.value.program, plan.value.program, all));
+  const { original, program } = plan.value;
+  const settings = { ...defaultVerifyOptions, ...options };
+  const missing = missingFunctions(program, settings.functions);
+  return missing === null ? ok(verifyPrograms(original, program, settings)) : err([missing]);
 }
 
-/** One deterministic run in a simulated world. */
-export function simulate(
-  program: Program,
-  options: Partial<SimulationOptions> = {},
-): SimulationResult {
-  return simulateWhole(program, { ...defaultSimulationOptions, ...options });
+/**
+ * Simulates one deterministic run of a program or plan under its declared workload. The run is
+ * checked against the program's invariants, dependencies and `history` declaration.
+ *
+ * @param options The defaults are seed 0, 100 commands and no faults.
+ * @returns The verdict, the client history and the counts of the run. Times are in simulated
+ *   microseconds. Fails if the plan is malformed or an `extern` function has no implementation.
+ */
+export async function simulate(
+  subject: Program | PlanDocument,
+  options: SimulateOptions = {},
+): Promise<Result<Simulation, Diagnostics>> {
+  const program = asProgram(subject);
+  if (program.kind === 'err') return program;
+  const missing = missingFunctions(program.value, options.functions ?? {});
+  return missing === null ? ok(await simulateAndCheck(program.value, options)) : err([missing]);
+}
+
+function checkedPlan(document: PlanDocument, use: PlanUse): Result<LoadedPlan, Diagnostics> {
+  return mapErr(loadPlan(document, document.program.name, use), ({ diagnostics }) => diagnostics);
+}
+
+function asProgram(subject: Program | PlanDocument): Result<Program, Diagnostics> {
+  if (!('schema' in subject)) return ok(subject);
+  const plan = checkedPlan(subject, 'trusted');
+  return plan.kind === 'ok' ? ok(plan.value.program) : plan;
+}
+
+function reportOf(proofs: Proofs): Result<ProofReport, never> {
+  const { obligations } = proofs;
+  return ok({ verdict: overallVerdict(obligations), obligations, scripts: scriptFiles(proofs) });
+}
+
+function neverAborted(): AbortSignal {
+  return new AbortController().signal;
 }

@@ -1,9 +1,10 @@
 /**
- * The whole of compart on one page: a program in, a proved and cheaper plan out.
+ * The optimizer's pipeline, from source text to a plan document:
  *
- *   load -> measure -> saturate, proving each rewrite -> measure the cuts -> extract -> document
+ *     load -> measure -> saturate, proving each rewrite -> measure the cuts -> extract -> document
  *
- * Once more without each program rule that may cost more than it saves, if there were any.
+ * The search is repeated without each applied pass that is marked `if-cheaper`, and the better plan
+ * is kept.
  */
 
 import { invariant } from './base/assert.ts';
@@ -11,10 +12,10 @@ import { type Diagnostic, hasErrors } from './base/diagnostic.ts';
 import { memoized } from './base/memoized.ts';
 import { err, ok, type Result } from './base/result.ts';
 import type { Source } from './base/source.ts';
-import { inTurns } from './base/turns.ts';
+import { runTimeSliced } from './base/time-slice.ts';
 import type { ExternalFunctions } from './exec/functions.ts';
-import type { CostModel } from './extract/cost.ts';
-import { documentOf } from './extract/document.ts';
+import { documentOf } from './extract/build-document.ts';
+import type { CostModel } from './extract/cost-model.ts';
 import { extractPlan } from './extract/extract.ts';
 import { onlyIfCheaper } from './extract/if-cheaper.ts';
 import { functionKeys, instrument } from './extract/instrument.ts';
@@ -28,26 +29,27 @@ import { checkLaws } from './prove/lattice-laws.ts';
 import type { Rule } from './rewrite/rule.ts';
 import { type Progress, type Saturated, type SearchLimits, saturate } from './rewrite/saturate.ts';
 import { usedCuts } from './rewrite/used-cuts.ts';
-import { answersDiffer } from './sim/compare-answers.ts';
-import type { MeasuredLoad } from './sim/profile/load-profile.ts';
-import { measureEach, measureSlowly, measureWorkload } from './sim/profile/measure-workload.ts';
+import { findAnswerDifference } from './sim/compare-answers.ts';
+import { measureAtLowRate, measureEach, measureWorkload } from './sim/profile/measure-workload.ts';
+import type { MeasuredLoad } from './sim/profile/profiler.ts';
 import { createSolver, type Solver } from './smt/solver.ts';
 import { loadProgram } from './syntax/load.ts';
 
 export interface OptimizeRequest {
   readonly source: Source;
+  /** Values that override the program's parameters. */
   readonly set?: Readonly<Record<string, number>>;
   readonly objective: Objective;
   readonly model: CostModel;
   readonly rules: readonly Rule[];
-  /** Null: three times the machines of the original. */
+  /** The machine limit. Null means three times the machines of the original. */
   readonly machinesMax: number | null;
-  /** Commands per second; null: as many as possible. */
+  /** The target throughput in commands per second. Null means as high as possible. */
   readonly target: number | null;
   readonly seed: number;
   readonly limits: SearchLimits;
   readonly functions: ExternalFunctions;
-  /** When it fires, the best plan found and proved so far comes out. */
+  /** Aborting the signal stops the search and returns the best plan proved so far. */
   readonly signal?: AbortSignal;
   readonly onProgress?: (event: OptimizeEvent) => void;
 }
@@ -61,52 +63,57 @@ export type OptimizeEvent =
 export interface Optimized {
   readonly document: PlanDocument;
   readonly saturated: Saturated;
-  /** False when no plan under the cap reaches the target. */
+  /** False if no plan within the machine limit reaches the target throughput. */
   readonly reached: boolean;
 }
 
+/**
+ * Finds the best plan for a program under the request's objective and cost model. Returns
+ * diagnostics if the program does not load, violates a lattice law, or cannot be measured or
+ * costed.
+ */
 export async function optimize(
   request: OptimizeRequest,
 ): Promise<Result<Optimized, readonly Diagnostic[]>> {
-  const say = (phase: Phase, text: string): void =>
+  const report = (phase: Phase, text: string): void =>
     request.onProgress?.({ kind: 'phase', phase, text });
 
-  say('load', request.source.name);
+  report('load', request.source.name);
   const loaded = loadProgram(request.source, { set: request.set ?? {} });
   if (loaded.kind === 'err') return loaded;
   const base = loaded.value.program;
 
-  // It takes a second to start, while the program is measured.
+  // The solver takes a second to start, so start it while the program is being measured.
   const solver = createSolver();
   void solver.warm();
-  say('measure', `${base.name} as written`);
+  report('measure', `${base.name} as written`);
   const original = await measureWorkload(base, request);
   if (original.kind === 'err') return solver.dispose().then(() => original);
-  const given = { program: base, profile: original.value };
-  const costs = checkedPrediction(given, request.model);
+  const input = { program: base, profile: original.value };
+  const costs = checkedPrediction(input, request.model);
   if (costs.kind === 'err') return solver.dispose().then(() => costs);
 
   const laws = await checkLaws(base, solver, loaded.value.spans.node, request.signal);
   if (hasErrors(laws)) return solver.dispose().then(() => err(laws));
-  const found = await search(given, request, solver);
+  const found = await search(input, request, solver);
   if (found.kind === 'err') return found;
   const without = (rules: readonly Rule[]): ReturnType<typeof search> =>
-    search(given, { ...request, rules }, createSolver());
+    search(input, { ...request, rules }, createSolver());
   return ok(await onlyIfCheaper(found.value, request, without));
 }
 
-/** The best plan that the rules of the request lead to. The solver is disposed of when nothing more is asked. */
+/** Runs one search with the request's rules. Disposes of the solver after saturation. */
 async function search(
-  given: { readonly program: Program; readonly profile: MeasuredLoad },
+  input: { readonly program: Program; readonly profile: MeasuredLoad },
   request: OptimizeRequest,
   solver: Solver,
 ): Promise<Result<Optimized, readonly Diagnostic[]>> {
-  const say = (phase: Phase, text: string): void =>
+  const report = (phase: Phase, text: string): void =>
     request.onProgress?.({ kind: 'phase', phase, text });
-  const { program: base, profile: original } = given;
+  const { program: base, profile: original } = input;
 
-  const slowly = memoized((changed: Program) => measureSlowly(changed, request));
-  say('saturate', `${request.rules.length} rules`);
+  const slowProfile = memoized((changed: Program) => measureAtLowRate(changed, request));
+  report('saturate', `${request.rules.length} rules`);
   const saturated = await saturate(base, {
     rules: request.rules,
     solver,
@@ -114,20 +121,20 @@ async function search(
     rate: (role, clause) => rateOf(original, role, clause),
     facts: {
       ...factsOf(original),
-      difference: (before, after) => answersDiffer(before, after, request),
-      rateInTime: (after, role, clause) => {
-        const profile = slowly(after);
+      difference: (before, after) => findAnswerDifference(before, after, request),
+      slowRate: (after, role, clause) => {
+        const profile = slowProfile(after);
         return profile === null ? null : rateOf(profile, role, clause);
       },
       fits: (after) => machinesOf(after) <= (request.machinesMax ?? Number.POSITIVE_INFINITY),
-      isLatencyWanted: request.objective === 'latency',
+      optimizesLatency: request.objective === 'latency',
     },
     ...(request.signal === undefined ? {} : { signal: request.signal }),
     onProgress: (progress) => request.onProgress?.({ kind: 'progress', progress }),
   }).finally(() => solver.dispose());
 
   const { forwards, constructions } = usedCuts(saturated.space, saturated.applications.values());
-  say('measure', `${forwards.length + constructions.length} possible cuts`);
+  report('measure', `${forwards.length + constructions.length} possible cuts`);
   const { program, steps } = saturated.normalized;
   const keys = functionKeys(saturated.applications.values());
   const observed = instrument(program, forwards, constructions, saturated.space.introduced, keys);
@@ -135,26 +142,29 @@ async function search(
   const isAsWritten = cuts === 0 && steps.length === 0;
   const profile = isAsWritten ? ok(original) : await measureWorkload(observed, request);
   if (profile.kind === 'err') return profile;
-  const between = await measureEach(
+  const intermediate = await measureEach(
     steps.slice(0, -1).map(({ match }) => match.after),
     request,
   );
-  if (between.kind === 'err') return between;
+  if (intermediate.kind === 'err') return intermediate;
 
-  say('extract', `the plan for ${request.objective}`);
+  report('extract', `the plan for ${request.objective}`);
   const roots = [...saturated.roots].map(([role, plan]) => ({ role, plan }));
   const searched = { base: program, space: saturated.space, roots };
   const measured = { program, profile: profile.value };
-  const extracted = await inTurns(extractPlan(searched, measured, given, request), request.signal);
+  const extracted = await runTimeSliced(
+    extractPlan(searched, measured, input, request),
+    request.signal,
+  );
   const document = documentOf(extracted, saturated, {
     source: request.source,
     seed: request.seed,
     run: original,
-    before: steps.length === 0 ? [] : [given, ...between.value],
+    before: steps.length === 0 ? [] : [input, ...intermediate.value],
   });
-  const again = loadProgram({ name: `${base.name}.plan.ir`, text: document.ir });
-  invariant(again.kind === 'ok', 'a plan is a program that loads');
-  const [problem] = planProblems(base, again.value.program);
+  const reloaded = loadProgram({ name: `${base.name}.plan.ir`, text: document.ir });
+  invariant(reloaded.kind === 'ok', 'the printed plan loads');
+  const [problem] = planProblems(base, reloaded.value.program);
   invariant(problem === undefined, problem ?? '');
   return ok({ document, saturated, reached: extracted.reached });
 }

@@ -1,4 +1,4 @@
-/** The habits of the project that a machine can hold: layers, sizes, banned words, dead files. */
+/** Enforces the design rules of ARCHITECTURE.md: layers, confined effects, and no dead code. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -30,7 +30,7 @@ const libraryLayers: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** The pipeline and the jobs receive rules and cost models as values. */
-const engine = Object.keys(libraryLayers).filter((part) => part.startsWith('src/'));
+const engine = Object.keys(libraryLayers).filter((subsystem) => subsystem.startsWith('src/'));
 const shipped = ['rules', 'cost-models'];
 
 const layers: Readonly<Record<string, readonly string[]>> = {
@@ -45,11 +45,8 @@ function inSrc(names: string): readonly string[] {
   return names.split(' ').map((name) => `src/${name}`);
 }
 
-/**
- * Where a package or an effect may be imported; what isn't named here may be imported anywhere. The
- * solver is the one asynchronous island below the command line: a thread and remembered replies.
- */
-const homes: Readonly<Record<string, readonly string[]>> = {
+/** The only files that may import these packages. Other packages may be imported anywhere. */
+const packageOwners: Readonly<Record<string, readonly string[]>> = {
   'z3-solver': ['src/smt/z3-thread.ts', 'src/smt/z3-worker.mjs'],
   highs: ['src/egraph/extract/'],
   commander: ['src/cli/'],
@@ -63,37 +60,37 @@ const homes: Readonly<Record<string, readonly string[]>> = {
   linkedom: ['src/cli/'],
   'node:child_process': [
     'src/cli/',
-    'src/api/',
-    'src/runtime/child.ts',
+    'src/api/verify-worker.ts',
+    'src/runtime/supervisor/child.ts',
     'src/measure/load-child.ts',
   ],
   'node:fs': [
     'src/cli/',
     'cost-models/',
-    'src/smt/reply-memo.ts',
+    'src/smt/reply-cache.ts',
     'src/measure/cgroups.ts',
     'src/measure/history-check.ts',
     'src/measure/load-process.ts',
-    'src/runtime/child.ts',
-    'src/runtime/deployment-folder.ts',
+    'src/runtime/supervisor/child.ts',
+    'src/runtime/supervisor/deployment-folder.ts',
     'src/runtime/log/disk.ts',
     'src/runtime/make-folder.ts',
-    'src/runtime/supervisor.ts',
+    'src/runtime/supervisor/supervisor.ts',
   ],
-  'node:fs/promises': ['src/cli/', 'src/smt/reply-memo.ts', 'src/smt/z3-worker.mjs'],
-  'node:net': ['src/runtime/sockets.ts'],
-  'node:os': ['src/cli/', 'src/smt/solver.ts', 'src/runtime/deployment-folder.ts'],
+  'node:fs/promises': ['src/cli/', 'src/smt/reply-cache.ts', 'src/smt/z3-worker.mjs'],
+  'node:net': ['src/runtime/transport/sockets.ts'],
+  'node:os': ['src/cli/', 'src/smt/solver.ts', 'src/runtime/supervisor/deployment-folder.ts'],
   'node:worker_threads': ['src/smt/z3-', 'src/cli/'],
 };
 
-/** Where the runtime and what measures it meet clock and process; the rest gets them as values. */
+/** The runtime files that use the clock and the process directly. The others receive them as values. */
 const runtimeEdge = [
   'src/runtime/node-process.ts',
-  'src/runtime/sockets.ts',
+  'src/runtime/transport/sockets.ts',
   'src/measure/load-process.ts',
 ];
 
-/** Uses of clock, randomness, language and process, and who may have them. */
+/** Sources of nondeterminism, and the files that may use each. */
 const banned: readonly { readonly use: string; readonly allowed: readonly string[] }[] = [
   { use: 'Math.random', allowed: [] },
   { use: '.localeCompare', allowed: [] },
@@ -104,36 +101,43 @@ const banned: readonly { readonly use: string; readonly allowed: readonly string
   { use: 'setInterval', allowed: ['src/cli/', 'bench/', ...runtimeEdge] },
   {
     use: 'process.exit',
-    allowed: ['src/cli/', 'src/runtime/node-process.ts', 'src/measure/load-process.ts'],
+    allowed: [
+      'src/cli/',
+      'src/api/verify-worker.ts',
+      'src/runtime/node-process.ts',
+      'src/measure/load-process.ts',
+    ],
   },
   { use: 'process.env', allowed: ['src/cli/', 'bench/', 'test/'] },
   {
     use: 'process.argv',
-    allowed: ['src/cli/', 'bench/', ...runtimeEdge],
+    allowed: ['src/cli/', 'src/api/verify-worker.ts', 'bench/', ...runtimeEdge],
   },
 ];
 
 const consoleUsers = ['src/cli/', 'bench/'];
 
-/** Started by name, not imported. */
+/** Entry points, which no other source file imports. */
 const entries = ['src/index.ts', 'src/egraph/index.ts', 'src/cli/main.ts'];
 
 const sources = ['src', 'rules', 'cost-models']
   .flatMap((folder) => filesUnder(folder, ['.ts', '.mjs']))
   .map(readFacts);
-const others = ['test', 'bench'].flatMap((folder) => filesUnder(folder, ['.ts'])).map(readFacts);
+const testsAndBenchmarks = ['test', 'bench']
+  .flatMap((folder) => filesUnder(folder, ['.ts']))
+  .map(readFacts);
 
 const isUnder = (path: string, prefixes: readonly string[]): boolean =>
   prefixes.some((prefix) => path.startsWith(prefix));
 
-function partOf(path: string): string {
+function subsystemOf(path: string): string {
   const [top = '', second = ''] = path.split('/');
   return top === 'src' ? `src/${second}` : top;
 }
 
-function layerFaults({ path, imports }: SourceFacts): readonly string[] {
-  const part = partOf(path);
-  const allowed = layers[part];
+function layerViolations({ path, imports }: SourceFacts): readonly string[] {
+  const subsystem = subsystemOf(path);
+  const allowed = layers[subsystem];
   if (allowed === undefined) return [`${path} is in no layer`];
   return imports
     .filter(
@@ -141,13 +145,13 @@ function layerFaults({ path, imports }: SourceFacts): readonly string[] {
         target.includes('/') &&
         isUnder(target, ['src/', 'rules/', 'cost-models/', 'test/', 'bench/']),
     )
-    .filter((target) => partOf(target) !== part && !allowed.includes(partOf(target)))
+    .filter((target) => subsystemOf(target) !== subsystem && !allowed.includes(subsystemOf(target)))
     .map((target) => `${path} imports ${target}`);
 }
 
 const ruleFolders = filesUnder('rules', ['/rule.ts']).map((path) => path.replace(/rule\.ts$/, ''));
 
-function ruleImportFaults({ path, imports }: SourceFacts): readonly string[] {
+function crossRuleImports({ path, imports }: SourceFacts): readonly string[] {
   if (!path.startsWith('rules/') || path === 'rules/index.ts') return [];
   const otherRules = ruleFolders.filter((folder) => !path.startsWith(folder));
   return imports
@@ -163,14 +167,14 @@ function packageOf(target: string): string {
     .join('/');
 }
 
-function homeFaults({ path, imports }: SourceFacts): readonly string[] {
+function ownershipViolations({ path, imports }: SourceFacts): readonly string[] {
   return imports
-    .filter((target) => homes[packageOf(target)] !== undefined)
-    .filter((target) => !isUnder(path, homes[packageOf(target)] ?? []))
+    .filter((target) => packageOwners[packageOf(target)] !== undefined)
+    .filter((target) => !isUnder(path, packageOwners[packageOf(target)] ?? []))
     .map((target) => `${path} imports ${target}`);
 }
 
-function usageFaults({ path, uses }: SourceFacts): readonly string[] {
+function bannedUses({ path, uses }: SourceFacts): readonly string[] {
   const faults = banned.filter(({ use, allowed }) => uses.includes(use) && !isUnder(path, allowed));
   const prints = uses.filter((use) => use.startsWith('console.') && !isUnder(path, consoleUsers));
   return [...faults.map(({ use }) => use), ...prints].map((use) => `${path} uses ${use}`);
@@ -180,6 +184,17 @@ function usageFaults({ path, uses }: SourceFacts): readonly string[] {
 function deadFiles(files: readonly SourceFacts[]): readonly string[] {
   const reached = new Set([...entries, ...files.flatMap((file) => reachedFrom(file))]);
   return files.map((file) => file.path).filter((path) => !reached.has(path));
+}
+
+function unusedExports(
+  files: readonly SourceFacts[],
+  users: readonly SourceFacts[],
+): readonly string[] {
+  const imported = new Set(users.flatMap((file) => file.importedNames));
+  return files
+    .filter((file) => !entries.includes(file.path) && !imported.has(`${file.path}#*`))
+    .flatMap((file) => file.exports)
+    .filter((name) => !imported.has(name));
 }
 
 function reachedFrom({ path, imports, started }: SourceFacts): readonly string[] {
@@ -193,45 +208,49 @@ function dependencies(kind: 'dependencies' | 'devDependencies'): readonly string
   return Object.keys(manifest[kind] ?? {});
 }
 
-const builtOn = ['src/', 'rules/', 'cost-models/', 'test/', 'bench/'];
+const projectFolders = ['src/', 'rules/', 'cost-models/', 'test/', 'bench/'];
 
 function packagesOf(files: readonly SourceFacts[]): ReadonlySet<string> {
   const targets = files
     .flatMap((file) => file.imports)
-    .filter((target) => !isUnder(target, builtOn));
+    .filter((target) => !isUnder(target, projectFolders));
   return new Set(targets.filter((target) => !target.startsWith('node:')).map(packageOf));
 }
 
-test('the checks below have seen the project', () => {
+test('the checks below cover the whole project', () => {
   expect(sources.length).toBeGreaterThanOrEqual(40);
-  expect(others.length).toBeGreaterThanOrEqual(10);
+  expect(testsAndBenchmarks.length).toBeGreaterThanOrEqual(10);
   expect(sources.flatMap((file) => file.imports).length).toBeGreaterThanOrEqual(100);
 });
 
 test('imports go down the layers only', () => {
-  expect(sources.flatMap(layerFaults)).toEqual([]);
+  expect(sources.flatMap(layerViolations)).toEqual([]);
 });
 
-test('packages and effects stay where they belong', () => {
-  expect(sources.flatMap(homeFaults)).toEqual([]);
+test('packages with effects are imported only by their owners', () => {
+  expect(sources.flatMap(ownershipViolations)).toEqual([]);
 });
 
-test('no clock, randomness, language or console below the command line', () => {
-  expect([...sources, ...others].flatMap(usageFaults)).toEqual([]);
+test('the library uses no clock, unseeded randomness, locale or console', () => {
+  expect([...sources, ...testsAndBenchmarks].flatMap(bannedUses)).toEqual([]);
 });
 
 test('every source file is used by another', () => {
   expect(deadFiles(sources)).toEqual([]);
 });
 
+test('every exported value is imported somewhere', () => {
+  expect(unusedExports(sources, [...sources, ...testsAndBenchmarks])).toEqual([]);
+});
+
 test('only the public entry points re-export', () => {
-  const faces = ['src/index.ts', 'src/egraph/index.ts'];
-  const barrels = sources.filter((file) => file.reexports && !faces.includes(file.path));
+  const publicEntries = ['src/index.ts', 'src/egraph/index.ts'];
+  const barrels = sources.filter((file) => file.reexports && !publicEntries.includes(file.path));
   expect(barrels.map((file) => file.path)).toEqual([]);
 });
 
 test('a rule imports no other rule, and shared code imports no rule', () => {
-  expect(sources.flatMap(ruleImportFaults)).toEqual([]);
+  expect(sources.flatMap(crossRuleImports)).toEqual([]);
 });
 
 test('every file in rules/shared serves at least two rules', () => {
@@ -253,29 +272,31 @@ test('packages are declared where they are used, and used where they are declare
   expect([...packagesOf(sources)].filter((name) => !runtime.includes(name))).toEqual([]);
   expect(runtime.filter((name) => !packagesOf(sources).has(name))).toEqual([]);
   const declared = [...runtime, ...dependencies('devDependencies')];
-  expect([...packagesOf(others)].filter((name) => !declared.includes(name))).toEqual([]);
+  expect([...packagesOf(testsAndBenchmarks)].filter((name) => !declared.includes(name))).toEqual(
+    [],
+  );
 });
 
-/** Words that no file may hold, put together here so that this file doesn't hold them. */
+/** Forbidden words. They are assembled from pieces, so that this file passes its own check. */
 const markers = [['TO', 'DO'].join(''), ['FIX', 'ME'].join(''), ['X', 'XX'].join('')];
 const machinePaths = [['', 'work', ''].join('/'), ['', 'home', ''].join('/')];
 
-function wordFaults(path: string, text: string): readonly string[] {
+function forbiddenWords(path: string, text: string): readonly string[] {
   const words = markers.filter((word) => new RegExp(`\\b${word}\\b`).test(text));
   const paths = machinePaths.filter((prefix) => text.includes(prefix));
   return [...words, ...paths].map((word) => `${path} contains ${word}`);
 }
 
-test('no unfinished work is marked, no path of one machine is named', () => {
+test('no file marks unfinished work or names a machine-specific path', () => {
   const folders = ['src', 'rules', 'cost-models', 'protocols', 'test', 'bench', 'docs', 'scripts'];
   const texts = ['.ts', '.mjs', '.md', '.ir', '.json', '.smt2', '.txt'];
   const files = [...folders.flatMap((folder) => filesUnder(folder, texts)), 'package.json'];
   expect(files.length).toBeGreaterThanOrEqual(50);
   const read = (path: string) => readFileSync(join(root, path), 'utf8');
-  expect(files.flatMap((path) => wordFaults(path, read(path)))).toEqual([]);
+  expect(files.flatMap((path) => forbiddenWords(path, read(path)))).toEqual([]);
 });
 
-test('each check finds the fault it is for', () => {
+test('each check detects a violation', () => {
   const bad = factsOf(
     'src/exec/bad.ts',
     `import { EGraph } from '../egraph/egraph.ts';
@@ -291,29 +312,30 @@ test('each check finds the fault it is for', () => {
      export const noise = (a: string) => [Math.random(), new Date(), a.localeCompare(text)];
      setTimeout(() => console.log(noise, again, hidden, later, worker), 5);`,
   );
-  expect(layerFaults(bad)).toEqual([
+  expect(layerViolations(bad)).toEqual([
     'src/exec/bad.ts imports src/egraph/egraph.ts',
     'src/exec/bad.ts imports src/rewrite/rule.ts',
   ]);
-  expect(homeFaults(bad)).toEqual([
+  expect(ownershipViolations(bad)).toEqual([
     'src/exec/bad.ts imports z3-solver/build/low-level',
     'src/exec/bad.ts imports node:fs',
     'src/exec/bad.ts imports highs',
     'src/exec/bad.ts imports z3-solver/package.json',
   ]);
-  expect(usageFaults(bad)).toEqual(
+  expect(bannedUses(bad)).toEqual(
     ['Math.random', '.localeCompare', 'new Date', 'setTimeout', 'console.log'].map(
       (use) => `src/exec/bad.ts uses ${use}`,
     ),
   );
+  expect(unusedExports([bad], [bad])).toEqual(['src/exec/bad.ts#noise']);
   expect(bad.reexports).toBe(true);
   const borrower = factsOf('rules/alias/rule.ts', "import { relay } from '../relay/rule.ts';");
-  expect(ruleImportFaults(borrower)).toEqual(['rules/alias/rule.ts imports rules/relay/rule.ts']);
+  expect(crossRuleImports(borrower)).toEqual(['rules/alias/rule.ts imports rules/relay/rule.ts']);
   expect([...packagesOf([bad])]).toEqual(['z3-solver', 'highs']);
-  expect(layerFaults(factsOf('src/new-folder/a.ts', ''))).toEqual([
+  expect(layerViolations(factsOf('src/new-folder/a.ts', ''))).toEqual([
     'src/new-folder/a.ts is in no layer',
   ]);
   const named = (path: string) => factsOf(path, '');
   expect(deadFiles([bad, named('src/exec/worker.mjs'), named('src/index.ts')])).toEqual([bad.path]);
-  expect(wordFaults('a.md', `see ${machinePaths[0]}x: ${markers[0]}`)).toHaveLength(2);
+  expect(forbiddenWords('a.md', `see ${machinePaths[0]}x: ${markers[0]}`)).toHaveLength(2);
 });

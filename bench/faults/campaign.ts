@@ -1,6 +1,7 @@
 /**
- * A deployment of the replicated store under one fault after the other, with clients that check every answer, until so
- * many commands have been acknowledged. Faults never exceed what the protocol survives for long: what is broken heals.
+ * A fault-injection campaign: runs the replicated store under a random sequence of faults, with
+ * clients that check every reply, until enough commands are acknowledged. Each fault heals before
+ * the next one starts.
  */
 import { readFileSync, rmSync } from 'node:fs';
 import { Prng } from '../../src/base/prng.ts';
@@ -15,7 +16,7 @@ export interface CampaignOptions {
   readonly commands: number;
   readonly secondsMax: number;
   readonly clients: number;
-  /** Faults whose name has this in it. */
+  /** Only faults whose name contains this text are injected. */
   readonly only: string;
   readonly onLine: (line: string) => void;
 }
@@ -26,119 +27,133 @@ export interface Campaign {
   readonly seconds: number;
   readonly acknowledged: number;
   readonly retried: number;
-  /** By kind. */
+  /** The number of injections of each fault. */
   readonly faults: Readonly<Record<string, number>>;
-  /** Everything that is wrong with the answers: lost, doubled, divergent, or a history that isn't linearizable. */
+  /**
+   * All safety violations: lost or repeated writes, divergent replies, or a history that is not
+   * linearizable.
+   */
   readonly wrong: readonly string[];
   readonly lost: number;
   readonly doubled: number;
-  /** Milliseconds from the death of the leader until every client was answered again. */
+  /** For each leader crash, the milliseconds until every client had a reply again. */
   readonly recoveryMs: readonly number[];
   readonly network: Readonly<Record<string, number>>;
   readonly residentMax: number;
   readonly restarts: number;
-  /** Processes that failed for good. */
+  /** The messages of processes that failed for good. */
   readonly failures: readonly string[];
 }
 
 interface Fault {
   readonly name: string;
-  readonly run: (made: FaultCluster, prng: Prng, found: Found) => Promise<void>;
+  readonly run: (cluster: FaultCluster, prng: Prng, findings: Findings) => Promise<void>;
 }
 
-interface Found {
+interface Findings {
   readonly recoveryMs: number[];
 }
 
-/** The proposer that takes in most. */
-function leaderOf(made: FaultCluster): string {
-  const proposers = made.nodes.filter(({ place }) => place.role === 'proposer');
-  const taken = proposers.map(({ status }) => status?.counters.received ?? 0);
-  return proposers[taken.indexOf(Math.max(...taken))]?.place.name ?? 'proposer:0';
+/** Guesses the leader: the proposer that has received the most messages. */
+function leaderOf(cluster: FaultCluster): string {
+  const proposers = cluster.nodes.filter(({ identity }) => identity.role === 'proposer');
+  const received = proposers.map(({ status }) => status?.counters.received ?? 0);
+  return proposers[received.indexOf(Math.max(...received))]?.identity.name ?? 'proposer:0';
 }
 
-const anyNode = (made: FaultCluster, prng: Prng): string => prng.pick(made.nodes).place.name;
+const anyNode = (cluster: FaultCluster, prng: Prng): string =>
+  prng.pick(cluster.nodes).identity.name;
 
-function side(made: FaultCluster, prng: Prng): readonly [readonly number[], readonly number[]] {
+function randomSplit(
+  cluster: FaultCluster,
+  prng: Prng,
+): readonly [readonly number[], readonly number[]] {
   const member = prng.below(2);
-  const small = made.indexes(`proposer:${member}`, `acceptor:${member}`, `replica:${member}`);
-  const rest = made.nodes.map(({ place }) => place.index).filter((at) => !small.includes(at));
-  return [small, [CLIENTS, ...rest]];
+  const minority = cluster.indexes(`proposer:${member}`, `acceptor:${member}`, `replica:${member}`);
+  const rest = cluster.nodes
+    .map(({ identity }) => identity.index)
+    .filter((at) => !minority.includes(at));
+  return [minority, [CLIENTS, ...rest]];
 }
 
-async function parted(made: FaultCluster, prng: Prng, how: 'both' | 'one-way'): Promise<void> {
-  const [small, large] = side(made, prng);
-  made.network.part(small, large, how);
+async function partitionBriefly(
+  cluster: FaultCluster,
+  prng: Prng,
+  how: 'both' | 'one-way',
+): Promise<void> {
+  const [minority, majority] = randomSplit(cluster, prng);
+  cluster.network.partition(minority, majority, how);
   await pause(prng.between(200, 1500));
-  made.network.heal();
+  cluster.network.heal();
 }
 
 const faults: readonly Fault[] = [
   {
     name: 'leader killed',
-    run: async (made, _, { recoveryMs }) => {
-      made.signal(leaderOf(made), 'SIGKILL');
-      recoveryMs.push(await made.progress());
+    run: async (cluster, _, { recoveryMs }) => {
+      cluster.signal(leaderOf(cluster), 'SIGKILL');
+      recoveryMs.push(await cluster.progress());
     },
   },
   {
     name: 'process killed',
-    run: async (made, prng) => made.signal(anyNode(made, prng), 'SIGKILL'),
+    run: async (cluster, prng) => cluster.signal(anyNode(cluster, prng), 'SIGKILL'),
   },
   {
     name: 'two processes killed',
-    run: async (made, prng) => {
-      for (const name of [anyNode(made, prng), anyNode(made, prng)]) made.signal(name, 'SIGKILL');
+    run: async (cluster, prng) => {
+      for (const name of [anyNode(cluster, prng), anyNode(cluster, prng)])
+        cluster.signal(name, 'SIGKILL');
     },
   },
   {
     name: 'all processes killed',
-    run: async (made) => {
-      for (const { place } of made.nodes) made.signal(place.name, 'SIGKILL');
+    run: async (cluster) => {
+      for (const { identity } of cluster.nodes) cluster.signal(identity.name, 'SIGKILL');
     },
   },
   {
     name: 'process stopped for a while',
-    run: async (made, prng) => {
-      const name = anyNode(made, prng);
-      made.signal(name, 'SIGSTOP');
+    run: async (cluster, prng) => {
+      const name = anyNode(cluster, prng);
+      cluster.signal(name, 'SIGSTOP');
       await pause(prng.between(100, 1500));
-      made.signal(name, 'SIGCONT');
+      cluster.signal(name, 'SIGCONT');
     },
   },
-  { name: 'partition', run: (made, prng) => parted(made, prng, 'both') },
-  { name: 'one-way partition', run: (made, prng) => parted(made, prng, 'one-way') },
+  { name: 'partition', run: (cluster, prng) => partitionBriefly(cluster, prng, 'both') },
+  { name: 'one-way partition', run: (cluster, prng) => partitionBriefly(cluster, prng, 'one-way') },
   {
     name: 'flapping partition',
-    run: async (made, prng) => {
-      const [small, large] = side(made, prng);
+    run: async (cluster, prng) => {
+      const [minority, majority] = randomSplit(cluster, prng);
       for (let flap = 0; flap < 6; flap++) {
-        made.network.part(small, large, flap % 2 === 0 ? 'both' : 'one-way');
+        cluster.network.partition(minority, majority, flap % 2 === 0 ? 'both' : 'one-way');
         await pause(prng.between(20, 120));
-        made.network.heal();
+        cluster.network.heal();
         await pause(prng.between(20, 120));
       }
     },
   },
   {
     name: 'connections broken',
-    run: async (made, prng) => {
-      made.network.break(prng.pick(made.nodes).place.index);
-      made.network.break(CLIENTS);
+    run: async (cluster, prng) => {
+      cluster.network.break(prng.pick(cluster.nodes).identity.index);
+      cluster.network.break(CLIENTS);
     },
   },
   {
     name: 'loss, repetition and delay',
-    run: async (made, prng) => {
+    run: async (cluster, prng) => {
       const loss = prng.below(20) / 100;
-      made.network.disturb({ loss, duplication: 0.1, delayMs: 0, delayMaxMs: prng.below(15) });
+      cluster.network.disturb({ loss, duplication: 0.1, delayMs: 0, delayMaxMs: prng.below(15) });
       await pause(prng.between(500, 2000));
-      made.network.disturb({});
+      cluster.network.disturb({});
     },
   },
   {
     name: 'process told to stop',
-    run: async (made, prng) => made.signal(anyNode(made, prng), 'SIGTERM'),
+    run: async (cluster, prng) => cluster.signal(anyNode(cluster, prng), 'SIGTERM'),
   },
 ];
 
@@ -148,7 +163,7 @@ export async function campaign(options: CampaignOptions): Promise<Campaign> {
   if (loaded.kind === 'err') throw new Error(`${file}: ${loaded.error[0]?.message}`);
   const { program } = loaded.value;
   const compiled = compileSources();
-  const made = new FaultCluster({
+  const cluster = new FaultCluster({
     program,
     entry: compiledPath('src/runtime/node-process.ts', compiled),
     seed,
@@ -163,35 +178,39 @@ export async function campaign(options: CampaignOptions): Promise<Campaign> {
   const began = performance.now();
   const seconds = (): number => (performance.now() - began) / 1000;
   try {
-    await made.start();
-    await made.progress();
-    while (made.audit.acknowledged < commands && seconds() < secondsMax) {
+    await cluster.start();
+    await cluster.progress();
+    while (cluster.audit.acknowledged < commands && seconds() < secondsMax) {
       const fault = prng.pick(faults.filter(({ name }) => name.includes(options.only)));
       counts[fault.name] = (counts[fault.name] ?? 0) + 1;
       const step = async (): Promise<void> => {
-        await fault.run(made, prng, { recoveryMs });
-        await made.until(() => made.isWhole);
-        await made.progress();
+        await fault.run(cluster, prng, { recoveryMs });
+        await cluster.until(() => cluster.isHealthy);
+        await cluster.progress();
       };
-      // A process that gave up for good is a finding; nothing would go on after two of them.
+      // Stop when a process fails for good. That is a finding, and a second one could block the
+      // step forever.
       let isOver = false;
       const ended = step().finally(() => {
         isOver = true;
       });
-      await Promise.race([ended, made.until(() => isOver || made.supervisor.failures.length > 0)]);
-      if (made.supervisor.failures.length > 0) break;
+      await Promise.race([
+        ended,
+        cluster.until(() => isOver || cluster.supervisor.failures.length > 0),
+      ]);
+      if (cluster.supervisor.failures.length > 0) break;
       await pause(prng.between(0, 1500));
-      const resident = made.nodes.map(({ status }) => status?.residentBytes ?? 0);
+      const resident = cluster.nodes.map(({ status }) => status?.residentBytes ?? 0);
       residentMax = Math.max(residentMax, ...resident);
-      const { acknowledged, lost, doubled } = made.audit;
+      const { acknowledged, lost, doubled } = cluster.audit;
       onLine(
         `${seconds().toFixed(0).padStart(5)} s  ${String(acknowledged).padStart(8)} acknowledged, ${lost.length} lost, ${doubled.length} doubled   ${fault.name}`,
       );
     }
-    const failures = made.supervisor.failures.map(({ message }) => message);
-    const restarts = made.nodes.reduce((sum, each) => sum + each.restarts, 0);
-    const wrong = failures.length > 0 ? made.verdict() : await made.finish();
-    const { acknowledged, retried, lost, doubled } = made.audit;
+    const failures = cluster.supervisor.failures.map(({ message }) => message);
+    const restarts = cluster.nodes.reduce((sum, each) => sum + each.restarts, 0);
+    const wrong = failures.length > 0 ? cluster.violations() : await cluster.finish();
+    const { acknowledged, retried, lost, doubled } = cluster.audit;
     return {
       file,
       seed,
@@ -203,13 +222,13 @@ export async function campaign(options: CampaignOptions): Promise<Campaign> {
       lost: lost.length,
       doubled: doubled.length,
       recoveryMs,
-      network: { ...made.network.counts },
+      network: { ...cluster.network.counts },
       residentMax,
       restarts,
       failures,
     };
   } finally {
-    made.remove();
+    cluster.remove();
     rmSync(compiled, { recursive: true, force: true });
   }
 }

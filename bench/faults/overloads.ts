@@ -1,10 +1,13 @@
-/** What is left of the throughput when many times as many requests come as can be answered: of voting and of Paxos. */
+/**
+ * Measures the goodput of voting and Paxos when the offered load is a multiple of their peak
+ * throughput.
+ */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Fact } from '../../src/exec/value.ts';
-import { defaultDeploymentOptions } from '../../src/runtime/deployment-options.ts';
-import { Supervisor } from '../../src/runtime/supervisor.ts';
+import { defaultDeploymentOptions } from '../../src/runtime/supervisor/deployment-options.ts';
+import { Supervisor } from '../../src/runtime/supervisor/supervisor.ts';
 import { loadProgram } from '../../src/syntax/load.ts';
 import { type Overload, overload } from '../../test/runtime/faults/overload.ts';
 import { compiledPath, compileSources } from '../../test/support/compiled.ts';
@@ -51,7 +54,7 @@ export async function overloads(factor: number): Promise<readonly (Overload & { 
         const problem = await supervisor.start();
         if (problem !== null) throw new Error(problem.message);
         const windows = { peakMs: 3000, overloadMs: 8000 };
-        const measured = { supervisor, channel, members: 1, fact, factor, clients, ...windows };
+        const measured = { supervisor, channel, fact, factor, clients, ...windows };
         results.push({ file, ...(await overload(measured)) });
       } finally {
         await supervisor.stop();

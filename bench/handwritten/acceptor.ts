@@ -1,10 +1,10 @@
-/** An acceptor: promises and votes, each on disk before it is told. */
+/** The Paxos acceptor. It writes each promise and vote to disk before it replies. */
 import type { Fact } from '../../src/exec/value.ts';
 import type { Effects } from './effects.ts';
 import { as, type Ballot, type Command, isAbove } from './messages.ts';
 import type { Role } from './role.ts';
 
-/** Kinds of records on disk, in the order of the program's durable relations. */
+/** Indexes of the record kinds on disk, in the order of the program's durable relations. */
 const PROMISED = 0;
 const LOG = 1;
 const CUTS = 2;
@@ -19,7 +19,7 @@ export class Acceptor implements Role {
   readonly #me: number;
   readonly #effects: Effects;
   #top: Ballot | null = null;
-  /** By slot, from the floor on. */
+  /** The votes by slot, from `#floor` on. */
   readonly #log = new Map<number, Vote>();
   #floor = 0;
 

@@ -1,7 +1,7 @@
-/** What the code of a role does while it handles a batch of inputs: messages, and changes of what is on disk. */
+/** Collects the messages and disk changes that a role produces during one batch of inputs. */
 import type { Outgoing } from '../../src/exec/node-state.ts';
 import type { Fact } from '../../src/exec/value.ts';
-import type { TickOutcome } from '../../src/runtime/machine.ts';
+import type { TickOutcome } from '../../src/runtime/node/evaluator.ts';
 
 export class Effects {
   readonly #durable: number;
@@ -9,19 +9,19 @@ export class Effects {
   #afterFlush: Outgoing[] = [];
   #changes: { added: Fact[]; removed: Fact[] }[] | null = null;
 
-  /** `durable`: kinds of records that the role keeps on disk. */
+  /** `durable` is the number of record kinds that the role keeps on disk. */
   constructor(durable: number) {
     this.#durable = durable;
-    // A process that has something to keep writes in its first batch, if only that it was there.
+    // A durable process always writes in its first batch, so that a restart can be recognized.
     if (durable > 0) this.#changes = this.#noChanges();
   }
 
-  /** Leaves when what earlier batches wrote is on disk. */
+  /** Sends a message once the writes of earlier batches are on disk. */
   send(channel: string, destination: number, fact: Fact): void {
     this.#now.push({ channel, destination, fact, clause: channel });
   }
 
-  /** Leaves when what this batch writes is on disk too. */
+  /** Sends a message once the writes of this batch are on disk too. */
   sendAfterFlush(channel: string, destination: number, fact: Fact): void {
     this.#afterFlush.push({ channel, destination, fact, clause: channel });
   }
@@ -34,7 +34,7 @@ export class Effects {
     this.#changesOf(kind)?.removed.push(fact);
   }
 
-  /** All since the last call, as the runtime wants it. */
+  /** Returns and resets the collected effects, in the runtime's format. */
   take(): readonly TickOutcome[] {
     const ticks: TickOutcome[] = [{ outbox: this.#now, changes: this.#changes }];
     if (this.#afterFlush.length > 0) ticks.push({ outbox: this.#afterFlush, changes: null });

@@ -1,9 +1,9 @@
-/** Ballots of a proposer: who leads, standing for election, and the logs that acceptors promise with. */
+/** Phase 1 of Paxos at a proposer: failure detection, ballots, and merging the acceptors' logs. */
 import type { Fact } from '../../src/exec/value.ts';
 import type { Effects } from './effects.ts';
 import { type Ballot, type Command, type Group, isAbove, type Messages } from './messages.ts';
 
-/** The kind of record on disk: numbers of ballots that were used. */
+/** The index of the record kind on disk that holds the last ballot number used. */
 const USED = 0;
 
 interface Entry {
@@ -21,15 +21,15 @@ export class Election {
   readonly #me: number;
   readonly #group: Group;
   readonly #effects: Effects;
-  /** The highest ballot that was seen. */
+  /** The highest ballot seen so far. */
   highest: Ballot | null = null;
-  /** Of the last ballot that this proposer stood with. */
+  /** The number of this proposer's last ballot. */
   number = 0;
   #isCandidate = false;
   #isReconciled = false;
-  #hasHeard = false;
+  #sawHeartbeat = false;
   #wasQuiet = false;
-  /** By acceptor, for the ballot. */
+  /** The promises for the current ballot, by acceptor. */
   readonly #promises = new Map<number, Promised>();
   readonly #logs = new Map<number, Map<number, Entry>>();
 
@@ -63,7 +63,7 @@ export class Election {
   }
 
   onHeartbeat(proposer: number, number: number): void {
-    this.#hasHeard = true;
+    this.#sawHeartbeat = true;
     this.see(number, proposer);
   }
 
@@ -75,15 +75,15 @@ export class Election {
     for (let a = 0; a < this.#group.acceptors; a++) this.#effects.send('uphold', a, fact);
   }
 
-  /** Stands when there was no sign of a leader at two checks in a row. */
+  /** Starts an election if two consecutive checks saw no heartbeat. */
   onCheck(isLeading: boolean): void {
-    const isExpired = !isLeading && !this.#hasHeard && this.#wasQuiet;
-    this.#wasQuiet = !this.#hasHeard;
-    this.#hasHeard = false;
+    const isExpired = !isLeading && !this.#sawHeartbeat && this.#wasQuiet;
+    this.#wasQuiet = !this.#sawHeartbeat;
+    this.#sawHeartbeat = false;
     if (!isExpired) return;
     if (!this.#isCandidate || this.isBeaten) this.#renew();
     const fact = [this.#me, this.number];
-    // The number is on disk before anybody hears of it.
+    // The ballot number must be on disk before any acceptor receives it.
     for (let a = 0; a < this.#group.acceptors; a++) this.#effects.sendAfterFlush('p1a', a, fact);
   }
 
@@ -100,7 +100,10 @@ export class Election {
     log.set(slot, { command, number: xn, proposer: xi });
   }
 
-  /** What to propose again, from the slot `base` on; null unless this makes the proposer the leader. */
+  /**
+   * Returns the commands to propose again, from slot `base` on. Null unless this call completes the
+   * election.
+   */
   reconciled(): { readonly base: number; readonly commands: readonly Command[] } | null {
     if (this.#isReconciled || this.isBeaten || this.#complete() <= this.#group.f) return null;
     this.#isReconciled = true;
@@ -117,14 +120,14 @@ export class Election {
     return { base, commands };
   }
 
-  /** By slot: what was voted for in the highest ballot. */
+  /** Returns, by slot, the vote with the highest ballot. */
   #bestFrom(base: number): ReadonlyMap<number, Entry> {
     const best = new Map<number, Entry>();
     for (const log of this.#logs.values()) {
       for (const [slot, entry] of log) {
-        const there = best.get(slot);
+        const existing = best.get(slot);
         if (slot < base) continue;
-        if (there === undefined || isAbove(entry.number, entry.proposer, there)) {
+        if (existing === undefined || isAbove(entry.number, entry.proposer, existing)) {
           best.set(slot, entry);
         }
       }
@@ -132,7 +135,7 @@ export class Election {
     return best;
   }
 
-  /** Acceptors whose logs arrived whole. */
+  /** Counts the acceptors whose logs have arrived completely. */
   #complete(): number {
     let count = 0;
     for (const [acceptor, { entries, floor }] of this.#promises) {

@@ -1,5 +1,5 @@
-/** The process of a node that runs the hand-written code; everything else is the runtime's. */
-import { runInstead } from '../../src/runtime/node-process.ts';
+/** The entry point of a process that runs the hand-written roles on the normal runtime. */
+import { overrideEvaluator } from '../../src/runtime/node-process.ts';
 import { handwritten } from './process.ts';
 
-runInstead(handwritten);
+overrideEvaluator(handwritten);

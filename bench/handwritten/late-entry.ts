@@ -1,4 +1,7 @@
-/** As `entry.ts`, and the engine collects garbage when it likes, so that the runtime's setting can't be what slows the code by hand. */
+/**
+ * Like entry.ts, but with V8's default heap growth, so that the runtime's garbage collector setting
+ * cannot be what slows the baseline.
+ */
 import { setFlagsFromString } from 'node:v8';
 import './entry.ts';
 

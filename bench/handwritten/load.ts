@@ -1,15 +1,15 @@
-/** Closed-loop clients of the replicated store: half puts, half gets, of 100 keys. */
+/** Closed-loop clients of the replicated store. They issue 50% puts and 50% gets on 100 keys. */
 import { Prng } from '../../src/base/prng.ts';
 import { ClientConnection } from '../../src/client/connection.ts';
 import { defaultRuntimeLimits } from '../../src/runtime/limits.ts';
-import { dialAddress, systemClock } from '../../src/runtime/sockets.ts';
-import type { Supervisor } from '../../src/runtime/supervisor.ts';
+import type { Supervisor } from '../../src/runtime/supervisor/supervisor.ts';
+import { dialAddress, systemClock } from '../../src/runtime/transport/sockets.ts';
 
 const keys = 100;
-/** A client that waits longer asks again. */
+/** The time after which a client retries an unanswered command. */
 const retryMs = 500;
 
-interface Open {
+interface PendingCommand {
   readonly id: number;
   readonly isPut: boolean;
   readonly key: number;
@@ -22,12 +22,12 @@ export class StoreLoad {
   readonly #connection: ClientConnection;
   readonly #prng = Prng.fromSeed(1);
   readonly #clients: number;
-  /** By client. */
-  readonly #open = new Map<number, Open>();
-  /** The proposer that is asked. */
+  /** The outstanding command of each client. */
+  readonly #open = new Map<number, PendingCommand>();
+  /** The proposer that receives the commands. */
   #leader = 0;
   #issued = 0;
-  /** So many commands are issued before the clients pause. */
+  /** The total number of commands after which the clients pause. */
   #last = 0;
 
   private constructor(supervisor: Supervisor, clients: number) {
@@ -57,7 +57,7 @@ export class StoreLoad {
     return load;
   }
 
-  /** Issues so many commands, and waits for their answers. */
+  /** Issues this many commands and waits for their answers. */
   async run(commands: number): Promise<void> {
     this.#last += commands;
     for (let client = 0; client < this.#clients; client++) this.#issue(client);
@@ -100,14 +100,17 @@ export class StoreLoad {
     this.#issue(client);
   }
 
-  /** Who sends most. Another proposer would pass each command on, which takes time and makes other batches. */
+  /**
+   * Takes the proposer that has sent the most messages as the leader. Any other would relay each
+   * command, which adds time and changes the batches.
+   */
   #findLeader(): void {
-    const proposers = this.#supervisor.nodes.filter(({ place }) => place.role === 'proposer');
+    const proposers = this.#supervisor.nodes.filter(({ identity }) => identity.role === 'proposer');
     const sent = proposers.map(({ status }) => status?.counters.sent ?? 0);
     this.#leader = sent.indexOf(Math.max(...sent));
   }
 
-  /** Before a leader is elected, nobody answers. */
+  /** Retries overdue commands. Those sent before the first election get no answer. */
   #retry(): void {
     const now = systemClock.now();
     for (const [client, open] of this.#open) {

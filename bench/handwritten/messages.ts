@@ -1,7 +1,9 @@
-/** The messages of the hand-written Paxos, as tuples of the columns of `protocols/paxos.ir`'s channels. */
+/**
+ * The messages of the hand-written Paxos, as tuples that match the channels of protocols/paxos.ir.
+ */
 import type { Fact } from '../../src/exec/value.ts';
 
-/** Client, id, key, value: a get has the value "", a no-op the id -1. */
+/** A store command. A get has the empty string as its value, and a no-op has the id -1. */
 export type Command = readonly [client: number, id: number, key: number, value: string];
 
 export interface Messages {
@@ -58,7 +60,7 @@ export interface Messages {
   ];
 }
 
-/** The codec has checked the columns, so the fact is a message of its channel. */
+/** Casts a fact to its channel's message type. The codec has already checked the columns. */
 export function as<C extends keyof Messages>(_channel: C, fact: Fact): Messages[C] {
   return fact as unknown as Messages[C];
 }
@@ -72,7 +74,7 @@ export function isAbove(number: number, proposer: number, ballot: Ballot): boole
   return number > ballot.number || (number === ballot.number && proposer > ballot.proposer);
 }
 
-/** Members of each role, and how many may fail. */
+/** The size of each role, and the number `f` of failures to tolerate. */
 export interface Group {
   readonly f: number;
   readonly proposers: number;

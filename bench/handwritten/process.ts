@@ -1,9 +1,14 @@
-/** The hand-written roles behind the interface that the runtime knows compiled ones by. */
+/** Adapts the hand-written roles to the interface through which the runtime runs compiled roles. */
 import { invariant } from '../../src/base/assert.ts';
 import type { NodeCode } from '../../src/exec/node-code.ts';
 import type { NodeInput } from '../../src/exec/node-state.ts';
 import type { Fact } from '../../src/exec/value.ts';
-import type { Armed, MakeReactive, Reaction, Reactive } from '../../src/runtime/machine.ts';
+import type {
+  ArmedFact,
+  BatchEvaluator,
+  BatchOutcome,
+  EvaluatorFactory,
+} from '../../src/runtime/node/evaluator.ts';
 import { Acceptor } from './acceptor.ts';
 import { Effects } from './effects.ts';
 import type { Group } from './messages.ts';
@@ -13,7 +18,7 @@ import type { Role } from './role.ts';
 
 const durableKinds: Readonly<Record<string, number>> = { proposer: 1, acceptor: 3, replica: 3 };
 
-export class HandwrittenProcess implements Reactive {
+class HandwrittenProcess implements BatchEvaluator {
   readonly #effects: Effects;
   readonly #role: Role;
 
@@ -27,7 +32,7 @@ export class HandwrittenProcess implements Reactive {
     this.#role = roleOf(role, me, group, this.#effects, recovered);
   }
 
-  react(inputs: readonly NodeInput[]): Reaction {
+  evaluate(inputs: readonly NodeInput[]): BatchOutcome {
     const role = this.#role;
     for (const input of inputs) {
       if (input.kind === 'message') role.onMessage(input.channel, input.fact);
@@ -37,11 +42,11 @@ export class HandwrittenProcess implements Reactive {
     return { ticks: this.#effects.take(), fault: null };
   }
 
-  onDisk(): readonly (readonly Fact[])[] {
+  durableFacts(): readonly (readonly Fact[])[] {
     return this.#role.onDisk();
   }
 
-  newlyArmed(): readonly Armed[] {
+  newlyArmed(): readonly ArmedFact[] {
     return [];
   }
 
@@ -50,12 +55,12 @@ export class HandwrittenProcess implements Reactive {
   }
 }
 
-export const handwritten: MakeReactive = (code, me, recovered) =>
+export const handwritten: EvaluatorFactory = (code, me, recovered) =>
   new HandwrittenProcess(code.role, me, groupOf(code, me), recovered);
 
 function groupOf(code: NodeCode, me: number): Group {
   const members = (role: string): number =>
-    code.rigid(me).find(({ slot }) => code.names[slot] === role)?.facts.size ?? 0;
+    code.staticFacts(me).find(({ slot }) => code.names[slot] === role)?.facts.size ?? 0;
   const acceptors = members('acceptor');
   const [proposers, replicas] = [members('proposer'), members('replica')];
   return { f: (acceptors - 1) / 2, proposers, acceptors, replicas };

@@ -1,18 +1,21 @@
-/** A proposer: stands for election, and as the leader numbers commands, counts votes and tells replicas what is decided. */
+/**
+ * The Paxos proposer. As leader, it assigns slots to commands, counts votes, and sends decisions to
+ * the replicas.
+ */
 import type { Fact } from '../../src/exec/value.ts';
 import type { Effects } from './effects.ts';
 import { Election } from './election.ts';
 import { as, type Command, type Group } from './messages.ts';
 import type { Role } from './role.ts';
 
-/** A slot that some replica may not have on disk. */
+/** The state of a slot that has not been pruned yet. */
 interface Instance {
   readonly command: Command;
-  /** Bit by acceptor: who voted for it in the ballot. */
+  /** A bit set of the acceptors that voted for it in the current ballot. */
   voters: number;
   votes: number;
   isDecided: boolean;
-  /** It was there when commands were sent again last. */
+  /** Whether it already existed at the last `resend` timer. */
   isOld: boolean;
 }
 
@@ -24,7 +27,10 @@ export class Proposer implements Role {
   #isLeading = false;
   #nextSlot = 0;
   readonly #instances = new Map<number, Instance>();
-  /** Below these, replicas have applied everything, and have it on disk. */
+  /**
+   * Watermarks from the replicas: no slot below `#trimmed` is resent, and none below `#pruned` is
+   * kept.
+   */
   #trimmed = 0;
   #pruned = 0;
 
@@ -67,11 +73,11 @@ export class Proposer implements Role {
         break;
       case 'heartbeat':
         this.#election.onHeartbeat(...as('heartbeat', fact));
-        this.#yield();
+        this.#stepDown();
         break;
       case 'p1b':
         this.#election.onP1b(as('p1b', fact));
-        this.#yield();
+        this.#stepDown();
         this.#takeOver();
         break;
       case 'p1bLog':
@@ -131,7 +137,7 @@ export class Proposer implements Role {
     const [acceptor, , slot, proposer, number, topProposer, topNumber] = as('p2b', fact);
     if (topNumber !== number || topProposer !== proposer) {
       this.#election.see(topNumber, topProposer);
-      this.#yield();
+      this.#stepDown();
       return;
     }
     if (!this.#isLeading || number !== this.#election.number) return;
@@ -160,7 +166,7 @@ export class Proposer implements Role {
     if (slot < this.#pruned) this.#effects.send('gone', replica, [this.#pruned]);
   }
 
-  /** Proposes what has been under way for a while again, and tells what was decided meanwhile. */
+  /** Resends the proposal or decision of each slot that is older than one timer period. */
   #onResend(): void {
     for (const [slot, instance] of this.#instances) {
       if (slot < this.#trimmed) continue;
@@ -170,8 +176,10 @@ export class Proposer implements Role {
     }
   }
 
-  /** Another one has a higher ballot. What is decided is kept for replicas that ask. */
-  #yield(): void {
+  /**
+   * Steps down if another proposer has a higher ballot. Decisions are kept for lagging replicas.
+   */
+  #stepDown(): void {
     if (!this.#isLeading || !this.#election.isBeaten) return;
     this.#isLeading = false;
     for (const [slot, { isDecided }] of this.#instances) {
@@ -179,7 +187,10 @@ export class Proposer implements Role {
     }
   }
 
-  /** Leads, once enough logs are there, and proposes again all that may have been chosen. */
+  /**
+   * Becomes leader once a quorum of logs has arrived, and proposes again all that may have been
+   * chosen.
+   */
   #takeOver(): void {
     if (this.#isLeading) return;
     const log = this.#election.reconciled();

@@ -1,4 +1,7 @@
-/** A replica: executes decided commands in order, answers clients, and tells how far it has come. */
+/**
+ * The Paxos replica. It executes decided commands in order, answers clients and reports its
+ * progress.
+ */
 import type { Fact } from '../../src/exec/value.ts';
 import type { Effects } from './effects.ts';
 import { as, type Command, type Group } from './messages.ts';
@@ -12,11 +15,11 @@ export class Replica implements Role {
   readonly #effects: Effects;
   readonly #store: Store;
   readonly #transfer = new Transfer();
-  /** By slot, from the next one on. */
+  /** The decided commands that wait for an earlier slot, by slot. */
   readonly #learned = new Map<number, Command>();
-  /** The next slot as it was when the batch began: all of it that may be reported. */
+  /** The next slot at the start of this batch. Only progress up to here may be reported. */
   #reportable: number;
-  /** By replica: it has everything below on disk. */
+  /** By replica: the slot below which it has everything on disk. */
   readonly #marks = new Map<number, number>();
 
   constructor(
@@ -99,7 +102,7 @@ export class Replica implements Role {
     if (answer !== null) this.#effects.send('answer', command[0], answer);
   }
 
-  /** The highest slot that f + 1 replicas have reached. */
+  /** Returns the highest slot that f + 1 replicas have reached, or null if fewer have reported. */
   #safe(): number | null {
     const slots = [...this.#marks.values()].sort((a, b) => b - a);
     return slots[this.#group.f] ?? null;

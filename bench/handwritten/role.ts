@@ -1,11 +1,11 @@
-/** What the code of each role offers to the process that it runs in. */
+/** The interface of a hand-written role. */
 import type { Fact } from '../../src/exec/value.ts';
 
 export interface Role {
   readonly onMessage: (channel: string, fact: Fact) => void;
   readonly onTimer: (timer: string) => void;
-  /** After the last input of a batch. */
+  /** Called after the last input of a batch. */
   readonly endBatch: () => void;
-  /** By kind of record: all that is on disk. */
+  /** Returns the durable state, by record kind. */
   readonly onDisk: () => readonly (readonly Fact[])[];
 }

@@ -1,11 +1,13 @@
-/** The key-value machine with the last answer of each client; what changed in a batch goes to disk at its end. */
+/**
+ * The key-value state machine, with each client's last answer for deduplication. The changes of a
+ * batch are written to disk at its end.
+ */
 import { defined } from '../../src/base/assert.ts';
 import type { Fact } from '../../src/exec/value.ts';
 import type { Effects } from './effects.ts';
 import type { Command } from './messages.ts';
-import type { Snapshot } from './transfer.ts';
 
-/** Kinds of records on disk, in the order of the program's durable relations. */
+/** Indexes of the record kinds on disk, in the order of the program's durable relations. */
 const NEXT = 0;
 const CELL = 1;
 const SESSION = 2;
@@ -20,7 +22,7 @@ export class Store {
   next = 0;
   readonly cells: Map<number, string> = new Map();
   readonly sessions: Map<number, Session> = new Map();
-  /** What is on disk of what changed in this batch; null: nothing. */
+  /** The on-disk values of what this batch has changed. Null means that there is none. */
   #nextBefore: number | null;
   readonly #cellsBefore = new Map<number, string | null>();
   readonly #sessionsBefore = new Map<number, Session | null>();
@@ -39,7 +41,10 @@ export class Store {
     this.#nextBefore = this.next;
   }
 
-  /** The next command; its answer, unless it is a no-op or older than the client's last one. */
+  /**
+   * Executes the next command and returns its answer. Null for a no-op or a command older than the
+   * client's last.
+   */
   execute([client, id, key, value]: Command): readonly [id: number, value: string] | null {
     this.next += 1;
     if (id < 0) return null;
@@ -76,7 +81,7 @@ export class Store {
     this.next = slot;
   }
 
-  /** Tells the disk what changed since the last call. */
+  /** Records the disk changes since the last call. */
   write(): void {
     if (this.next === this.#nextBefore) return;
     const effects = this.#effects;
@@ -103,4 +108,10 @@ export class Store {
       Array.from(this.sessions, ([client, { id, value }]) => [client, id, value]),
     ];
   }
+}
+
+export interface Snapshot {
+  readonly slot: number;
+  readonly cells: ReadonlyMap<number, string>;
+  readonly sessions: ReadonlyMap<number, Session>;
 }

@@ -1,13 +1,10 @@
-/** Snapshots of other replicas while they arrive: a count of facts, and that many facts, in any order. */
+/**
+ * Reassembles snapshots from other replicas. A header with counts and the entries arrive in any
+ * order.
+ */
 import type { Fact } from '../../src/exec/value.ts';
 import { as } from './messages.ts';
-import type { Session } from './store.ts';
-
-export interface Snapshot {
-  readonly slot: number;
-  readonly cells: ReadonlyMap<number, string>;
-  readonly sessions: ReadonlyMap<number, Session>;
-}
+import type { Session, Snapshot } from './store.ts';
 
 interface Offer {
   readonly slot: number;
@@ -18,10 +15,10 @@ interface Offer {
 }
 
 export class Transfer {
-  /** By replica and slot. */
+  /** The snapshots being received, by replica and slot. */
   readonly #offers = new Map<string, Offer>();
 
-  /** False when the message is none of a transfer. */
+  /** Handles a snapshot message. Returns false for any other channel. */
   onMessage(channel: string, fact: Fact): boolean {
     switch (channel) {
       case 'snapshot': {
@@ -46,12 +43,14 @@ export class Transfer {
     }
   }
 
-  /** A snapshot that arrived whole and is ahead of `next`; what isn't ahead is forgotten. */
+  /**
+   * Returns the newest complete snapshot beyond slot `next`, or null, and discards obsolete ones.
+   */
   take(next: number): Snapshot | null {
     let best: Offer | null = null;
     for (const [key, offer] of this.#offers) {
       if (offer.slot <= next) this.#offers.delete(key);
-      else if (isWhole(offer) && (best === null || offer.slot > best.slot)) best = offer;
+      else if (isComplete(offer) && (best === null || offer.slot > best.slot)) best = offer;
     }
     return best;
   }
@@ -60,18 +59,18 @@ export class Transfer {
     const key = `${replica}:${slot}`;
     const found = this.#offers.get(key);
     if (found !== undefined) return found;
-    const made: Offer = {
+    const offer: Offer = {
       slot,
       cellCount: null,
       sessionCount: null,
       cells: new Map(),
       sessions: new Map(),
     };
-    this.#offers.set(key, made);
-    return made;
+    this.#offers.set(key, offer);
+    return offer;
   }
 }
 
-function isWhole({ cellCount, sessionCount, cells, sessions }: Offer): boolean {
+function isComplete({ cellCount, sessionCount, cells, sessions }: Offer): boolean {
   return cells.size === cellCount && sessions.size === sessionCount;
 }

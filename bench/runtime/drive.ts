@@ -1,11 +1,17 @@
-/** The driver: bytes that were made beforehand, sent over one socket, and answers that are counted and not looked at. */
+/**
+ * The load driver. It sends precomputed bytes over one socket, and counts replies without decoding
+ * them.
+ */
 import { connect, type Socket } from 'node:net';
 import type { Program } from '../../src/ir/program.ts';
 import { ByteWriter } from '../../src/wire/byte-writer.ts';
-import { CHANNEL_0, PROTOCOL, TAG, writeText } from '../../src/wire/handshake.ts';
+import { CHANNEL_0, PROTOCOL_VERSION, TAG, writeJsonFrame } from '../../src/wire/handshake.ts';
 import { SINK_BYTE } from './serve.ts';
 
-/** `echo`: 1024 messages are open at a time. `sink`: as many as the socket takes. */
+/**
+ * `echo` keeps 1024 requests in flight. `sink` sends as fast as the socket accepts, and gets no
+ * replies.
+ */
 export type Traffic = 'echo' | 'sink';
 
 export type Shape =
@@ -17,9 +23,9 @@ export interface DriveResult {
   readonly cpuUs: number;
 }
 
-const open = 1024;
+const inFlight = 1024;
 const warmUpMs = 700;
-/** Messages of one write, when nothing waits for answers. */
+/** Messages per write for `sink` traffic. */
 const burst = 2048;
 
 interface Target {
@@ -36,7 +42,7 @@ export async function drive(
   const socket = connect({ host: '127.0.0.1', port: target.port });
   socket.setNoDelay(true);
   await new Promise((resolve) => socket.once('connect', resolve));
-  if (shape.kind === 'engine') await greet(socket, shape.plan);
+  if (shape.kind === 'engine') await handshake(socket, shape.plan);
   const pump = traffic === 'echo' ? echoPump(socket, shape) : sinkPump(socket, shape);
   await new Promise((resolve) => setTimeout(resolve, warmUpMs));
   const cpuBefore = await target.cpuUs();
@@ -45,7 +51,7 @@ export async function drive(
   await new Promise((resolve) => setTimeout(resolve, seconds * 1000));
   const count = pump.count() - before;
   const elapsed = (performance.now() - began) / 1000;
-  // Read a moment later than the count, as it was before.
+  // The CPU time is read later than `count`, so count again.
   const cpu = (await target.cpuUs()) - cpuBefore;
   const counted = pump.count() - before;
   pump.stop();
@@ -58,17 +64,17 @@ interface Pump {
   readonly stop: () => void;
 }
 
-async function greet(socket: Socket, plan: string): Promise<void> {
+async function handshake(socket: Socket, plan: string): Promise<void> {
   const hello = new ByteWriter();
   const from = { kind: 'client', role: 'client', first: 0, count: 4, token: 'bench' } as const;
-  writeText(hello, TAG.hello, { compart: PROTOCOL, plan, from, to: 'server' });
+  writeJsonFrame(hello, TAG.hello, { compart: PROTOCOL_VERSION, plan, from, to: 'server' });
   const welcome = new Promise<Buffer>((resolve) => socket.once('data', resolve));
   socket.write(hello.written());
   const answer = await welcome;
   if (answer.readUInt16LE(4) !== TAG.welcome) throw new Error(`refused: ${answer.toString()}`);
 }
 
-/** So many messages behind each other, all with 16 bytes and all different. */
+/** Returns `count` encoded messages with distinct 16-byte payloads. */
 function messages(shape: Shape, traffic: Traffic, count: number): Buffer {
   const writer = new ByteWriter();
   for (let at = 0; at < count; at++) {
@@ -88,18 +94,19 @@ function messages(shape: Shape, traffic: Traffic, count: number): Buffer {
 }
 
 function echoPump(socket: Socket, shape: Shape): Pump {
-  const block = messages(shape, 'echo', open);
-  const size = block.length / open;
-  // The answer has the client's number before the payload, or is the same.
+  const block = messages(shape, 'echo', inFlight);
+  const size = block.length / inFlight;
+  // Requests and replies have the same size: both carry the client number and the payload, or only
+  // the payload.
   const answerSize = size;
   let answered = 0;
   let bytes = 0;
   let next = 0;
   const send = (count: number): void => {
     for (let left = count; left > 0; ) {
-      const part = Math.min(left, open - next);
+      const part = Math.min(left, inFlight - next);
       socket.write(block.subarray(next * size, (next + part) * size));
-      next = (next + part) % open;
+      next = (next + part) % inFlight;
       left -= part;
     }
   };
@@ -110,14 +117,15 @@ function echoPump(socket: Socket, shape: Shape): Pump {
     answered += whole;
     if (whole > 0) send(whole);
   });
-  send(open);
+  send(inFlight);
   return { count: () => answered, stop: () => socket.removeAllListeners('data') };
 }
 
-/** Counts what the network took: at the end of a run no more than a socket's buffer is on its way. */
+/** Counts the messages written. At most one socket buffer of them is still in flight at the end. */
 function sinkPump(socket: Socket, shape: Shape): Pump {
   const block = messages(shape, 'sink', burst);
-  if (shape.kind === 'socket' && block[4] !== SINK_BYTE) throw new Error('the bytes have changed');
+  if (shape.kind === 'socket' && block[4] !== SINK_BYTE)
+    throw new Error('the payload does not start with SINK_BYTE');
   let sent = 0;
   let isStopped = false;
   const send = (): void => {

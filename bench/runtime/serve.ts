@@ -1,11 +1,14 @@
-/** The servers that an engine's process is compared with: a bare socket, and one that reads and writes real frames. */
+/**
+ * The baselines for a node process: a bare socket server, and a server with the real handshake,
+ * frames and codecs.
+ */
 import { createServer, type Socket } from 'node:net';
+import { topologyOf } from '../../src/exec/topology.ts';
 import type { Program } from '../../src/ir/program.ts';
-import { newCounters } from '../../src/runtime/counters.ts';
-import { Intake } from '../../src/runtime/intake.ts';
 import { defaultRuntimeLimits } from '../../src/runtime/limits.ts';
-import { listenAt, systemClock } from '../../src/runtime/sockets.ts';
-import { topologyOf } from '../../src/runtime/topology.ts';
+import { newCounters } from '../../src/runtime/status.ts';
+import { InboundConnections } from '../../src/runtime/transport/inbound.ts';
+import { listenAt, systemClock } from '../../src/runtime/transport/sockets.ts';
 import { ByteWriter } from '../../src/wire/byte-writer.ts';
 import { programCodecs } from '../../src/wire/program-codecs.ts';
 
@@ -16,7 +19,10 @@ export interface ServerReport {
   readonly cpuUs: number;
 }
 
-/** Of a bare socket: `[u32 length][payload]`, echoed unless the payload begins with this byte. */
+/**
+ * The bare socket server echoes each `[u32 length][payload]` unless the payload starts with this
+ * byte.
+ */
 export const SINK_BYTE = 1;
 
 export function serve(kind: ServerKind, program: Program, plan: string): void {
@@ -24,7 +30,7 @@ export function serve(kind: ServerKind, program: Program, plan: string): void {
   else void serveFrames(program, plan);
 }
 
-function answer(port: () => number): void {
+function reportOnRequest(port: () => number): void {
   process.on('message', () => {
     const { user, system } = process.cpuUsage();
     process.send?.({ port: port(), cpuUs: user + system } satisfies ServerReport);
@@ -40,7 +46,7 @@ function serveSocket(): void {
       resolve(typeof address === 'object' && address !== null ? address.port : 0);
     });
   });
-  void listening.then((port) => answer(() => port));
+  void listening.then((port) => reportOnRequest(() => port));
 }
 
 function echo(socket: Socket): void {
@@ -74,14 +80,15 @@ function echo(socket: Socket): void {
 async function serveFrames(program: Program, plan: string): Promise<void> {
   const topology = topologyOf(program, { clients: 4, functions: {} });
   const codecs = programCodecs(topology);
-  const place = topology.nodes[0];
-  const pong = codecs.find((codec) => codec.place.channel.name === 'pong');
-  if (place === undefined || pong === undefined) throw new Error('the program has changed');
+  const identity = topology.nodes[0];
+  const pong = codecs.find((codec) => codec.info.channel.name === 'pong');
+  if (identity === undefined || pong === undefined)
+    throw new Error('the program lacks the server or the `pong` channel');
   let isFlushing = false;
-  const intake: Intake = new Intake({
+  const inbound: InboundConnections = new InboundConnections({
     plan,
     topology,
-    place,
+    identity,
     incarnation: 0,
     life: 1,
     codecs,
@@ -89,19 +96,19 @@ async function serveFrames(program: Program, plan: string): Promise<void> {
     clock: systemClock,
     counters: newCounters(),
     onMessage: (channel, fact) => {
-      if (channel === 'ping') intake.toClient(pong, Number(fact[0]), fact.slice(1));
+      if (channel === 'ping') inbound.sendToClient(pong, Number(fact[0]), fact.slice(1));
       if (isFlushing) return;
       isFlushing = true;
       setImmediate(() => {
         isFlushing = false;
-        intake.flush();
+        inbound.flush();
       });
     },
-    say: () => undefined,
+    logLine: () => undefined,
   });
   const at = { kind: 'tcp', host: '127.0.0.1', port: 0 } as const;
-  const listener = await listenAt(at, (stream) => intake.accept(stream));
+  const listener = await listenAt(at, (stream) => inbound.accept(stream));
   if (listener.kind === 'err') throw new Error(listener.error);
   const { address } = listener.value;
-  answer(() => (address.kind === 'tcp' ? address.port : 0));
+  reportOnRequest(() => (address.kind === 'tcp' ? address.port : 0));
 }

@@ -1,19 +1,107 @@
-import { type RefinementRule, refinement } from '../../src/rewrite/rule.ts';
+/** The refinement rule `alias`. */
+
+import {
+  type Proposal,
+  type RefinementRule,
+  refinement,
+  type Site,
+} from '../../src/rewrite/rule.ts';
 import {
   keepsOrder,
-  moveFunctional,
-  oneDelivery,
-  outlivesCrash,
+  lateSendsMayBeLost,
   redirectable,
-  repeatsHarmless,
   stayIndependent,
 } from '../shared/conditions.ts';
-import { sharedCuts } from '../shared/cut.ts';
 import { cutLemma } from '../shared/cut-lemma.ts';
-import { functionalLemma } from '../shared/lemmas.ts';
+import {
+  functionalLemma,
+  moveFunctional,
+  oneDelivery,
+  repeatsHarmless,
+  startsAtSharedChannel,
+  tailCuts,
+} from '../shared/functional.ts';
 import { boundedFunctional } from '../shared/model/functional.ts';
 
-const program = ({ work = 'put(c, x)', also = '', flags = '', type = 'int' }): string => `
+/**
+ * Moves the functional tail of a clause to its own process, although other clauses read the same
+ * channel. The staying component receives each message and forwards it under a second name, the
+ * alias.
+ *
+ *     before   seen(x) :- put(_, x)
+ *              copy@n(x) :~ put(_, x), store(n)
+ *
+ *     stays    seen(x) :- put(_, x)
+ *              copyForward@me(x) :~ put(_, x)
+ *     moves    copy@n(x) :~ copyForward(x), store(n)
+ *
+ * Soundness: as for `decouple/functional`, a late forward looks like a late message. The forward
+ * leaves after the tick that processed the input, so the staying clauses have already seen the
+ * input when its effect becomes visible (docs/theory.md#decoupling).
+ *
+ * The conditions exclude these counterexamples:
+ *
+ * - `one-delivery`: suppose that `o@c(x) :~ in(x)` moved and got its own delivery of `in`, while
+ *   `s(x) :+ in(x)` and `neg@c(x) :~ q(x), !s(x)` stayed. A client could receive `o(1)` and then
+ *   `neg(1)` (docs/theory.md#pitfalls).
+ * - `functional(move)`: a tail with negation or a join depends on which facts share a tick.
+ * - `keeps-order`: forwards overtake each other, which would reorder an `ordered` channel.
+ * - `repeats-harmless`: two forwarded facts could each send a message that one tick sent once.
+ * - `may-be-lost`: if the member crashes with a forward in flight, clients see the other outputs of
+ *   the tick but never the moved message.
+ */
+export const alias: RefinementRule = refinement({
+  name: 'alias',
+  cites: [1],
+  theorem:
+    'the staying component processes a message before it forwards it, so the moved component sends its outputs after anything that could reveal the absence of that message (technical report, A.3)',
+  choose: aliasCuts,
+  where: [
+    redirectable,
+    stayIndependent,
+    oneDelivery,
+    moveFunctional,
+    keepsOrder,
+    repeatsHarmless,
+    lateSendsMayBeLost,
+    cutLemma,
+    functionalLemma,
+  ],
+  bounded: () => boundedFunctional('alias'),
+  // Conditions without a rejected example: the moved clause only reads a new forward and sends, so
+  // `redirectable`, `independent(stay, move)` and `one-delivery` hold by construction.
+  // `cut-keeps-the-clause` and `functional` fail only if an equation or an analysis is wrong.
+  examples: {
+    fires: [{ program: program({}), role: 'server' }],
+    rejects: [
+      { program: program({ type: 'max<int>' }), role: 'server', condition: 'functional(move)' },
+      {
+        program: program({ also: 'copy@n(x) :~ get(_, x), store(n), x > 0', flags: 'ordered' }),
+        role: 'server',
+        condition: 'keeps-order',
+      },
+      {
+        program: program({ work: 'put(_, y), x = hash(y)', flags: 'lossy' }),
+        role: 'server',
+        condition: 'repeats-harmless',
+      },
+      {
+        program: program({ flags: 'reliable' }),
+        role: 'server',
+        condition: 'may-be-lost',
+      },
+    ],
+  },
+});
+
+/** Proposes the tails that start at a channel that another clause reads too. */
+function aliasCuts(site: Site): Iterable<Proposal> {
+  return tailCuts(site, (clause, tail) => startsAtSharedChannel(site, clause, tail));
+}
+
+/** The example program. The options introduce the counterexamples. */
+function program({ work = 'put(c, x)', also = '', flags = '', type = 'int' }): string {
+  return `
 role client external
 role server {
   relation seen(x: int)
@@ -37,58 +125,4 @@ channel no(x: int): server -> client
 channel sum(n: int): store -> client
 channel copy(x: ${type}): server -> store ${flags}
 `;
-
-/**
- * Moves the functional tail of a clause whose channel other clauses read too: the staying part takes each
- * message, and hands it on under a second name after its tick.
- *
- * Never two independent deliveries: with `o@c(x) :~ in(x)` fed by its own copy of `in`, a client could get
- * o(1) and then, from `neg@c(x) :~ q(x), !s(x)` at the other place, neg(1), though `s(x) :+ in(x)` (docs/theory.md,
- * 4 and 10).
- *
- * Nor a message that may not be lost: when the member stops with the forward on its way, clients have what the rest of the tick
- * said, and never that message.
- */
-export const alias: RefinementRule = refinement({
-  name: 'alias',
-  cites: [1],
-  theorem:
-    'a message that the staying part hands on after its tick is taken there first, so what the moved part sends of it was sent later than anything that could show its absence (technical report, A.3)',
-  choose: sharedCuts,
-  where: [
-    redirectable,
-    stayIndependent,
-    oneDelivery,
-    moveFunctional,
-    keepsOrder,
-    repeatsHarmless,
-    outlivesCrash,
-    cutLemma,
-    functionalLemma,
-  ],
-  bounded: () => boundedFunctional('alias'),
-  // The moved clause reads one forward under a new name and sends: `redirectable`, `independent(stay, move)` and
-  // `one-delivery` decline nothing that the rule proposes; nor do `cut-keeps-the-clause` and `functional`
-  // while the equations are true and the analysis is right.
-  examples: {
-    fires: [{ program: program({}), role: 'server' }],
-    declines: [
-      { program: program({ type: 'max<int>' }), role: 'server', condition: 'functional(move)' },
-      {
-        program: program({ also: 'copy@n(x) :~ get(_, x), store(n), x > 0', flags: 'ordered' }),
-        role: 'server',
-        condition: 'keeps-order',
-      },
-      {
-        program: program({ work: 'put(_, y), x = hash(y)', flags: 'lossy' }),
-        role: 'server',
-        condition: 'repeats-harmless',
-      },
-      {
-        program: program({ flags: 'reliable' }),
-        role: 'server',
-        condition: 'may-be-lost',
-      },
-    ],
-  },
-});
+}

@@ -1,4 +1,4 @@
-/** The bounded obligation of `relay`: all three messages pass it on their way to the component. */
+/** Bounded SMT model of `relay`: three messages pass through the relay to the component. */
 
 import * as smt from '../../src/smt/build.ts';
 import type { Formula, Term } from '../../src/smt/formula.ts';
@@ -34,8 +34,8 @@ const each = (make: (h: Term, m: Term, f: Term) => Formula): readonly Formula[] 
   );
 
 /**
- * `one` and `two` are outputs of the component; the client sends the third message after it received `one`.
- * That clients can't be told an address has no counterpart here: without it a message is merely lost.
+ * `one` and `two` are outputs of the component; the client sends the third message after it has
+ * received `one`. `redirectable` is not modelled: without it a message is merely lost.
  */
 export function boundedRelay(): readonly Obligation[] {
   return [

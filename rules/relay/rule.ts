@@ -1,42 +1,41 @@
+/** The refinement rule `relay`. */
+
 import { type RefinementRule, refinement } from '../../src/rewrite/rule.ts';
 import { keepsOrder, redirectable } from '../shared/conditions.ts';
-import { relayCuts } from '../shared/cut.ts';
-import { relayLemma } from '../shared/lemmas.ts';
+import { examples } from './cases.ts';
+import { relayLemma } from './conditions.ts';
+import { relayCuts } from './match.ts';
 import { boundedRelay } from './model.ts';
 
-const program = (flags: string): string => `
-role client external
-role server {
-  relation seen(x: int)
-  seen(x) :- put(_, x)
-  persist seen
-  ok@c(x) :~ put(c, x)
-  no@c(x) :~ get(c, x), !seen(x)
-}
-channel put(c: client, x: int): client -> server ${flags}
-channel get(c: client, x: int): client -> server
-channel ok(x: int): server -> client
-channel no(x: int): server -> client
-`;
-
 /**
- * Keeps at a node's address nothing but a relay of what clients send, and moves everything else.
+ * Leaves only a relay of client messages at a member's address and moves all other clauses behind
+ * it. Clients cannot be redirected, but the relay can, so this rule enables later cuts and
+ * partitioning.
  *
- * An unordered input may be delayed anyway; the relay adds to that delay. Every consumer of the channel
- * must be behind it: with one consumer left in front, a client could see the effect of a message on one
- * side and its absence on the other (docs/theory.md#equations-and-refinements and docs/theory.md#decoupling).
+ *     before   ok@c(x) :~ put(c, x)
+ *
+ *     stays    putRelayed@me(c, x) :~ put(c, x)
+ *     moves    ok@c(x) :~ putRelayed(c, x)
+ *
+ * Soundness: an unordered channel may delay a message arbitrarily, and the relay only adds to that
+ * delay (docs/theory.md#addresses).
+ *
+ * The conditions exclude these counterexamples:
+ *
+ * - `relay`: if one reader of the channel stayed in front of the relay, a client could see the
+ *   effect of a message on one side and its absence on the other.
+ * - `keeps-order`: relayed messages overtake each other, so `put(2)` could be processed before
+ *   `put(1)` although `put` is `ordered`.
  */
 export const relay: RefinementRule = refinement({
   name: 'relay',
   cites: [1],
   theorem:
-    'a message that passes a relay arrives as it would have after a longer delay on an unordered channel',
+    'a relayed message arrives as it would have after a longer delay on an unordered channel',
   choose: relayCuts,
   where: [redirectable, keepsOrder, relayLemma],
   bounded: boundedRelay,
-  // What clients send is what the rule relays, so it proposes nothing that `redirectable` or `relay` would decline.
-  examples: {
-    fires: [{ program: program(''), role: 'server' }],
-    declines: [{ program: program('ordered'), role: 'server', condition: 'keeps-order' }],
-  },
+  // Conditions without a rejected example: the rule relays every channel that clients send and
+  // moves all readers, so `redirectable` and `relay` hold by construction.
+  examples,
 });

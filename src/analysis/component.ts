@@ -1,16 +1,17 @@
 /**
- * A component: clauses of one role that run together, with the interface that the rest of the program sees
- * (docs/theory.md#correctness). A whole role is one; so is every candidate part of a cut.
+ * Components and their interfaces. A component is a set of clauses of one role that run on one
+ * process (docs/theory.md#decoupling). A whole role is a component, and so is each side of a
+ * candidate cut.
  */
 
 import { defined, invariant } from '../base/assert.ts';
+import { groupBy, groupByEach } from '../base/collections.ts';
 import { memoized } from '../base/memoized.ts';
-import { groupBy, groupByEach, sortedStrings } from '../base/order.ts';
+import { sortedStrings } from '../base/order.ts';
 import type { Atom, Clause } from '../ir/clause.ts';
 import { type Operator, type OperatorName, operators } from '../ir/operator.ts';
 import type { Program, Relation, Role } from '../ir/program.ts';
-import { isRigid, type VisibleNames, visibleIn } from '../ir/schema.ts';
-import { memoizedByRole } from './memoized-by-role.ts';
+import { isStatic, type VisibleNames, visibleIn } from '../ir/schema.ts';
 
 export interface Component {
   readonly program: Program;
@@ -19,8 +20,8 @@ export interface Component {
 }
 
 /**
- * How a clause reads a relation: `over` is the atom that gives a default aggregate its groups; `expired` reads
- * the relation as state and, besides, an event of its own.
+ * How a clause reads a relation. `over` is the atom that supplies the groups of an aggregate with a
+ * default. `expired` is a timeout: it reads the relation as state, and is itself an event.
  */
 export type ReadMode = 'positive' | 'negated' | 'stable' | 'expired' | 'over';
 
@@ -32,11 +33,12 @@ const operatorOfMode: Readonly<Record<ReadMode, OperatorName>> = {
   over: 'default',
 };
 
-/** What the registry says of the way in which a clause reads. */
+/** Returns the operator registry's entry for a read mode. */
 export function operatorOf({ mode }: Pick<Read, 'mode'>): Operator {
   return operators[operatorOfMode[mode]];
 }
 
+/** One atom of a clause that refers to a relation, channel or timer. */
 export interface Read {
   readonly relation: string;
   readonly source: 'relation' | 'channel' | 'timer';
@@ -44,19 +46,24 @@ export interface Read {
   readonly atom: Atom;
 }
 
+/** The names that a component shares with the rest of the program. All lists are sorted. */
 export interface ComponentInterface {
-  /** Relations, channels and timers that are read. Statics, role members and functions never count. */
+  /** Relations, channels and timers that are read. Static tables and role members are excluded. */
   readonly references: readonly string[];
   /** Relations derived and channels sent. */
   readonly heads: readonly string[];
-  /** Referenced and not (or not only) derived inside: channels, timers, relations with clauses elsewhere in the role. */
+  /**
+   * References that are filled from outside: channels, timers, and relations that other clauses of
+   * the role derive.
+   */
   readonly inputs: readonly string[];
-  /** Sent, or derived inside and read by other clauses of the role, or durable. */
+  /** Heads that are sent, read by other clauses of the role, or durable. */
   readonly outputs: readonly string[];
-  /** Derived inside and seen by nobody else. */
+  /** Heads that are not outputs. */
   readonly hidden: readonly string[];
 }
 
+/** Returns the component with all clauses of a role. Throws if the role does not exist. */
 export function componentOfRole(program: Program, role: string): Component {
   const found = program.roles.find((each) => each.name === role);
   const owner = defined(found, 'roles are looked up by names taken from the program');
@@ -69,7 +76,9 @@ const wholeRole: (program: Program, role: Role) => Component = memoizedByRole((p
   clauses: role.clauses,
 }));
 
-/** The clauses with these ids, in program order. */
+/**
+ * Returns the component of the clauses with these ids, in program order. Throws on an unknown id.
+ */
 export function componentOf(program: Program, role: string, ids: Iterable<string>): Component {
   const whole = componentOfRole(program, role);
   const wanted = new Set(ids);
@@ -78,7 +87,7 @@ export function componentOf(program: Program, role: string, ids: Iterable<string
   return { ...whole, clauses };
 }
 
-/** The clauses of the role that aren't in the component. */
+/** Returns the component of the role's remaining clauses. */
 export function complement(component: Component): Component {
   const inside = new Set(component.clauses.map((clause) => clause.id));
   const clauses = component.role.clauses.filter((clause) => !inside.has(clause.id));
@@ -87,18 +96,18 @@ export function complement(component: Component): Component {
 
 const namesByRole: (program: Program, role: Role) => VisibleNames = memoizedByRole(visibleIn);
 
-/** Every name that may stand in a body of the component's role. */
+/** Returns every name that a clause body of the component's role may use. */
 export function namesOf(component: Component): VisibleNames {
   return namesByRole(component.program, component.role);
 }
 
-/** The references of a clause, in source order; statics and role members are left out. */
+/** Returns the reads of a clause in source order, without static tables and role members. */
 export function readsOf(component: Component, clause: Clause): readonly Read[] {
   const names = namesOf(component);
   const reads: Read[] = [];
   const add = (atom: Atom, mode: ReadMode): void => {
     const kind = names.get(atom.relation)?.kind ?? 'relation';
-    if (isRigid(kind)) return;
+    if (isStatic(kind)) return;
     const source = kind === 'channel' || kind === 'timer' ? kind : 'relation';
     reads.push({ relation: atom.relation, source, mode, atom });
   };
@@ -114,12 +123,12 @@ export function readsOf(component: Component, clause: Clause): readonly Read[] {
   return reads;
 }
 
-/** Names of the relations, channels and timers that a clause references, each once. */
+/** Returns the distinct names of the relations, channels and timers that a clause reads. */
 export function referencesOf(component: Component, clause: Clause): readonly string[] {
   return ownReferences(component).get(clause) ?? namesReadBy(component, clause);
 }
 
-/** Those of the component's own clauses, which are asked for again and again. */
+/** Caches the references of the component's own clauses, which are looked up very often. */
 const ownReferences: (component: Component) => ReadonlyMap<Clause, readonly string[]> = memoized(
   (component) =>
     new Map(component.clauses.map((clause) => [clause, namesReadBy(component, clause)])),
@@ -129,9 +138,9 @@ function namesReadBy(component: Component, clause: Clause): readonly string[] {
   return [...new Set(readsOf(component, clause).map((read) => read.relation))];
 }
 
-export const interfaceOf: (component: Component) => ComponentInterface = memoized(makeInterface);
+export const interfaceOf: (component: Component) => ComponentInterface = memoized(computeInterface);
 
-function makeInterface(component: Component): ComponentInterface {
+function computeInterface(component: Component): ComponentInterface {
   const names = namesOf(component);
   const rest = complement(component);
   const references = new Set(component.clauses.flatMap((each) => referencesOf(component, each)));
@@ -152,12 +161,13 @@ function makeInterface(component: Component): ComponentInterface {
   };
 }
 
-/** Channels that the component sends. */
+/** Returns the sorted names of the channels on which the component sends. */
 export function sentBy(component: Component): readonly string[] {
   const sends = component.clauses.filter((clause) => clause.kind === 'send');
   return sortedStrings(sends.map((clause) => clause.head.relation));
 }
 
+/** Returns the role's relation with this name, or null if the name is not a relation. */
 export function relationOf(component: Component, name: string): Relation | null {
   return relationsOf(component.role).get(name) ?? null;
 }
@@ -166,12 +176,12 @@ const relationsOf: (role: Role) => ReadonlyMap<string, Relation> = memoized(
   (role) => new Map(role.relations.map((relation) => [relation.name, relation])),
 );
 
-/** The clauses of the component by what they reference, each once for a name. */
+/** Maps each referenced name to the clauses of the component that read it. */
 export const readersOf: (component: Component) => ReadonlyMap<string, readonly Clause[]> = memoized(
   (component) => groupByEach(component.clauses, (clause) => referencesOf(component, clause)),
 );
 
-/** Names of the channels that the component reads, in the order in which it does. */
+/** Returns the names of the channels that the component reads, in order of first use. */
 export const channelsReadBy: (component: Component) => ReadonlySet<string> = memoized(
   (component) => {
     const names = namesOf(component);
@@ -180,7 +190,7 @@ export const channelsReadBy: (component: Component) => ReadonlySet<string> = mem
   },
 );
 
-/** The clauses of the component by the relation that they derive, in order of first appearance. */
+/** Maps each derived relation to its clauses, in order of first appearance. Sends are excluded. */
 export const derivations: (component: Component) => ReadonlyMap<string, readonly Clause[]> =
   memoized((component) =>
     groupBy(
@@ -188,3 +198,20 @@ export const derivations: (component: Component) => ReadonlyMap<string, readonly
       (clause) => clause.head.relation,
     ),
   );
+
+/** Checks whether a relation is declared `durable`, so that it survives a restart. */
+export function isDurable(component: Component, name: string): boolean {
+  return relationOf(component, name)?.durable === true;
+}
+
+/**
+ * Memoizes a function by program and role, because one role object can occur in several programs.
+ */
+function memoizedByRole<V>(
+  compute: (program: Program, role: Role) => V,
+): (program: Program, role: Role) => V {
+  const inProgram = memoized((program: Program) =>
+    memoized((role: Role) => compute(program, role)),
+  );
+  return (program, role) => inProgram(program)(role);
+}

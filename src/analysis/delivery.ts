@@ -1,17 +1,20 @@
 /**
- * What each channel does to messages, and who would notice (docs/theory.md#duplicates): order, loss, duplicates, and whether
- * a message that comes twice is told from one that comes once.
+ * The delivery guarantees of each channel, and the analysis of whether its receiver can observe a
+ * duplicate message (docs/theory.md#duplicates).
  *
- * It is by a counter: in `n(k + 1) :+ n(k), v(_)` every copy counts. It isn't by a receiver that keeps the fact for
- * ever, or that maps it to messages which may come twice themselves.
+ * A counter observes duplicates: in `n(k + 1) :+ n(k), v(_)`, every copy counts. A receiver does
+ * not observe them if it persists the fact, or if it only maps the fact to messages that may
+ * themselves be duplicated.
  */
 
 import type { Clause } from '../ir/clause.ts';
 import type { Channel, Program } from '../ir/program.ts';
+import { persistenceOf } from './clause-shape.ts';
 import {
   type Component,
   componentOfRole,
   derivations,
+  isDurable,
   namesOf,
   readersOf,
   readsOf,
@@ -22,12 +25,11 @@ import {
   equationsOf,
   inferDependencies,
   termsOf,
-} from './dependencies.ts';
+} from './dependencies/inference.ts';
 import { roleEvents } from './events.ts';
 import { conjunction, type Finding, fails, HOLDS, reason } from './finding.ts';
-import { forgettings } from './forgetting.ts';
 import { functionalClause } from './functional.ts';
-import { keepingOf } from './shape.ts';
+import { garbageCollections } from './garbage-collection.ts';
 
 export interface Delivery {
   readonly channel: string;
@@ -36,9 +38,9 @@ export interface Delivery {
   readonly order: 'per-sender' | 'none';
   readonly mayBeLost: boolean;
   readonly mayBeRepeated: boolean;
-  /** Clients see its messages, so they are part of histories. */
+  /** Whether clients receive the channel, so that its messages are part of histories. */
   readonly clientVisible: boolean;
-  /** Clients send it, so no plan can change whom it is addressed to. */
+  /** Whether clients send on the channel, so that a plan cannot redirect it. */
   readonly clientSent: boolean;
   readonly duplicateInsensitive: Finding;
 }
@@ -60,103 +62,110 @@ export function deliveries(program: Program): readonly Delivery[] {
 }
 
 /**
- * When a copy may come: at any later time, so that its reader may have restarted in between, or in the same life of
- * the reader.
+ * When a duplicate may arrive: at any later time, possibly after the receiver has restarted, or
+ * only within the same incarnation of the receiver.
  */
-export type Copies = 'any-time' | 'same-life';
+export type DuplicateWindow = 'any-time' | 'same-incarnation';
 
-/** Whether a message that arrives again changes nothing but repeats outputs. */
+/** Checks that a duplicate message has no effect other than duplicate outputs. */
 export function duplicateInsensitive(
   program: Program,
   channel: Channel,
-  copies: Copies = 'any-time',
+  window: DuplicateWindow = 'any-time',
 ): Finding {
-  return absorbedByChannel(program, channel, { copies, names: new Set() });
+  return absorbedByChannel(program, channel, { window, visited: new Set() });
 }
 
-/** Whether a fact of the relation that holds again in a later tick, in the same life of its member, changes nothing. */
-export function repetitionUnseen(component: Component, relation: string): Finding {
-  return absorbed(component, relation, { copies: 'same-life', names: new Set() });
+/**
+ * Checks that deriving a fact again in a later tick of the same incarnation has no observable
+ * effect.
+ */
+export function repetitionUnobservable(component: Component, relation: string): Finding {
+  return absorbedByReaders(component, relation, { window: 'same-incarnation', visited: new Set() });
 }
 
-interface Seen {
-  readonly copies: Copies;
-  readonly names: Set<string>;
+/**
+ * The state of one depth-first traversal. `visited` holds the relations and channels already
+ * checked.
+ */
+interface Traversal {
+  readonly window: DuplicateWindow;
+  readonly visited: Set<string>;
 }
 
-function absorbedByChannel(program: Program, channel: Channel, seen: Seen): Finding {
+function absorbedByChannel(program: Program, channel: Channel, traversal: Traversal): Finding {
   const key = `/${channel.name}`;
-  if (seen.names.has(key)) return HOLDS;
-  seen.names.add(key);
+  if (traversal.visited.has(key)) return HOLDS;
+  traversal.visited.add(key);
   const receiver = program.roles.find((role) => role.name === channel.to);
   if (receiver === undefined) return HOLDS;
   if (receiver.external) {
     if (!channel.flags.bag) return HOLDS;
-    const text = `clients count the repetitions of \`${channel.name}\`, a \`bag\``;
+    const text = `clients count duplicates of \`${channel.name}\`, because it is a \`bag\``;
     return fails(reason('duplicate-visible', null, [channel.name], text));
   }
-  return absorbed(componentOfRole(program, receiver.name), channel.name, seen);
+  return absorbedByReaders(componentOfRole(program, receiver.name), channel.name, traversal);
 }
 
-/** A fact of the relation that holds again in a later tick. */
-function absorbed(component: Component, relation: string, seen: Seen): Finding {
+/** Checks that the readers of a relation absorb a fact that holds again in a later tick. */
+function absorbedByReaders(component: Component, relation: string, traversal: Traversal): Finding {
   const key = `${component.role.name}/${relation}`;
-  if (seen.names.has(key)) return HOLDS;
-  seen.names.add(key);
+  if (traversal.visited.has(key)) return HOLDS;
+  traversal.visited.add(key);
   const readers = readersOf(component).get(relation) ?? [];
-  return conjunction(readers.map((clause) => absorbedByClause(component, clause, relation, seen)));
+  return conjunction(
+    readers.map((clause) => absorbedByClause(component, clause, relation, traversal)),
+  );
 }
 
 function absorbedByClause(
   component: Component,
   clause: Clause,
   relation: string,
-  seen: Seen,
+  traversal: Traversal,
 ): Finding {
   if (functionalClause(component, clause).kind !== 'holds') {
-    const text = `\`${relation}\` is read together with what may have changed since`;
+    const text = `\`${relation}\` is read together with facts that may change before a duplicate arrives`;
     return fails(reason('not-idempotent', clause.id, [relation], text));
   }
   const head = clause.head.relation;
   if (clause.kind === 'send') {
     const channel = component.program.channels.find((each) => each.name === head);
     if (channel === undefined) return HOLDS;
-    // What the network does to clients they don't count against the program; what the program sends they do.
+    // On a `bag` channel to clients, duplicates that the program sends are observable even if the
+    // network may also duplicate. So `duplicating` only excuses internal channels.
     const isExternal = component.program.roles.some(
       (each) => each.name === channel.to && each.external,
     );
     if (channel.flags.duplicating && !isExternal) return HOLDS;
-    return absorbedByChannel(component.program, channel, seen);
+    return absorbedByChannel(component.program, channel, traversal);
   }
-  const kept = (derivations(component).get(head) ?? []).map(keepingOf);
+  const kept = (derivations(component).get(head) ?? []).map(persistenceOf);
   if (kept.some((keeping) => keeping?.kind === 'exact')) {
-    // Between two copies the member may restart: what was in memory takes the second one for new, and the original,
-    // whose one message had come before, never has it again. A copy is then harmless only where new facts are.
-    if (seen.copies === 'same-life' || isDurable(component, head)) return HOLDS;
-    const again = absorbed(component, head, seen);
+    // The member may restart between two copies. A volatile relation then treats the second copy as
+    // a new fact, which the original program never receives again. So the copy is harmless only if
+    // the relation's own readers absorb it.
+    if (traversal.window === 'same-incarnation' || isDurable(component, head)) return HOLDS;
+    const again = absorbedByReaders(component, head, traversal);
     if (again.kind !== 'fails') return again;
-    const text = `\`${head}\` isn't \`durable\`: after a restart it takes the next copy for a new one`;
+    const text = `\`${head}\` is not \`durable\`, so after a restart it treats a duplicate as a new fact`;
     return fails(reason('forgets', clause.id, [head], text));
   }
-  const forgets = forgettings(component).filter((each) => each.relation === head);
-  if (forgets.length === 0) return absorbed(component, head, seen);
+  const collections = garbageCollections(component).filter((each) => each.relation === head);
+  if (collections.length === 0) return absorbedByReaders(component, head, traversal);
   return conjunction(
-    forgets.map((each) => {
+    collections.map((each) => {
       if (each.finding.kind !== 'fails') return each.finding;
-      const text = `\`${head}\` forgets it, and takes the next copy for a new one`;
+      const text = `\`${head}\` deletes the fact, and then treats a duplicate as a new fact`;
       return fails(reason('forgets', each.clause.id, [head], text));
     }),
   );
 }
 
-function isDurable({ role }: Component, relation: string): boolean {
-  return role.relations.some((each) => each.name === relation && each.durable);
-}
-
 /**
- * Whether the fact that a functional clause reads can be told from its head, so that two facts never make one
- * message. `v@d(x) :~ r(x, _)` with r(1, a) and r(1, b) sends v(1) once in one tick, and twice when the two
- * arrive apart (docs/theory.md#duplicates).
+ * Checks that the head of a functional clause determines the fact that it reads, so that two facts
+ * never produce the same message. With the facts r(1, a) and r(1, b), `v@d(x) :~ r(x, _)` sends
+ * v(1) once if they arrive in one tick, and twice otherwise (docs/theory.md#duplicates).
  */
 export function headDeterminesFact(
   component: Component,
@@ -166,21 +175,22 @@ export function headDeterminesFact(
   const [read] = readsOf(component, clause);
   if (read === undefined) return HOLDS;
   const { relation, atom } = read;
-  // What is kept can meet the same head in another tick, where no dependency of one tick helps.
+  // Persistent facts can produce the same head in different ticks, so they need dependencies that
+  // hold across ticks.
   const isEvent = roleEvents(component).has(relation) || read.source !== 'relation';
   const scope = isEvent ? 'tick' : 'ever';
   const terms = termsOf(dependencies, component, clause, scope);
-  const isShown = terms.congruence.given([
+  const isDetermined = terms.congruence.determinedBy([
     ...terms.head.filter((each) => each.kind === 'plain').map(({ term }) => term),
     ...(terms.destination === null ? [] : [terms.destination]),
   ]);
   const args = terms.arguments(atom);
-  const seen = args.flatMap((term, column) => (isShown(term) ? [column] : []));
+  const determined = args.flatMap((term, column) => (isDetermined(term) ? [column] : []));
   const equations = equationsOf(dependencies, component.role.name, relation, scope);
-  const reached = closure(equations, seen);
+  const reached = closure(equations, determined);
   const lost = args.findIndex((_, column) => !reached.has(column));
   if (lost < 0) return HOLDS;
   const name = namesOf(component).get(relation)?.columns[lost]?.name ?? String(lost);
-  const text = `facts of \`${relation}\` that differ in \`${name}\` alone send one message`;
+  const text = `facts of \`${relation}\` that differ only in \`${name}\` send the same message`;
   return fails(reason('repeats', clause.id, [relation], text));
 }

@@ -1,16 +1,22 @@
 /**
- * Existence and no-change: which relations are empty, and which stay as they are, in a tick without input
- * (docs/theory.md#batching, as docs/theory.md#partitioning corrects it). From the first follows when a clause sends: with an event
- * in its body in every tick in which the body holds, without one only when the body becomes true.
+ * Analyzes ticks without input (docs/theory.md#batching). A relation has an existence dependency,
+ * and is called an event, if it is empty in every such tick. It has a no-change dependency if it
+ * keeps its contents.
  *
- * A persisted relation isn't an event: with `acks(x) :+ acks(x)`, `cert@c(x) :~ acks(x)` must send once and not
- * in every tick (docs/theory.md#duplicates). A guard that is itself state changes the relation in a tick without input:
- * `r(x) :+ r(x), !g(x)` with `g(x) :- r(x), full()` forgets one tick after `g` came to hold.
+ * Events also determine when a clause sends. A clause with an event in its body sends in every tick
+ * in which the body holds. Any other clause sends only when its body becomes true. A persistent
+ * relation is not an event: with `acks(x) :+ acks(x)`, the clause `cert@c(x) :~ acks(x)` sends once
+ * (docs/theory.md#duplicates).
+ *
+ * A guard that is itself state can change a relation without input. With `g(x) :- r(x), full()`,
+ * the clause `r(x) :+ r(x), !g(x)` deletes a fact one tick after `g` starts to hold.
  */
 
+import { groupBy } from '../base/collections.ts';
 import { memoized } from '../base/memoized.ts';
-import { groupBy, sortedStrings } from '../base/order.ts';
+import { sortedStrings } from '../base/order.ts';
 import type { Clause } from '../ir/clause.ts';
+import { isPositive, persistenceOf, requiredReads } from './clause-shape.ts';
 import {
   type Component,
   componentOfRole,
@@ -19,15 +25,17 @@ import {
   operatorOf,
   type Read,
   readsOf,
+  sentBy,
 } from './component.ts';
 import { conjunction, type Finding, fails, HOLDS, type Question, reason } from './finding.ts';
-import { isPositive, keepingOf, requiredReads } from './shape.ts';
 
-/** Per relation referenced or derived: is it empty in every tick in which all inputs are empty? */
+/**
+ * For each reference and head, checks that it is empty in every tick in which all inputs are empty.
+ */
 export const existence: (component: Component) => ReadonlyMap<string, Finding> =
-  memoized(existenceIn);
+  memoized(computeExistence);
 
-function existenceIn(component: Component): ReadonlyMap<string, Finding> {
+function computeExistence(component: Component): ReadonlyMap<string, Finding> {
   const { references, heads, inputs } = interfaceOf(component);
   const found = new Map<string, Finding>();
   const derived = derivations(component);
@@ -49,20 +57,22 @@ function existenceIn(component: Component): ReadonlyMap<string, Finding> {
   return found;
 }
 
-/** Relations that can hold only in a tick with an input. */
+/** Returns the names that can hold facts only in a tick with an input. */
 export function eventRelations(component: Component): ReadonlySet<string> {
   const holding = [...existence(component)].filter(([, found]) => found.kind === 'holds');
   return new Set(holding.map(([name]) => name));
 }
 
-/** The event relations of the whole role, whose inputs are channels and timers. */
+/** Returns the event relations of the whole role, whose inputs are channels and timers. */
 export function roleEvents(component: Component): ReadonlySet<string> {
   return eventsOfRole(componentOfRole(component.program, component.role.name));
 }
 
 const eventsOfRole: (whole: Component) => ReadonlySet<string> = memoized(eventRelations);
 
-/** A clause with an event in its body: if it sends, it sends in each tick in which its body holds. */
+/**
+ * Checks whether the body contains an event. Such a clause sends in every tick in which it holds.
+ */
 export function eventClause(component: Component, clause: Clause): boolean {
   const events = roleEvents(component);
   return requiredReads(component, clause).some((read) => isEvent(read, events));
@@ -72,7 +82,9 @@ function isEvent(read: Read, events: ReadonlySet<string>): boolean {
   return operatorOf(read).event || events.has(read.relation);
 }
 
-/** Why a relation can hold without an input of the same tick, from the clauses' times alone. */
+/**
+ * Returns a failure if the relation has a next-tick clause or an initial fact, and null otherwise.
+ */
 function carriesOver(
   component: Component,
   name: string,
@@ -81,16 +93,19 @@ function carriesOver(
   const next = clauses.find((clause) => clause.kind === 'next');
   if (next !== undefined) {
     return fails(
-      reason('next-tick', next.id, [name], `\`${name}\` is carried over from the tick before`),
+      reason('next-tick', next.id, [name], `\`${name}\` is carried over from the previous tick`),
     );
   }
   if (component.role.initial.some((fact) => fact.relation === name)) {
-    return fails(reason('initial-fact', null, [name], `\`${name}\` holds from the start`));
+    return fails(reason('initial-fact', null, [name], `\`${name}\` has initial facts`));
   }
   return null;
 }
 
-/** Greatest fixpoint: a clause without an event left takes its head out, and with it what reads the head. */
+/**
+ * Computes a greatest fixpoint. A clause with no event left in its body removes its head from the
+ * candidates, and the readers of that head are checked again.
+ */
 function refuteWithoutEvent(
   component: Component,
   candidates: ReadonlySet<string>,
@@ -117,18 +132,18 @@ function refuteWithoutEvent(
       (read) => operatorOf(read).event || !isRefuted(read.relation),
     );
     if (events.length > 0) continue;
-    found.set(name, fails(withoutEvent(component, clause)));
+    found.set(name, fails(noEventReason(component, clause)));
     work.push(...(readers.get(name) ?? []));
   }
 }
 
-function withoutEvent(component: Component, clause: Clause): ReturnType<typeof reason> {
+function noEventReason(component: Component, clause: Clause): ReturnType<typeof reason> {
   const relations = readsOf(component, clause).map((read) => read.relation);
-  const text = `\`${clause.head.relation}\` is derived from nothing that arrives in the same tick`;
+  const text = `\`${clause.head.relation}\` can be derived without an input in the same tick`;
   return reason('no-event', clause.id, [clause.head.relation, ...relations], text);
 }
 
-/** `sends`: all clauses that send one channel. */
+/** Checks that each of `sends`, the clauses that send on one channel, has an event in its body. */
 function sendsOnEvents(
   component: Component,
   sends: readonly Clause[],
@@ -140,12 +155,12 @@ function sendsOnEvents(
         (read) => operatorOf(read).event || found.get(read.relation)?.kind === 'holds',
       ),
   );
-  return conjunction(without.map((clause) => fails(withoutEvent(component, clause))));
+  return conjunction(without.map((clause) => fails(noEventReason(component, clause))));
 }
 
 /**
- * Per relation derived inside, or read and neither derived nor an input: after a tick without input, is it the
- * same as before? Relations with an existence dependency are left out (they are empty then).
+ * For each relation, checks that a tick without input leaves it unchanged. Relations with an
+ * existence dependency are omitted, because they are empty in such a tick.
  */
 export function noChange(component: Component): ReadonlyMap<string, Finding> {
   const exists = existence(component);
@@ -156,9 +171,12 @@ export function noChange(component: Component): ReadonlyMap<string, Finding> {
   for (const name of states) {
     const clauses = derived.get(name) ?? [];
     const alone = conjunction(clauses.map((clause) => unchanged(component, clause, exists)));
-    found.set(name, alone.kind === 'fails' ? alone : conjunction([alone, lasts(name, clauses)]));
+    found.set(
+      name,
+      alone.kind === 'fails' ? alone : conjunction([alone, checkPersisted(name, clauses)]),
+    );
   }
-  spreadChange(component, derived, exists, found);
+  propagateChange(component, derived, exists, found);
   return found;
 }
 
@@ -166,14 +184,14 @@ function isState(component: Component, name: string): boolean {
   return component.role.relations.some((relation) => relation.name === name);
 }
 
-/** `l(x) :+ put(x)` alone holds in the tick after, and no longer. */
-function lasts(name: string, clauses: readonly Clause[]): Finding {
+/** Fails for a relation such as `l(x) :+ put(x)`, whose facts hold for a single tick. */
+function checkPersisted(name: string, clauses: readonly Clause[]): Finding {
   const next = clauses.find((clause) => clause.kind === 'next');
-  if (next === undefined || clauses.some((clause) => keepingOf(clause) !== null)) return HOLDS;
-  return fails(reason('ephemeral', next.id, [name], `\`${name}\` isn't kept`));
+  if (next === undefined || clauses.some((clause) => persistenceOf(clause) !== null)) return HOLDS;
+  return fails(reason('ephemeral', next.id, [name], `\`${name}\` is not persisted`));
 }
 
-/** What one clause contributes to its head in a tick without input, seen alone. */
+/** Checks that one clause, taken alone, does not change its head in a tick without input. */
 function unchanged(
   component: Component,
   clause: Clause,
@@ -183,7 +201,7 @@ function unchanged(
     operatorOf(read).event || exists.get(read.relation)?.kind === 'holds';
   if (requiredReads(component, clause).some(isEmpty)) return HOLDS;
   if (clause.kind !== 'next') return HOLDS;
-  const keeping = keepingOf(clause);
+  const keeping = persistenceOf(clause);
   const name = clause.head.relation;
   if (keeping?.kind === 'exact') return HOLDS;
   if (keeping === null) {
@@ -196,7 +214,7 @@ function unchanged(
   return { kind: 'open', questions: [settlesQuestion(component, name, [clause.id])] };
 }
 
-/** Makes the question whether ticks without input leave the relation alone once they have been taken. */
+/** Builds the open question whether ticks without input eventually stop changing a relation. */
 export function settlesQuestion(
   component: Component,
   relation: string,
@@ -213,8 +231,8 @@ export function settlesQuestion(
   };
 }
 
-/** A relation derived in the same tick from one that changes does so too. */
-function spreadChange(
+/** Propagates failures and open questions to the relations derived from them in the same tick. */
+function propagateChange(
   component: Component,
   derived: ReadonlyMap<string, readonly Clause[]>,
   exists: ReadonlyMap<string, Finding>,
@@ -240,15 +258,42 @@ function spreadChange(
     if (finding === undefined || finding.kind === 'holds') continue;
     for (const head of readers.get(name) ?? []) {
       const before = found.get(head);
-      if (before === undefined || !isWeaker(before, finding)) continue;
+      if (before === undefined || !isBetter(before, finding)) continue;
       found.set(head, finding);
       work.push(head);
     }
   }
 }
 
-/** `holds` before `open` before `fails`. */
-function isWeaker(before: Finding, after: Finding): boolean {
+/** Compares findings in the order `holds`, `open`, `fails`. */
+function isBetter(before: Finding, after: Finding): boolean {
   const rank = { holds: 0, open: 1, fails: 2 } as const;
   return rank[before.kind] < rank[after.kind];
+}
+
+/**
+ * Checks that a component is a state machine: in a tick without input, each reference is empty or
+ * unchanged, and each output is empty. Only such a component can take its inputs in batches with
+ * empty ticks between them (docs/theory.md#batching).
+ *
+ * `n(k + 1) :+ n(k)` is not a state machine, because it counts the empty ticks. Neither is
+ * `alarm@c() :~ !seen(_)`, which sends without input.
+ */
+export function stateMachine(component: Component): Finding {
+  const exists = existence(component);
+  const unchanged = noChange(component);
+  const { references, outputs } = interfaceOf(component);
+  const sent = new Set(sentBy(component));
+  const read = references.map((name) =>
+    exists.get(name)?.kind === 'holds' ? HOLDS : (unchanged.get(name) ?? HOLDS),
+  );
+  const produced = outputs.map((name) => {
+    const found = exists.get(name) ?? HOLDS;
+    if (found.kind === 'holds') return HOLDS;
+    const how = sent.has(name) ? 'sent' : 'derived';
+    const text = `\`${name}\` can be ${how} in a tick without input`;
+    const clause = found.kind === 'fails' ? (found.reasons[0]?.clause ?? null) : null;
+    return fails(reason('no-event', clause, [name], text));
+  });
+  return conjunction([...read, ...produced]);
 }

@@ -1,6 +1,6 @@
 /**
- * What an analysis says. Three-way: a property holds, fails for named reasons, or is open until the questions
- * are answered by a proof. An open one never counts as holding.
+ * The three-valued result of an analysis. A property holds, fails with reasons, or is open until
+ * the solver answers its questions. An open finding never counts as holding.
  */
 
 import { sortedStrings } from '../base/order.ts';
@@ -34,28 +34,33 @@ export type ReasonKind =
   | 'keyless'
   | 'search-limit';
 
+/** Why a property fails. */
 export interface Reason {
   readonly kind: ReasonKind;
-  /** Id of the clause at fault, if one is. */
+  /** The id of the offending clause, or null if no single clause is responsible. */
   readonly clause: string | null;
-  /** The relations it is about, in the program's names. */
+  /** The sorted names of the relations involved. */
   readonly relations: readonly string[];
   /** One sentence without a full stop. */
   readonly text: string;
 }
 
 /**
- * A fact about the program's meaning that no syntactic test decides.
- * - `forgetting`: what `clause` no longer keeps of `relation` can't lead to a new output (docs/theory.md#garbage-collection);
- * - `settles`: from every state, empty ticks reach one that they don't change (docs/theory.md#stuttering).
+ * A semantic property that the syntactic analyses could not decide.
+ *
+ * - `forgetting`: the facts that the clause deletes from `relation` cannot lead to a new output
+ *   (docs/theory.md#garbage-collection).
+ * - `settles`: from every state, ticks without input reach a fixpoint (docs/theory.md#stuttering).
  */
 export interface Question {
   readonly kind: 'forgetting' | 'settles';
   readonly role: string;
   readonly relation: string;
-  /** For `settles`, the relations that feed each other; for `forgetting`, those that the condition reads. */
+  /**
+   * For `settles`, the mutually recursive relations. For `forgetting`, those that the guard reads.
+   */
   readonly among: readonly string[];
-  /** Ids of the clauses that the question is about. */
+  /** The ids of the clauses involved. */
   readonly clauses: readonly string[];
   readonly text: string;
 }
@@ -80,13 +85,16 @@ export function reason(
   return { kind, clause, relations: sortedStrings(relations), text };
 }
 
-/** Holds without reasons and questions; fails if there is any reason. */
+/**
+ * Builds a finding. It fails if there is a reason, is open if there is a question, and otherwise
+ * holds.
+ */
 export function finding(reasons: readonly Reason[], questions: readonly Question[] = []): Finding {
   if (reasons.length > 0) return { kind: 'fails', reasons };
   return questions.length > 0 ? { kind: 'open', questions } : HOLDS;
 }
 
-/** All of them: every reason, else every question. */
+/** Combines findings into one that holds only if all of them hold. */
 export function conjunction(findings: Iterable<Finding>): Finding {
   const reasons: Reason[] = [];
   const questions: Question[] = [];

@@ -1,25 +1,27 @@
 /**
- * Recoverable: after a restart the component has, or rebuilds from disk, everything that it carried over. Only such
- * a part may restart alone; the restart of any other one takes its whole member down (docs/theory.md#faults).
+ * Checks that a component is recoverable: after a restart, all of its state is on disk or can be
+ * rebuilt from disk. Only such a component may restart alone. The restart of any other component
+ * restarts its whole member (docs/theory.md#faults).
  *
- * `a(x) :- putA(x); a(x) :+ a(x); ra@c(x) :~ getA(), a(x)` beside the same with `b`: apart, a restart of one half
- * lets a client see that `b` is forgotten and `a` isn't, which one node can't show.
+ * Take `a(x) :- putA(x); a(x) :+ a(x); ra@c(x) :~ getA(), a(x)` and the same clauses for `b`, on
+ * two processes. If only one restarts, a client finds `b` lost and `a` intact, which cannot happen
+ * on a single node.
  */
 
 import type { Clause } from '../ir/clause.ts';
-import { type Component, derivations, namesOf, readsOf, relationOf } from './component.ts';
+import { isPositive, persistenceOf } from './clause-shape.ts';
+import { type Component, derivations, isDurable, namesOf, readsOf } from './component.ts';
 import { type Finding, finding, type Reason, reason } from './finding.ts';
-import { isPositive, keepingOf } from './shape.ts';
 import { ephemeralRelations } from './stutter.ts';
 
 export function recoverable(component: Component): Finding {
-  const short = ephemeralRelations(component);
+  const ephemeral = ephemeralRelations(component);
   const derived = derivations(component);
   const reasons: Reason[] = [];
   for (const [name, clauses] of derived) {
     const carried = clauses.find((clause) => clause.kind === 'next');
-    // Losing what lives for one tick is losing the message that it leads to.
-    if (carried === undefined || short.has(name) || isDurable(component, name)) continue;
+    // Losing a fact that holds for one tick is equivalent to losing the message that it leads to.
+    if (carried === undefined || ephemeral.has(name) || isDurable(component, name)) continue;
     if (clauses.every((clause) => isRebuilt(component, clause))) continue;
     const text = `\`${name}\` is carried over in memory only`;
     reasons.push(reason('not-durable', carried.id, [name], text));
@@ -27,19 +29,21 @@ export function recoverable(component: Component): Finding {
   return finding([...reasons, ...pendingTimeouts(component)]);
 }
 
-function isDurable(component: Component, name: string): boolean {
-  return relationOf(component, name)?.durable === true;
-}
-
-/** What a clause derives from disk alone is there again after the first tick. */
+/**
+ * Checks that a clause only persists its head or reads only durable relations. Its facts then
+ * reappear after a restart.
+ */
 function isRebuilt(component: Component, clause: Clause): boolean {
-  if (keepingOf(clause)?.kind === 'exact') return true;
+  if (persistenceOf(clause)?.kind === 'exact') return true;
   return readsOf(component, clause).every(
     (read) => (isPositive(read) || read.mode === 'stable') && isDurable(component, read.relation),
   );
 }
 
-/** `after D since r(..)` on facts that come from elsewhere: that they wait is state of this component. */
+/**
+ * Reports `after D since r(..)` on a volatile relation of another component. The pending timeouts
+ * are state of this component.
+ */
 function pendingTimeouts(component: Component): readonly Reason[] {
   const derived = derivations(component);
   const reasons: Reason[] = [];
@@ -48,7 +52,7 @@ function pendingTimeouts(component: Component): readonly Reason[] {
       const isOutside = namesOf(component).get(read.relation)?.kind === 'relation';
       if (read.mode !== 'expired' || !isOutside || derived.has(read.relation)) continue;
       if (isDurable(component, read.relation)) continue;
-      const text = `the pending time-outs of \`${read.relation}\` are in memory only`;
+      const text = `the pending timeouts of \`${read.relation}\` are in memory only`;
       reasons.push(reason('not-durable', clause.id, [read.relation], text));
     }
   }

@@ -1,28 +1,30 @@
-/** Everything that the analyses say of a program, as data: what `analyze` prints. */
+/**
+ * Collects the results of all analyses of a program. `analyze --json` prints this structure, so its
+ * field names and values are part of the public interface.
+ */
 
 import type { Program, Relation } from '../ir/program.ts';
+import { persistenceOf } from './clause-shape.ts';
 import {
   type Component,
   type ComponentInterface,
   componentOfRole,
   interfaceOf,
 } from './component.ts';
-import { columnsOf } from './congruence.ts';
-import { type CoordinationPoint, coordinationPoints } from './coordination.ts';
 import { type Delivery, deliveries } from './delivery.ts';
-import { closure, equationsOf, inferDependencies } from './dependencies.ts';
-import type { Direction } from './direction.ts';
-import { eventClause, existence, noChange } from './events.ts';
+import { columnsOf } from './dependencies/congruence.ts';
+import { closure, equationsOf, inferDependencies } from './dependencies/inference.ts';
+import { eventClause, existence, noChange, stateMachine } from './events.ts';
 import { type Finding, HOLDS } from './finding.ts';
-import { type Forgetting, forgettings } from './forgetting.ts';
 import { functional } from './functional.ts';
-import { distributionPolicies, type KeySearch } from './keys.ts';
-import { monotoneRelations } from './monotone-relations.ts';
-import { logicallyPersisted, type Monotonicity, monotone } from './monotonicity.ts';
+import { type GarbageCollection, garbageCollections } from './garbage-collection.ts';
+import { type CoordinationPoint, coordinationPoints } from './monotonicity/coordination.ts';
+import type { Direction } from './monotonicity/direction.ts';
+import { logicallyPersisted, type Monotonicity, monotone } from './monotonicity/monotonicity.ts';
+import { monotoneRelations } from './monotonicity/relations.ts';
+import { messagesFollowKey } from './partitioning/duplicate-sends.ts';
+import { type KeySearch, partitioningPolicies } from './partitioning/policies.ts';
 import { recoverable } from './recoverability.ts';
-import { messagesFollowKey } from './repeats.ts';
-import { keepingOf } from './shape.ts';
-import { stateMachine } from './state-machine.ts';
 import { type Strata, strata } from './strata.ts';
 import { ephemeralRelations, stutterInsensitive } from './stutter.ts';
 
@@ -30,24 +32,31 @@ export interface DependencyReport {
   readonly from: readonly string[];
   readonly to: readonly string[];
   readonly scope: 'tick' | 'ever';
-  /** `declared`: it rests on a declaration on a relation or channel of the program's own. */
+  /** `declared` if the dependency relies on a declaration on an internal relation or channel. */
   readonly origin: 'inferred' | 'declared';
 }
 
 export interface ColumnsReport {
   readonly name: string;
-  /** Smallest sets of columns that determine all others in one tick. */
+  /** The minimal sets of columns that determine all others within one tick. */
   readonly keys: readonly (readonly string[])[];
   readonly dependencies: readonly DependencyReport[];
 }
 
 export interface RelationReport extends ColumnsReport {
-  /** Only grows when inputs grow; `moving` says which of its columns then change, if read through a threshold. */
+  /**
+   * Whether the relation only grows when inputs grow. `moving` lists the columns that then change.
+   */
   readonly monotone: Finding;
   readonly moving: readonly { readonly column: string; readonly direction: Direction }[];
-  /** Empty in a tick without input; else the same as before. */
+  /** Whether the relation is empty in a tick without input. */
   readonly existence: Finding;
+  /** Whether the relation is empty or unchanged in a tick without input. */
   readonly noChange: Finding;
+  /**
+   * The lifetime of a fact: persistent, persistent until deleted, carried over for one tick, or
+   * recomputed in each tick.
+   */
   readonly lasts: 'for ever' | 'until forgotten' | 'for one tick' | 'within a tick';
   readonly durable: boolean;
 }
@@ -66,11 +75,15 @@ export interface RoleReport {
   readonly stateMachine: Finding;
   readonly stutterInsensitive: Finding;
   readonly recoverable: Finding;
-  readonly forgettings: readonly Forgetting[];
+  /** The role's garbage collection clauses. */
+  readonly forgettings: readonly GarbageCollection[];
   readonly keys: KeySearch;
-  /** For each policy of `keys`: whether processes that share facts by it never repeat each other's messages. */
+  /** For each policy in `keys`, whether two partitions never send the same message observably. */
   readonly messagesFollowKey: readonly Finding[];
-  /** Ids of the clauses that send in every tick in which they hold; the other ones send when they become true. */
+  /**
+   * The ids of the clauses that send in every tick in which their body holds. Other clauses send
+   * only when their body becomes true.
+   */
   readonly eventClauses: readonly string[];
 }
 
@@ -81,7 +94,7 @@ export interface ProgramReport {
   readonly coordination: readonly CoordinationPoint[];
 }
 
-/** External roles have no clauses and are left out. */
+/** Runs all analyses. External roles have no clauses and are omitted. */
 export function analyzeProgram(program: Program): ProgramReport {
   const roles = program.roles.filter((role) => !role.external);
   const delivered = new Map(deliveries(program).map((each) => [each.channel, each]));
@@ -99,7 +112,7 @@ export function analyzeProgram(program: Program): ProgramReport {
 }
 
 function reportRole(component: Component): RoleReport {
-  const keys = distributionPolicies(component);
+  const keys = partitioningPolicies(component);
   return {
     name: component.role.name,
     interface: interfaceOf(component),
@@ -110,7 +123,7 @@ function reportRole(component: Component): RoleReport {
     stateMachine: stateMachine(component),
     stutterInsensitive: stutterInsensitive(component),
     recoverable: recoverable(component),
-    forgettings: forgettings(component),
+    forgettings: garbageCollections(component),
     keys,
     messagesFollowKey: keys.policies.map((policy) => messagesFollowKey(component, policy)),
     eventClauses: component.clauses
@@ -124,7 +137,7 @@ function reportRelations(component: Component): readonly RelationReport[] {
   const grows = monotoneRelations(component);
   const exists = existence(component);
   const unchanged = noChange(component);
-  const lasts = lastingOf(component);
+  const lasts = lifetimeOf(component);
   return role.relations.map((relation) => {
     const { name, columns, durable } = relation;
     const reported = reportColumns(
@@ -148,22 +161,26 @@ function reportRelations(component: Component): readonly RelationReport[] {
   });
 }
 
-function lastingOf(component: Component): (relation: Relation) => RelationReport['lasts'] {
-  const short = ephemeralRelations(component);
+function lifetimeOf(component: Component): (relation: Relation) => RelationReport['lasts'] {
+  const ephemeral = ephemeralRelations(component);
   const kept = logicallyPersisted(component);
-  const partly = new Set(component.clauses.flatMap((clause) => keepingOf(clause)?.relation ?? []));
+  const guarded = new Set(
+    component.clauses.flatMap((clause) => persistenceOf(clause)?.relation ?? []),
+  );
   const carried = new Set(
     component.clauses.filter((each) => each.kind === 'next').map((each) => each.head.relation),
   );
   return ({ name }) => {
     if (kept.has(name)) return 'for ever';
-    if (partly.has(name)) return 'until forgotten';
-    if (short.has(name)) return 'for one tick';
+    if (guarded.has(name)) return 'until forgotten';
+    if (ephemeral.has(name)) return 'for one tick';
     return carried.has(name) ? 'until forgotten' : 'within a tick';
   };
 }
 
-/** Dependencies with the fewest columns on the left, and the keys that follow. */
+/**
+ * Reports the dependencies of a relation or channel by column name, and the keys that they imply.
+ */
 function reportColumns(
   program: Program,
   role: string,
@@ -171,10 +188,10 @@ function reportColumns(
   columns: readonly string[],
 ): ColumnsReport {
   const declared = inferDependencies(program);
-  const sure = inferDependencies(program, 'environment');
+  const unconditional = inferDependencies(program, 'environment');
   const all = equationsOf(declared, role, name, 'tick');
   const ever = new Set(dependencyKeys(equationsOf(declared, role, name, 'ever')));
-  const inferred = new Set(dependencyKeys(equationsOf(sure, role, name, 'tick')));
+  const inferred = new Set(dependencyKeys(equationsOf(unconditional, role, name, 'tick')));
   const named = (index: number): string => columns[index] ?? String(index);
   const byKey = new Map(all.map((equation) => [dependencyKey(equation), equation]));
   const dependencies = [...byKey].map(
@@ -199,10 +216,13 @@ function dependencyKeys(equations: Equations): readonly string[] {
   return equations.map(dependencyKey);
 }
 
-/** Sets of columns beyond this many are not tried: relations that wide are their own key. */
+/** Keys are not enumerated for wider relations. All columns together are reported as the key. */
 const keyColumnsMax = 12;
 
-/** All minimal sets that satisfy `isKey`, smallest first; the set of all columns is always a key. */
+/**
+ * Returns all minimal sets that satisfy `isKey`, smallest first. The set of all columns is always a
+ * key.
+ */
 function smallestKeys(
   width: number,
   isKey: (columns: readonly number[]) => boolean,

@@ -1,22 +1,26 @@
 /**
- * Strata of one tick: a relation that is negated or folded is complete before its reader starts. A cycle over `:-`
- * clauses that leads through a negation or an aggregate has no meaning; one over ticks or messages has.
+ * Stratifies the `:-` clauses of a component, so that a negated or aggregated relation is complete
+ * before its reader runs. A cycle through negation or aggregation is invalid within one tick. It is
+ * allowed across ticks or messages.
  */
 
 import { stronglyConnected } from '../base/graph.ts';
+import { isAggregating } from './clause-shape.ts';
 import { type Component, derivations, operatorOf, readsOf } from './component.ts';
-import { isFolding } from './shape.ts';
 
 export type Strata =
   | {
       readonly kind: 'stratified';
-      /** Relations derived in the tick, lowest stratum first; each stratum in clause order. */
+      /**
+       * The relations derived within the tick, lowest stratum first. Each stratum is in clause
+       * order.
+       */
       readonly strata: readonly (readonly string[])[];
     }
   | {
       readonly kind: 'cyclic';
       readonly relations: readonly string[];
-      /** The clause that reads one of them as if it were complete. */
+      /** The id of a clause that negates or aggregates a relation of the cycle. */
       readonly clause: string;
     };
 
@@ -34,17 +38,17 @@ export function strata(component: Component): Strata {
     const list = now.flatMap((clause) =>
       readsOf(component, clause).map((read) => ({
         read: read.relation,
-        complete: operatorOf(read).blocking || isFolding(clause),
+        complete: operatorOf(read).blocking || isAggregating(clause),
         clause: clause.id,
       })),
     );
     edges.set(name, list);
   }
-  const knots = stronglyConnected([...edges.keys()], (name) =>
+  const sccs = stronglyConnected([...edges.keys()], (name) =>
     (edges.get(name) ?? []).map((edge) => edge.read),
   );
   const levels = new Map<string, number>();
-  for (const { nodes } of knots) {
+  for (const { nodes } of sccs) {
     const members = new Set(nodes);
     const outgoing = nodes.flatMap((name) => edges.get(name) ?? []);
     const bad = outgoing.find((edge) => edge.complete && members.has(edge.read));

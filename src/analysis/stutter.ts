@@ -1,17 +1,21 @@
 /**
- * Stutter-insensitive: how many ticks a node takes can't be seen. A precondition of every split that lets the parts
- * have clocks of their own (docs/theory.md#stuttering); a part that is functional behind a forward has no clock to see.
+ * Checks stutter insensitivity: clients cannot observe how many ticks a node takes
+ * (docs/theory.md#stuttering). It is a precondition of every split that gives stateful components
+ * separate clocks.
  *
- * `s(k, n + 1) :+ s(k, n); out@c(k, n) :~ q(k), s(k, n)` passes every test of keys, and two shards of it show a
- * client q(1)->5, q(2)->1, q(2)->4, q(1)->6, which one node can't. So would `l(x) :+ put(x); hit@c(x) :~ l(x), q(x)`,
- * if nodes took batches before they are settled: the client could see whether a tick fell between.
+ * `s(k, n + 1) :+ s(k, n); out@c(k, n) :~ q(k), s(k, n)` has a valid key. But two partitions can
+ * answer q(1)->5, q(2)->1, q(2)->4, q(1)->6, which a single node cannot. Likewise,
+ * `l(x) :+ put(x); hit@c(x) :~ l(x), q(x)` would reveal whether a tick fell between two inputs, if
+ * a node took input before it had settled.
  *
- * Nodes tick until they are settled before they take the next batch, so what is left to show is that ticks
- * without input come to rest: what only shrinks does; what feeds itself without an event need not.
+ * Nodes settle before they take their next inputs, so it remains to show that ticks without input
+ * reach a fixpoint. A relation that only shrinks does. A relation that feeds itself without an
+ * event may not.
  */
 
 import { reachable, stronglyConnected } from '../base/graph.ts';
 import type { Atom, Clause } from '../ir/clause.ts';
+import { isPositive, repeatsHead, requiredReads } from './clause-shape.ts';
 import {
   type Component,
   derivations,
@@ -23,7 +27,6 @@ import {
 import { eventRelations, settlesQuestion } from './events.ts';
 import { type Finding, finding, type Question, type Reason, reason } from './finding.ts';
 import { functionalClause } from './functional.ts';
-import { isPositive, repeatsHead, requiredReads } from './shape.ts';
 
 export function stutterInsensitive(component: Component): Finding {
   const silent = silentClauses(component).filter((clause) => clause.kind !== 'send');
@@ -31,12 +34,15 @@ export function stutterInsensitive(component: Component): Finding {
   return finding([...unsettled.reasons, ...ephemeralReads(component, silent)], unsettled.questions);
 }
 
-/** Relations that live for one tick: carried over by no clause, though a clause gives them in the next tick. */
+/**
+ * Returns the relations whose facts hold for one tick: they come from a next-tick clause, but are
+ * not persisted.
+ */
 export function ephemeralRelations(component: Component): ReadonlySet<string> {
-  return ephemeral(component, silentClauses(component));
+  return findEphemeral(component, silentClauses(component));
 }
 
-/** The clauses that can derive something in a tick without input. */
+/** Returns the clauses that can derive a fact in a tick without input. */
 export function silentClauses(component: Component): readonly Clause[] {
   const events = eventRelations(component);
   return component.clauses.filter((clause) => !hasEvent(component, clause, events));
@@ -49,58 +55,62 @@ function hasEvent(component: Component, clause: Clause, events: ReadonlySet<stri
 }
 
 /**
- * The clauses that give next-tick facts in ticks without input, and whose head leads back to their body over
- * clauses that work without input too. What keeps a part of a relation only shrinks it.
+ * Finds cycles through a next-tick clause that can run without input. An unconditional cycle counts
+ * ticks and fails. A conditional one becomes a question for the solver. Clauses that only keep a
+ * subset of a relation are ignored.
  */
 function feedingCycles(
   component: Component,
   silent: readonly Clause[],
 ): { readonly reasons: readonly Reason[]; readonly questions: readonly Question[] } {
-  const parts = restrictions(component);
-  const moving = silent.filter((clause) => !shrinks(clause, parts));
+  const supersets = supersetsOf(component);
+  const moving = silent.filter((clause) => !shrinks(clause, supersets));
   const reasons: Reason[] = [];
   const questions: Question[] = [];
-  for (const members of cycles(component, silent, parts)) {
-    const turning = moving.filter(
+  for (const members of cycles(component, silent, supersets)) {
+    const onCycle = moving.filter(
       (clause) =>
         members.has(clause.head.relation) &&
         referencesOf(component, clause).some((name) => members.has(name)),
     );
-    const feeding = turning.find((clause) => clause.kind === 'next');
+    const feeding = onCycle.find((clause) => clause.kind === 'next');
     if (feeding === undefined) continue;
     const name = feeding.head.relation;
-    if (turning.every((clause) => isUnconditional(component, clause))) {
-      const text = `\`${name}\` gives itself new facts in every tick, so it counts ticks`;
+    if (onCycle.every((clause) => isUnconditional(component, clause))) {
+      const text = `\`${name}\` derives new facts from itself in every tick, so it counts ticks`;
       reasons.push(reason('counts-ticks', feeding.id, members, text));
     } else {
-      const ids = turning.map((clause) => clause.id);
+      const ids = onCycle.map((clause) => clause.id);
       questions.push(settlesQuestion(component, name, ids, members));
     }
   }
   return { reasons, questions };
 }
 
-/** Relations that depend on themselves in ticks without input, other than by keeping a part of what there was. */
+/**
+ * Returns the sets of relations that are recursive in ticks without input, ignoring the edges that
+ * only keep a subset of a relation.
+ */
 function cycles(
   component: Component,
   silent: readonly Clause[],
-  parts: ReadonlyMap<string, string>,
+  supersets: ReadonlyMap<string, string>,
 ): readonly ReadonlySet<string>[] {
   const reads = new Map<string, Set<string>>();
   for (const clause of silent) {
     const head = clause.head.relation;
     const targets = reads.get(head) ?? new Set();
-    const skipped = shrinks(clause, parts) ? keptAtom(clause, parts)?.relation : undefined;
+    const skipped = shrinks(clause, supersets) ? keptAtom(clause, supersets)?.relation : undefined;
     for (const name of referencesOf(component, clause)) if (name !== skipped) targets.add(name);
     reads.set(head, targets);
   }
   return stronglyConnected([...reads.keys()], (name) => reads.get(name) ?? [])
-    .filter((knot) => knot.cyclic)
-    .map((knot) => new Set(knot.nodes));
+    .filter((scc) => scc.cyclic)
+    .map((scc) => new Set(scc.nodes));
 }
 
-/** Relations of which every fact is a fact of another one, by the one that they are a part of. */
-function restrictions(component: Component): ReadonlyMap<string, string> {
+/** Maps each relation that is syntactically a subset of another relation to that superset. */
+function supersetsOf(component: Component): ReadonlyMap<string, string> {
   const found = new Map<string, string>();
   for (const [name, clauses] of derivations(component)) {
     const wholes = clauses.map((clause) => {
@@ -117,17 +127,17 @@ function restrictions(component: Component): ReadonlyMap<string, string> {
   return found;
 }
 
-/** `r(x) :+ r(x), ..`, or the same from a part of `r`. */
-function shrinks(clause: Clause, parts: ReadonlyMap<string, string>): boolean {
-  return clause.kind === 'next' && keptAtom(clause, parts) !== null;
+/** Matches `r(x) :+ r(x), ..`, or the same clause with a subset of `r` in its body. */
+function shrinks(clause: Clause, supersets: ReadonlyMap<string, string>): boolean {
+  return clause.kind === 'next' && keptAtom(clause, supersets) !== null;
 }
 
-function keptAtom(clause: Clause, parts: ReadonlyMap<string, string>): Atom | null {
+function keptAtom(clause: Clause, supersets: ReadonlyMap<string, string>): Atom | null {
   const head = clause.head.relation;
   for (const literal of clause.body) {
     if (literal.kind !== 'atom' || !repeatsHead(clause, literal.atom)) continue;
     const { relation } = literal.atom;
-    if (relation === head || parts.get(relation) === head) return literal.atom;
+    if (relation === head || supersets.get(relation) === head) return literal.atom;
   }
   return null;
 }
@@ -140,9 +150,9 @@ function isUnconditional(component: Component, clause: Clause): boolean {
 }
 
 function ephemeralReads(component: Component, silent: readonly Clause[]): readonly Reason[] {
-  const short = ephemeral(component, silent);
+  const transient = findEphemeral(component, silent);
   return component.clauses.flatMap((clause) => {
-    const names = referencesOf(component, clause).filter((name) => short.has(name));
+    const names = referencesOf(component, clause).filter((name) => transient.has(name));
     if (names.length === 0 || functionalClause(component, clause).kind === 'holds') return [];
     const list = names.map((name) => `\`${name}\``).join(', ');
     const verb = names.length === 1 ? 'holds for one tick and is' : 'hold for one tick and are';
@@ -152,10 +162,11 @@ function ephemeralReads(component: Component, silent: readonly Clause[]): readon
 }
 
 /**
- * Every next-tick clause of such a relation has an event in its body or reads another such relation; what is
- * derived from one without an event is one too.
+ * Computes the ephemeral relations as a greatest fixpoint. Every next-tick clause of such a
+ * relation reads an event or another ephemeral relation. A relation derived from one without an
+ * event is also ephemeral.
  */
-function ephemeral(component: Component, silent: readonly Clause[]): ReadonlySet<string> {
+function findEphemeral(component: Component, silent: readonly Clause[]): ReadonlySet<string> {
   const quiet = new Set(silent);
   const derived = derivations(component);
   const given = [...derived].filter(
@@ -163,32 +174,32 @@ function ephemeral(component: Component, silent: readonly Clause[]): ReadonlySet
       clauses.some((clause) => clause.kind === 'next') &&
       relationOf(component, name)?.durable !== true,
   );
-  const feeds = (clause: Clause, short: ReadonlySet<string>): boolean =>
+  const feeds = (clause: Clause, transient: ReadonlySet<string>): boolean =>
     clause.kind === 'next' &&
     quiet.has(clause) &&
-    !readsOf(component, clause).some((read) => isPositive(read) && short.has(read.relation));
+    !readsOf(component, clause).some((read) => isPositive(read) && transient.has(read.relation));
   const carried = carriedNames(component, silent);
-  let short = spread(
+  let transient = derivedInSameTick(
     component,
     silent,
     given.map(([name]) => name).filter((n) => !carried.has(n)),
   );
-  for (let size = -1; size !== short.size; ) {
-    size = short.size;
-    const current = short;
+  for (let size = -1; size !== transient.size; ) {
+    size = transient.size;
+    const current = transient;
     const kept = given.filter(
       ([name, clauses]) => current.has(name) && !clauses.some((clause) => feeds(clause, current)),
     );
-    short = spread(
+    transient = derivedInSameTick(
       component,
       silent,
       kept.map(([name]) => name).filter((n) => !carried.has(n)),
     );
   }
-  return short;
+  return transient;
 }
 
-/** Relations on a cycle that leads through a next tick without input: they can last. */
+/** Returns the relations on a positive cycle that needs no input. Their facts can persist. */
 function carriedNames(component: Component, silent: readonly Clause[]): ReadonlySet<string> {
   const reads = new Map<string, Set<string>>();
   for (const clause of silent) {
@@ -196,11 +207,11 @@ function carriedNames(component: Component, silent: readonly Clause[]): Readonly
     for (const read of readsOf(component, clause)) if (isPositive(read)) targets.add(read.relation);
     reads.set(clause.head.relation, targets);
   }
-  const knots = stronglyConnected([...reads.keys()], (name) => reads.get(name) ?? []);
-  return new Set(knots.filter((knot) => knot.cyclic).flatMap((knot) => knot.nodes));
+  const sccs = stronglyConnected([...reads.keys()], (name) => reads.get(name) ?? []);
+  return new Set(sccs.filter((scc) => scc.cyclic).flatMap((scc) => scc.nodes));
 }
 
-function spread(
+function derivedInSameTick(
   component: Component,
   silent: readonly Clause[],
   names: readonly string[],

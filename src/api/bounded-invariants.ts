@@ -1,84 +1,90 @@
 /**
- * Declared invariants that no proof was found for, in runs up to a bound: those of the judge's scope if it was searched to its end,
- * else those that are nearest to a fair one. What no run violates is seen and not proved: a search has one run to each state.
+ * Bounded model checking of declared invariants for which no inductive proof was found. It covers
+ * the default scope if that fits the state limit, and otherwise falls back to a delay-bounded
+ * search. It can refute an invariant but never proves one.
  */
 
-import { missingFunctions } from '../cli/external-functions.ts';
-import { counted } from '../cli/terminal/figures.ts';
+import { counted } from '../base/counted.ts';
 import type { Invariant, Program } from '../ir/program.ts';
 import { defaultScope } from '../verify/model/scope.ts';
-import type { ExhaustiveReport } from '../verify/search/exhaustive.ts';
+import type { ExhaustiveReport } from '../verify/search/model-check.ts';
 import { defaultVerifyOptions } from '../verify/verify.ts';
-import { judge } from './verify-pool.ts';
+import { missingFunctions } from './external-functions.ts';
+import { verifyInWorkers } from './verify-pool.ts';
 
-/** Enough to be done within a minute. */
+/** The state limit, which takes under a minute to reach. */
 const statesMax = 40_000;
 
-/** What was searched, as documents have it. */
+/** The bounds of the search, as reported in `prove --json`. */
 export interface SearchedRuns {
   readonly parameters: Readonly<Record<string, number>>;
   readonly commands: number;
   readonly faults: number;
   readonly states: number;
-  /** Every run of the scope was searched. */
+  /** True if every run within the bounds was explored. */
   readonly complete: boolean;
-  /** Else every run with so many delays at most; null: not even those without any. */
+  /** The delay bound that was fully explored, or null if none was. */
   readonly delays: number | null;
 }
 
-export interface Bounded {
+export interface BoundedResult {
   readonly verdict: 'refuted' | 'unknown';
-  /** In which runs it isn't violated, or how it is. */
+  /** A sentence that describes the violation, or the runs that had none. */
   readonly text: string;
   readonly searched: SearchedRuns | null;
 }
 
-/** One search for all of them; again without those that it found violated. */
-export async function searchInvariants(
+/**
+ * Checks all invariants in one search, and repeats it without any that were violated. Invariants
+ * still undecided when `signal` aborts are missing from the result.
+ */
+export async function modelCheckInvariants(
   program: Program,
   invariants: readonly Invariant[],
   signal: AbortSignal,
-): Promise<ReadonlyMap<Invariant, Bounded>> {
-  const found = new Map<Invariant, Bounded>();
-  const reason = reasonAgainst(program);
+): Promise<ReadonlyMap<Invariant, BoundedResult>> {
+  const found = new Map<Invariant, BoundedResult>();
+  const reason = whyNotCheckable(program);
   if (reason !== null) {
     return new Map(
       invariants.map((each) => [each, { verdict: 'unknown', text: reason, searched: null }]),
     );
   }
-  for (let left = invariants; left.length > 0 && !signal.aborted; ) {
-    const asked = { ...program, invariants: left };
-    const { functions: _, ...standard } = defaultVerifyOptions;
+  for (let remaining = invariants; remaining.length > 0 && !signal.aborted; ) {
+    const subject = { ...program, invariants: remaining };
+    const { functions: _, ...defaults } = defaultVerifyOptions;
     const scope = { ...defaultScope, statesMax, statesPerSearchMax: statesMax };
-    const options = { ...standard, scope, seeds: 0, comparedSeeds: 0 };
-    const judged = await judge(
-      { original: asked, plan: asked, options, isSearched: true, functionsFile: null },
+    const options = { ...defaults, scope, seeds: 0, comparedSeeds: 0 };
+    const outcome = await verifyInWorkers(
+      { original: subject, plan: subject, options, modelCheck: true, functionsFile: null },
       { workers: 1, functions: {}, signal, onProgress: () => undefined },
     );
-    const result = judged.kind === 'judged' ? judged.result : null;
+    const result = outcome.kind === 'finished' ? outcome.result : null;
     const report = result?.exhaustive ?? null;
     if (report === null) break;
-    const broken = new Set(
+    const violatedNames = new Set(
       report.invariants.flatMap(({ name, verdict }) => (verdict === 'violated' ? [name] : [])),
     );
     const searched = runsOf(program, report);
-    for (const each of left) {
-      if (broken.size > 0 && !broken.has(each.name)) continue;
+    for (const each of remaining) {
+      if (violatedNames.size > 0 && !violatedNames.has(each.name)) continue;
       found.set(
         each,
-        broken.has(each.name) ? violated(result?.counterexample?.claim, searched) : held(searched),
+        violatedNames.has(each.name)
+          ? violated(result?.counterexample?.claim, searched)
+          : held(searched),
       );
     }
-    left = left.filter((each) => !found.has(each));
+    remaining = remaining.filter((each) => !found.has(each));
   }
   return found;
 }
 
-function reasonAgainst(program: Program): string | null {
-  if (program.workload === null) return 'not searched in runs, for want of a workload';
+function whyNotCheckable(program: Program): string | null {
+  if (program.workload === null) return 'not model-checked, because the program has no workload';
   return missingFunctions(program, {}) === null
     ? null
-    : 'not searched in runs, for want of functions that the program declares only';
+    : 'not model-checked, because the program has extern functions';
 }
 
 function runsOf({ parameters }: Program, report: ExhaustiveReport): SearchedRuns {
@@ -96,11 +102,11 @@ function runsOf({ parameters }: Program, report: ExhaustiveReport): SearchedRuns
   };
 }
 
-function violated(claim: string | undefined, searched: SearchedRuns): Bounded {
+function violated(claim: string | undefined, searched: SearchedRuns): BoundedResult {
   return { verdict: 'refuted', text: claim ?? 'violated in a run', searched };
 }
 
-function held(searched: SearchedRuns): Bounded {
+function held(searched: SearchedRuns): BoundedResult {
   const { parameters, commands, faults, states, complete, delays } = searched;
   const sizes = Object.entries(parameters).map(([name, value]) => `${name} = ${value}`);
   const bound = [...sizes, counted(commands, 'command'), counted(faults, 'fault')].join(', ');

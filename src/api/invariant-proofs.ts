@@ -1,38 +1,38 @@
-/** What `prove --invariants` reports: the declared invariants of a program, or of a plan as a program. */
+/**
+ * Proves the declared invariants of a program by induction. Those without a proof are model-checked
+ * within bounds.
+ */
 
-import { counted } from '../cli/terminal/figures.ts';
+import { counted } from '../base/counted.ts';
 import type { Program } from '../ir/program.ts';
 import { type InvariantProof, proveInvariants } from '../prove/invariants/prove-invariants.ts';
-import type { Solver } from '../smt/solver.ts';
-import { type Bounded, searchInvariants } from './bounded-invariants.ts';
-import type { Proofs, ProvedObligation } from './proofs.ts';
+import { type BoundedResult, modelCheckInvariants } from './bounded-invariants.ts';
+import type { CheckedObligation, Proofs } from './proofs.ts';
+import { withSolver } from './with-solver.ts';
 
-export async function invariantProofs(
-  program: Program,
-  solver: Solver,
-  signal: AbortSignal,
-): Promise<Proofs> {
-  const proofs = await proveInvariants(program, solver, signal);
+/** Checks every declared invariant and lemma. Only invariants fall back to model checking. */
+export async function invariantProofs(program: Program, signal: AbortSignal): Promise<Proofs> {
+  const proofs = await withSolver((solver) => proveInvariants(program, solver, signal));
   const open = proofs.flatMap(({ invariant, outcome }) =>
     outcome.kind === 'not shown' && program.invariants.includes(invariant) ? [invariant] : [],
   );
-  const bounded = await searchInvariants(program, open, signal);
+  const bounded = await modelCheckInvariants(program, open, signal);
   return {
-    obligations: proofs.map((each) => described(each, bounded.get(each.invariant) ?? null)),
+    obligations: proofs.map((each) => toObligation(each, bounded.get(each.invariant) ?? null)),
     answered: proofs.flatMap(({ outcome }) => (outcome.kind === 'proved' ? outcome.answered : [])),
   };
 }
 
-function described(
+function toObligation(
   { invariant, outcome }: InvariantProof,
-  bounded: Bounded | null,
-): ProvedObligation {
+  bounded: BoundedResult | null,
+): CheckedObligation {
   const { name } = invariant;
   const about = { id: name, rule: 'invariants', lemma: name, loadBearing: [] } as const;
   if (outcome.kind === 'not shown') {
     const { reason } = outcome;
     if (bounded === null) {
-      const claim = 'not shown for every run';
+      const claim = 'not proved for every run';
       return { ...about, kind: 'instance', verdict: 'unknown', claim, at: 'declared', reason };
     }
     const { verdict, text, searched } = bounded;
@@ -42,7 +42,7 @@ function described(
       verdict,
       claim: text,
       at: 'bounded',
-      reason: `not shown for every run: ${reason}`,
+      reason: `not proved for every run: ${reason}`,
       ...(searched === null ? {} : { searched }),
     };
   }
@@ -50,13 +50,13 @@ function described(
   const [how, what] =
     outcome.by === 'ticks'
       ? ['on the ticks of a run', counted(others, 'other statement')]
-      : ['on how facts come about', `${counted(others, 'claim')} about earlier facts`];
+      : ['on the derivation of facts', `${counted(others, 'claim')} about earlier facts`];
   return {
     ...about,
     kind: 'instance',
     verdict: 'proved',
     claim: `holds in every run, by induction ${how}`,
-    at: others === 0 ? 'by itself' : `with ${what}`,
+    at: others === 0 ? 'without lemmas' : `with ${what}`,
     satisfiable: true,
   };
 }

@@ -1,14 +1,17 @@
-/** The obligations behind a plan's steps, as the solver gets them: found by asking each rule's conditions again. */
+/**
+ * Recovers the solver obligations behind the steps of a plan. The plan stores only their hashes, so
+ * they are rebuilt from the matching rule applications of a search.
+ */
 
 import type { ProofRecord } from '../base/search-record.ts';
 import type { PlanDocument, TraceStep } from '../plan/document.ts';
-import { boundedOf, type ProvenRule } from '../rewrite/rule.ts';
+import { boundedObligationsOf, type ConditionalRule } from '../rewrite/rule.ts';
 import type { Saturated } from '../rewrite/saturate.ts';
 import type { Obligation } from '../smt/obligation.ts';
 
 export interface StepObligations {
   readonly step: TraceStep;
-  /** False when no application of this search has the step's rule and proofs. */
+  /** False if the search has no application with the step's rule and obligation ids. */
   readonly isFound: boolean;
   readonly obligations: readonly Obligation[];
 }
@@ -18,39 +21,46 @@ export function planObligations(
   saturated: Saturated,
 ): readonly StepObligations[] {
   const byProofs = new Map(
-    appliedIn(saturated).map((each) => [keyOf(each.rule.name, each.proofs), each]),
+    appliedRewrites(saturated).map((each) => [keyOf(each.rule.name, each.proofs), each]),
   );
   return trace.map((step) => {
     const applied = byProofs.get(keyOf(step.rule, step.obligations));
-    return { step, isFound: applied !== undefined, obligations: applied?.ask() ?? [] };
+    return {
+      step,
+      isFound: applied !== undefined,
+      obligations: applied?.solverObligations() ?? [],
+    };
   });
 }
 
-/** A rewrite of a search, whatever it was applied to. */
-export interface Applied {
+/** A rule application or whole-program pass that a search performed. */
+export interface AppliedRewrite {
   readonly rule: { readonly name: string };
   readonly proofs: readonly ProofRecord[];
-  /** What it asks of the solver: its conditions about the match, its theorem within a bound. */
-  readonly ask: () => readonly Obligation[];
+  /** Builds its solver obligations: the side conditions and the rule's bounded model. */
+  readonly solverObligations: () => readonly Obligation[];
 }
 
-export function appliedIn({ applications, normalized }: Saturated): readonly Applied[] {
+export function appliedRewrites({
+  applications,
+  normalized,
+}: Saturated): readonly AppliedRewrite[] {
   return [
-    ...normalized.steps.map((step) => ({ ...step, ask: () => step.asked })),
+    ...normalized.steps.map((step) => ({ ...step, solverObligations: () => step.obligations })),
     ...[...applications.values()].map(({ rule, match, proofs }) => ({
       rule,
       proofs,
-      ask: () => asked(rule, match),
+      solverObligations: () => obligationsOf(rule, match),
     })),
   ];
 }
 
-function asked<M>(rule: ProvenRule<M>, match: M): readonly Obligation[] {
+function obligationsOf<M>(rule: ConditionalRule<M>, match: M): readonly Obligation[] {
   const own = rule.where.flatMap((condition) => {
     const holds = condition.holds(match);
     return holds.kind === 'ask' ? holds.obligations : [];
   });
-  return [...own, ...boundedOf(rule)];
+  return [...own, ...boundedObligationsOf(rule)];
 }
 
 function keyOf(rule: string, proofs: TraceStep['obligations']): string {

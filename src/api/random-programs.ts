@@ -1,37 +1,38 @@
 /**
- * Programs changed at random: clauses, literals, columns, flags and what is kept come and go. What a rule is tried on is then not
- * only what its author thought of. A change knows the types of columns and little else; whatever doesn't load is drawn anew.
+ * A mutation-based program generator, which tests rules on programs that their authors did not
+ * write. Mutations add, remove or change clauses, literals, columns, channel flags and persistence.
+ * They respect column types only, and a result that fails to load is discarded.
  */
 import { defined } from '../base/assert.ts';
 import type { Prng } from '../base/prng.ts';
 import type { Atom, Clause, Head, HeadArgument, Literal } from '../ir/clause.ts';
 import { type Expression, int, variable, WILDCARD } from '../ir/expression.ts';
-import { printProgram } from '../ir/print.ts';
+import { printProgram } from '../ir/print/program.ts';
 import type { Channel, Program, Relation, Role } from '../ir/program.ts';
 import { outboundChannels, type Visible, visibleIn } from '../ir/schema.ts';
 import { type Column, INT, printType, type Type } from '../ir/type.ts';
 import { loadProgram } from '../syntax/load.ts';
 
-/** The program after so many changes, printed and loaded again. */
-export function changedAtRandom(program: Program, changes: number, prng: Prng): Program {
-  let now = program;
+/** Applies up to `changes` random mutations, each of which leaves a program that loads. */
+export function mutateProgram(program: Program, changes: number, prng: Prng): Program {
+  let current = program;
   for (let done = 0, tried = 0; done < changes && tried < 20 * changes; tried++) {
-    const next = reloaded(prng.pick(edits)(now, prng));
+    const next = reloaded(prng.pick(edits)(current, prng));
     if (next === null) continue;
-    now = next;
+    current = next;
     done++;
   }
-  return now;
+  return current;
 }
 
-/** Null when it is no program. */
-export function reloaded(program: Program): Program | null {
+/** Prints and loads the program again. Returns null if it has errors. */
+function reloaded(program: Program): Program | null {
   const loaded = loadProgram({ name: 'random.ir', text: printProgram(program) });
   return loaded.kind === 'ok' ? loaded.value.program : null;
 }
 
-/** Each program with one clause less, or one literal less, in the order in which they are written. */
-export function smaller(program: Program): readonly Program[] {
+/** Lists the valid programs with one clause or literal removed, in source order, for shrinking. */
+export function shrinkCandidates(program: Program): readonly Program[] {
   const without = (clause: Clause, shorter: readonly Clause[]): Program => ({
     ...program,
     roles: program.roles.map((role) => ({
@@ -88,8 +89,8 @@ function changeChannel(
 
 const addClause: Edit = (program, prng) =>
   changeRole(program, prng, (role) => {
-    const made = randomClause(program, role, prng);
-    return { ...role, clauses: [...role.clauses, made] };
+    const clause = randomClause(program, role, prng);
+    return { ...role, clauses: [...role.clauses, clause] };
   });
 
 const dropClause: Edit = (program, prng) => changeClause(program, prng, () => null);
@@ -108,7 +109,7 @@ const dropLiteral: Edit = (program, prng) =>
     return { ...clause, body, written: 'clause' };
   });
 
-/** One argument of an atom stands for something else: another variable, a constant, nothing. */
+/** Replaces one argument of an atom with another variable, a constant or a wildcard. */
 const changeArgument: Edit = (program, prng) =>
   changeClause(program, prng, (clause, role) => {
     const scope = new Variables(program, role, clause.body);
@@ -127,8 +128,8 @@ const changeArgument: Edit = (program, prng) =>
     return { ...clause, body, written: 'clause' };
   });
 
-/** Facts last, or no longer do. */
-const changeKeeping: Edit = (program, prng) =>
+/** Toggles whether a relation persists. */
+const togglePersistence: Edit = (program, prng) =>
   changeRole(program, prng, (role) => {
     if (role.relations.length === 0) return role;
     const relation = prng.pick(role.relations);
@@ -139,7 +140,7 @@ const changeKeeping: Edit = (program, prng) =>
     return { ...role, clauses };
   });
 
-const changeDisk: Edit = (program, prng) =>
+const toggleDurability: Edit = (program, prng) =>
   changeRole(program, prng, (role) => {
     if (role.relations.length === 0) return role;
     const chosen = prng.pick(role.relations);
@@ -149,13 +150,13 @@ const changeDisk: Edit = (program, prng) =>
     return { ...role, relations };
   });
 
-const changeFlags: Edit = (program, prng) =>
+const toggleChannelFlag: Edit = (program, prng) =>
   changeChannel(program, prng, (channel) => {
     const flag = prng.pick(['lossy', 'duplicating', 'ordered', 'bag'] as const);
     return { ...channel, flags: { ...channel.flags, [flag]: !channel.flags[flag] } };
   });
 
-/** Another column, which the senders fill with what they have, and nobody reads yet. */
+/** Adds a column to a channel. Senders fill it and receivers ignore it. */
 const addColumn: Edit = (program, prng) => {
   const taken = new Set(program.channels.flatMap(({ columns }) => columns.map(({ name }) => name)));
   const name = ['extra', 'extra1', 'extra2', 'extra3'].find((each) => !taken.has(each)) ?? 'extra4';
@@ -179,7 +180,7 @@ const addColumn: Edit = (program, prng) => {
   return { ...program, roles, channels };
 };
 
-/** A plain value becomes one of its group. */
+/** Turns a head variable into an aggregate. */
 const aggregate: Edit = (program, prng) =>
   changeClause(program, prng, (clause) => {
     if (clause.head.args.length === 0) return clause;
@@ -192,7 +193,7 @@ const aggregate: Edit = (program, prng) =>
     return { ...clause, head: { ...clause.head, args }, written: 'clause' };
   });
 
-/** What comes up more often stands here more often. */
+/** An entry that is repeated is drawn more often. */
 const edits: readonly Edit[] = [
   addClause,
   addClause,
@@ -204,10 +205,10 @@ const edits: readonly Edit[] = [
   changeArgument,
   dropLiteral,
   dropClause,
-  changeKeeping,
-  changeDisk,
-  changeFlags,
-  changeFlags,
+  togglePersistence,
+  toggleDurability,
+  toggleChannelFlag,
+  toggleChannelFlag,
   addColumn,
   aggregate,
 ];
@@ -228,7 +229,7 @@ function persist({ name, columns }: Relation): Clause {
   return { id: 'new', kind: 'next', head, body: [{ kind: 'atom', atom }], written: 'persist' };
 }
 
-/** The variables of a body with their types, and values for columns out of them. */
+/** The typed variables of a clause body, from which arguments are drawn. */
 class Variables {
   readonly program: Program;
   readonly role: Role;
@@ -255,18 +256,18 @@ class Variables {
   }
 
   ofType(type: Type): readonly Expression[] {
-    const asked = printType(type);
+    const wanted = printType(type);
     return [...this.#types].flatMap(([name, of]) =>
-      printType(of) === asked ? variable(name) : [],
+      printType(of) === wanted ? variable(name) : [],
     );
   }
 
-  /** A variable of the type; a small number where there is none, or now and then. */
+  /** Draws a variable of the type. Falls back to a small integer or a wildcard. */
   value(type: Type, prng: Prng): Expression {
     const known = this.ofType(type);
     if (known.length > 0 && (type.kind !== 'int' || !prng.chance(0.15))) {
       const value = prng.pick(known);
-      return type.kind === 'int' && prng.chance(0.1) ? small(value, prng) : value;
+      return type.kind === 'int' && prng.chance(0.1) ? nonIncreasing(value, prng) : value;
     }
     return type.kind === 'int' ? int(prng.below(3)) : WILDCARD;
   }
@@ -278,8 +279,8 @@ class Variables {
   }
 }
 
-/** Never larger than what it is made of, so that what feeds itself comes to an end. */
-function small(value: Expression, prng: Prng): Expression {
+/** Builds an expression no larger than `value`, so that recursive clauses terminate. */
+function nonIncreasing(value: Expression, prng: Prng): Expression {
   const operator = prng.pick(['/', '%'] as const);
   return { kind: 'binary', operator, left: value, right: int(2) };
 }
@@ -302,7 +303,7 @@ function randomClause(program: Program, role: Role, prng: Prng): Clause {
   return { id: 'new', kind, head, body, written: 'clause' };
 }
 
-/** A member that the body names, or each one of the role. */
+/** Draws a destination: a member bound in the body, or every member of the role. */
 function destinationOf(scope: Variables, to: string, body: Literal[], prng: Prng): Expression {
   const type: Type = { kind: 'id', role: to };
   const known = scope.ofType(type);
@@ -313,7 +314,7 @@ function destinationOf(scope: Variables, to: string, body: Literal[], prng: Prng
   return member;
 }
 
-/** Mostly what arrives, else what is kept. */
+/** Draws a positive literal over one of the role's inputs or relations. */
 function positive(scope: Variables, prng: Prng): Literal {
   const names = [...visibleIn(scope.program, scope.role).own()];
   const { name, columns } = prng.pick(names);

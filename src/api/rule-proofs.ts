@@ -1,127 +1,166 @@
-/** What a rule's examples show, and a family of programs that is generated from them: where it applies with which obligations, and which condition stops it. */
+/**
+ * Checks the rules themselves. Each rule is applied to its examples and to random mutations of
+ * them, and the resulting obligations go to the solver. Each of its counterexamples must be
+ * rejected by the condition that it names.
+ */
 
-import { groupBy } from '../base/order.ts';
+import { groupBy } from '../base/collections.ts';
 import { Prng } from '../base/prng.ts';
-import type { DeclinedRewrite } from '../base/search-record.ts';
-import { printProgram } from '../ir/print.ts';
+import type { RejectedRewrite } from '../base/search-record.ts';
+import { printProgram } from '../ir/print/program.ts';
 import type { Program } from '../ir/program.ts';
-import { NO_FACTS, type ProgramFacts } from '../rewrite/program-change.ts';
-import type { ProgramRule, RefinementRule, Rule } from '../rewrite/rule.ts';
+import { NO_FACTS, type ProgramFacts } from '../rewrite/program-facts.ts';
+import type { PassRule, RefinementRule, Rule } from '../rewrite/rule.ts';
 import { type Saturated, saturate, searchLimits } from '../rewrite/saturate.ts';
-import { answersDiffer } from '../sim/compare-answers.ts';
+import { findAnswerDifference } from '../sim/compare-answers.ts';
 import type { Obligation } from '../smt/obligation.ts';
 import type { Solver } from '../smt/solver.ts';
 import { loadProgram } from '../syntax/load.ts';
-import { appliedIn } from './plan-obligations.ts';
-import type { ProvedObligation } from './proofs.ts';
-import { changedAtRandom } from './random-programs.ts';
+import { appliedRewrites } from './plan-obligations.ts';
+import { type CheckedObligation, checkObligations, concatProofs, type Proofs } from './proofs.ts';
+import { mutateProgram } from './random-programs.ts';
+import { withSolver } from './with-solver.ts';
 
-export interface RuleCase {
+interface RuleCase {
   readonly at: string;
   readonly obligation: Obligation;
 }
 
-export interface RuleCases {
-  readonly asked: readonly RuleCase[];
-  /** What no solver is asked: decided by names, argued on paper, or an example that didn't do what it says. */
-  readonly others: readonly ProvedObligation[];
-  /** Generated programs to which the rule has applied. */
+interface RuleCases {
+  readonly queries: readonly RuleCase[];
+  /**
+   * Results that need no further solver query: counterexamples, the theorem, and failed examples.
+   */
+  readonly others: readonly CheckedObligation[];
+  /** The number of generated programs to which the rule applied. */
   readonly generated: number;
 }
 
-/** A shipped program, for rules that bring no example of their own. */
-export interface Specimen {
-  readonly name: string;
-  readonly program: Program;
+/** A rule with side conditions, as opposed to an equation. */
+type ConditionalRule = RefinementRule | PassRule;
+
+export interface RuleProofOptions {
+  /** Generation stops after this many programs have produced a new obligation. */
+  readonly programs: number;
+  readonly signal: AbortSignal;
+  /** Called per rule with the number of generated programs to which it applied. */
+  readonly onRule?: (name: string, generated: number) => void;
 }
 
-/** A rule whose conditions are proved. */
-type Proven = RefinementRule | ProgramRule;
+/** Checks `rules` in order. The equations among `allRules` take part in every search. */
+export function ruleProofs(
+  rules: readonly Rule[],
+  allRules: readonly Rule[],
+  options: RuleProofOptions,
+): Promise<Proofs> {
+  return withSolver(async (solver) => {
+    const all: Proofs[] = [];
+    for (const rule of rules) {
+      if (rule.kind === 'equation') {
+        all.push({ obligations: [equationLaw(rule.name, rule.law)], answered: [] });
+        continue;
+      }
+      const { queries, others, generated } = await ruleCases(rule, allRules, solver, options);
+      options.onRule?.(rule.name, generated);
+      all.push(await checkObligations(solver, queries, options.signal));
+      all.push({ obligations: others, answered: [] });
+    }
+    return concatProofs(all);
+  });
+}
 
-export async function ruleCases(
-  rule: Proven,
+/** An equation has no side conditions. It rests on a law that is proved on paper. */
+function equationLaw(name: string, law: string): CheckedObligation {
+  return {
+    id: name,
+    rule: name,
+    kind: 'argued',
+    lemma: name,
+    verdict: 'proved',
+    claim: law,
+    at: 'law',
+    loadBearing: [],
+  };
+}
+
+async function ruleCases(
+  rule: ConditionalRule,
   all: readonly Rule[],
-  context: {
-    readonly solver: Solver;
-    readonly specimens: readonly Specimen[];
-    /** Programs are generated until so many have asked the solver something new. */
-    readonly programs: number;
-    readonly signal: AbortSignal;
-  },
+  solver: Solver,
+  { programs, signal }: RuleProofOptions,
 ): Promise<RuleCases> {
-  const { solver, signal } = context;
   const rules = all.filter((each) => each.kind === 'equation' || each.name === rule.name);
   const facts: ProgramFacts = {
     ...NO_FACTS,
-    difference: (before, after) => answersDiffer(before, after, { seed: 0, functions: {} }),
+    difference: (before, after) => findAnswerDifference(before, after, { seed: 0, functions: {} }),
   };
   const search = (program: Program): Promise<Saturated> =>
     saturate(program, { rules, solver, signal, limits: searchLimits, rate: () => 1, facts });
   const found: RuleCase[] = [];
-  const others: ProvedObligation[] = [];
+  const others: CheckedObligation[] = [];
   for (const [index, example] of rule.examples.fires.entries()) {
     const at = `example ${index + 1}`;
     const program = programOf(example.program);
     const saturated = program === null ? null : await search(program);
     const cases = casesOf(saturated, rule, at);
-    if (cases === null) others.push(failed(rule, at, 'the rule does not apply to its own example'));
+    if (cases === null)
+      others.push(failedExample(rule, at, 'the rule does not apply to its own example'));
     found.push(...(cases ?? []));
   }
-  let [generated, telling] = [0, 0];
-  for (const program of variantsOf(rule, triesMax * context.programs)) {
-    if (telling === context.programs || signal.aborted) break;
+  let [generated, productive] = [0, 0];
+  for (const program of variantsOf(rule, triesMax * programs)) {
+    if (productive === programs || signal.aborted) break;
     const cases = casesOf(await search(program), rule, `generated ${generated + 1}`);
     if (cases === null) continue;
     generated += 1;
-    if (isNews(cases, found)) telling += 1;
+    if (hasNewObligation(cases, found)) productive += 1;
     found.push(...cases);
   }
-  if (rule.examples.fires.length === 0) {
-    for (const { name, program } of context.specimens) {
-      const cases = casesOf(await search(program), rule, name);
-      if (cases === null) continue;
-      found.push(...cases);
-      break;
-    }
-  }
-  for (const [index, example] of rule.examples.declines.entries()) {
+
+  for (const [index, example] of rule.examples.rejects.entries()) {
     const at = `counterexample ${index + 1}`;
     const program = programOf(example.program);
     const saturated = program === null ? null : await search(program);
-    const stop = saturated?.declined.find(
+    const rejected = saturated?.declined.find(
       (each) => each.rule === rule.name && each.condition === example.condition,
     );
     others.push(
-      stop === undefined
-        ? failed(rule, at, `\`${example.condition}\` does not stop the rule`)
-        : { ...shown(rule, at, kindOf(stop), example.condition), verdict: 'proved' },
+      rejected === undefined
+        ? failedExample(rule, at, `\`${example.condition}\` does not reject the counterexample`)
+        : {
+            ...exampleObligation(rule, at, kindOf(rejected), example.condition),
+            verdict: 'proved',
+          },
     );
   }
   others.push({
-    ...shown(rule, 'theorem', 'argued', rule.name),
+    ...exampleObligation(rule, 'theorem', 'argued', rule.name),
     claim: rule.theorem,
     verdict: 'proved',
   });
-  return { asked: distinct(found), others, generated };
+  return { queries: distinct(found), others, generated };
 }
 
-/** Most changes are of clauses that no lemma reads. A rule whose conditions names decide has nothing new to ask of any program. */
-function isNews(cases: readonly RuleCase[], known: readonly RuleCase[]): boolean {
+/**
+ * Tests whether a generated program produced a new obligation. Most mutations touch clauses that no
+ * lemma reads. For a rule with only syntactic conditions, every program counts.
+ */
+function hasNewObligation(cases: readonly RuleCase[], known: readonly RuleCase[]): boolean {
   if (known.every(({ obligation }) => obligation.kind === 'bounded')) return true;
-  const asked = new Set(known.map(({ obligation }) => obligation.id));
-  return cases.some(({ obligation }) => !asked.has(obligation.id));
+  const queries = new Set(known.map(({ obligation }) => obligation.id));
+  return cases.some(({ obligation }) => !queries.has(obligation.id));
 }
 
-/** Programs that are drawn for each one that is wanted: most changes leave a rule nothing to do, or break a condition. */
+/** The attempts per wanted program. Most mutations remove the match or violate a condition. */
 const triesMax = 10;
 
-/** Different programs, each an example with a few random changes; the same ones every time. */
-function* variantsOf({ examples }: Proven, tries: number): Iterable<Program> {
+/** Generates distinct mutations of the rule's examples, from a fixed seed. */
+function* variantsOf({ examples }: ConditionalRule, tries: number): Iterable<Program> {
   const starts = examples.fires.flatMap(({ program }) => programOf(program) ?? []);
   const seen = new Set(starts.map((program) => printProgram(program)));
   const prng = Prng.fromSeed(0);
   for (let left = starts.length === 0 ? 0 : tries; left > 0; left--) {
-    const program = changedAtRandom(prng.pick(starts), prng.between(2, 6), prng);
+    const program = mutateProgram(prng.pick(starts), prng.between(2, 6), prng);
     const text = printProgram(program);
     if (!seen.has(text)) yield program;
     seen.add(text);
@@ -133,16 +172,18 @@ function programOf(text: string): Program | null {
   return loaded.kind === 'ok' ? loaded.value.program : null;
 }
 
-/** The obligations of every application; null when there is none. */
+/** Collects the obligations of every application of the rule, or null if it did not apply. */
 function casesOf(
   saturated: Saturated | null,
-  rule: Proven,
+  rule: ConditionalRule,
   at: string,
 ): readonly RuleCase[] | null {
   if (saturated === null) return null;
-  const applications = appliedIn(saturated).filter((each) => each.rule.name === rule.name);
+  const applications = appliedRewrites(saturated).filter((each) => each.rule.name === rule.name);
   if (applications.length === 0) return null;
-  return applications.flatMap(({ ask }) => ask().map((obligation) => ({ at, obligation })));
+  return applications.flatMap(({ solverObligations }) =>
+    solverObligations().map((obligation) => ({ at, obligation })),
+  );
 }
 
 function distinct(cases: readonly RuleCase[]): readonly RuleCase[] {
@@ -151,24 +192,24 @@ function distinct(cases: readonly RuleCase[]): readonly RuleCase[] {
   );
 }
 
-/** Refuted by the solver, or decided by names. */
-function kindOf({ verdict }: DeclinedRewrite): 'instance' | 'syntactic' {
+/** A counterexample is rejected either by the solver or syntactically. */
+function kindOf({ verdict }: RejectedRewrite): 'instance' | 'syntactic' {
   return verdict === 'refuted' ? 'instance' : 'syntactic';
 }
 
-function shown(
-  rule: Proven,
+function exampleObligation(
+  rule: ConditionalRule,
   at: string,
-  kind: ProvedObligation['kind'],
+  kind: CheckedObligation['kind'],
   lemma: string,
-): Omit<ProvedObligation, 'verdict'> {
-  const claim = `\`${lemma}\` stops ${rule.name}`;
+): Omit<CheckedObligation, 'verdict'> {
+  const claim = `\`${lemma}\` rejects a counterexample to ${rule.name}`;
   return { id: `${rule.name}/${at}`, rule: rule.name, kind, lemma, claim, at, loadBearing: [] };
 }
 
-function failed(rule: Proven, at: string, reason: string): ProvedObligation {
+function failedExample(rule: ConditionalRule, at: string, reason: string): CheckedObligation {
   return {
-    ...shown(rule, at, 'syntactic', rule.name),
+    ...exampleObligation(rule, at, 'syntactic', rule.name),
     claim: 'the example of the rule',
     verdict: 'refuted',
     reason,

@@ -1,31 +1,32 @@
 /**
- * A judgement shared out among processes: one searches the scope, then all of them take random runs, in order. The
- * result is put together in the order of the runs, so it is the same for any number of processes.
+ * Runs verification on a pool of worker processes. One worker model-checks the plan while the
+ * others take simulation runs. Results are merged in run order, so they do not depend on the number
+ * of workers.
  */
 import { defined } from '../base/assert.ts';
 import type { ExternalFunctions } from '../exec/functions.ts';
 import type { Counterexample } from '../verify/counterexample.ts';
-import { mergedOutcomes, randomTasks } from '../verify/random/random.ts';
 import { randomCounterexample } from '../verify/random/random-counterexample.ts';
 import type { RandomOutcome, RandomTask } from '../verify/random/random-run.ts';
-import type { ExhaustiveJudgement } from '../verify/search/exhaustive.ts';
-import { concluded, type VerificationResult } from '../verify/verify.ts';
+import { mergeOutcomes, randomTasks } from '../verify/random/random-testing.ts';
+import type { ModelCheckResult } from '../verify/search/model-check.ts';
+import { combineResults, type VerificationResult } from '../verify/verify.ts';
 import {
-  type JudgeAnswer,
-  type JudgeProcess,
-  type JudgeRequest,
-  startJudge,
+  startWorker,
+  type VerifyRequest,
+  type WorkerHandle,
+  type WorkerReply,
 } from './verify-worker.ts';
 
-export type Judged =
-  | { readonly kind: 'judged'; readonly result: VerificationResult }
-  /** With what was known by then. */
+export type PoolOutcome =
+  | { readonly kind: 'finished'; readonly result: VerificationResult }
+  /** The signal aborted verification. `result` covers the work done until then. */
   | { readonly kind: 'stopped'; readonly result: VerificationResult }
-  /** A process died without a word, as for want of memory. */
+  /** A worker died, for example from lack of memory. `how` is its signal or exit status. */
   | { readonly kind: 'died'; readonly how: string };
 
-export interface JudgeProgress {
-  /** Null when the scope isn't searched. */
+export interface VerifyProgress {
+  /** Null until the model checker has reported progress. */
   readonly search: {
     readonly done: number;
     readonly planned: number;
@@ -37,50 +38,54 @@ export interface JudgeProgress {
 }
 
 export interface PoolOptions {
-  /** Processes, at most. */
+  /** The maximum number of worker processes to start. */
   readonly workers: number;
   readonly functions: ExternalFunctions;
   readonly signal: AbortSignal;
-  readonly onProgress: (progress: JudgeProgress) => void;
+  readonly onProgress: (progress: VerifyProgress) => void;
 }
 
-export function judge(request: JudgeRequest, options: PoolOptions): Promise<Judged> {
+/** Verifies a plan in worker processes. Rejects only on an internal error of a worker. */
+export function verifyInWorkers(
+  request: VerifyRequest,
+  options: PoolOptions,
+): Promise<PoolOutcome> {
   return new Promise((resolve, reject) => {
-    const pool = new JudgePool(request, options, { resolve, reject });
+    const pool = new WorkerPool(request, options, { resolve, reject });
     pool.start();
   });
 }
 
-interface Outlet {
-  readonly resolve: (judged: Judged) => void;
+interface Settlers {
+  readonly resolve: (outcome: PoolOutcome) => void;
   readonly reject: (error: Error) => void;
 }
 
-class JudgePool {
-  readonly #request: JudgeRequest;
+class WorkerPool {
+  readonly #request: VerifyRequest;
   readonly #options: PoolOptions;
-  readonly #outlet: Outlet;
+  readonly #settlers: Settlers;
   readonly #tasks: readonly RandomTask[];
   readonly #outcomes: (RandomOutcome | undefined)[] = [];
-  readonly #processes: JudgeProcess[] = [];
+  readonly #workers: WorkerHandle[] = [];
   #next = 0;
   #isSearching = false;
-  #search: ExhaustiveJudgement | null = null;
+  #search: ModelCheckResult | null = null;
   #isSearched: boolean;
-  /** Where the first finding so far is; runs after it don't count. */
+  /** The index of the earliest run with a violation so far. Later runs are ignored. */
   #end: number;
   #isShrinking = false;
-  #shown: Counterexample | null = null;
+  #counterexample: Counterexample | null = null;
   #isShrunk = false;
   #isOver = false;
 
-  constructor(request: JudgeRequest, options: PoolOptions, outlet: Outlet) {
+  constructor(request: VerifyRequest, options: PoolOptions, settlers: Settlers) {
     this.#request = request;
     this.#options = options;
-    this.#outlet = outlet;
+    this.#settlers = settlers;
     this.#tasks = randomTasks(request.options);
     this.#end = this.#tasks.length;
-    this.#isSearched = !request.isSearched;
+    this.#isSearched = !request.modelCheck;
   }
 
   start(): void {
@@ -89,13 +94,13 @@ class JudgePool {
     const jobs = this.#tasks.length + (this.#isSearched ? 0 : 1);
     const count = Math.max(1, Math.min(workers, jobs));
     for (let at = 0; at < count; at++) {
-      const process = startJudge(this.#request, {
-        answered: (answer) => this.#answered(at, answer),
-        died: (how) => this.#finish({ kind: 'died', how }),
+      const worker = startWorker(this.#request, {
+        onReply: (reply) => this.#onReply(at, reply),
+        onDeath: (how) => this.#finish({ kind: 'died', how }),
       });
-      this.#processes.push(process);
+      this.#workers.push(worker);
     }
-    for (const at of this.#processes.keys()) this.#giveJob(at);
+    for (const at of this.#workers.keys()) this.#assignJob(at);
     this.#report();
   }
 
@@ -103,64 +108,64 @@ class JudgePool {
     this.#finish({ kind: 'stopped', result: this.#result() });
   };
 
-  #answered(at: number, answer: JudgeAnswer): void {
+  #onReply(at: number, reply: WorkerReply): void {
     if (this.#isOver) return;
-    switch (answer.kind) {
+    switch (reply.kind) {
       case 'searching':
-        this.#search = answer.soFar;
+        this.#search = reply.soFar;
         this.#report();
         return;
       case 'searched':
-        this.#search = answer.judgement;
+        this.#search = reply.result;
         this.#isSearched = true;
         break;
       case 'ran':
-        this.#outcomes[answer.index] = answer.outcome;
-        if (answer.outcome.finding !== null) this.#end = Math.min(this.#end, answer.index);
+        this.#outcomes[reply.index] = reply.outcome;
+        if (reply.outcome.finding !== null) this.#end = Math.min(this.#end, reply.index);
         break;
       case 'shrunk':
-        this.#shown = answer.shown;
+        this.#counterexample = reply.shown;
         this.#isShrunk = true;
         break;
       case 'failed':
         this.#close();
-        this.#outlet.reject(new Error(answer.message));
+        this.#settlers.reject(new Error(reply.message));
         return;
     }
     this.#report();
-    this.#giveJob(at);
+    this.#assignJob(at);
   }
 
-  #giveJob(at: number): void {
-    const process = defined(this.#processes[at], 'a process of the pool');
+  #assignJob(at: number): void {
+    const worker = defined(this.#workers[at], 'a process of the pool');
     if (!this.#isSearched && !this.#isSearching) {
       this.#isSearching = true;
-      process.give({ kind: 'search' });
+      worker.send({ kind: 'search' });
       return;
     }
     if (this.#search?.verdict === 'violated' && this.#isSearched) {
-      this.#finish({ kind: 'judged', result: this.#result() });
+      this.#finish({ kind: 'finished', result: this.#result() });
       return;
     }
     if (this.#next < Math.min(this.#tasks.length, this.#end)) {
       const index = this.#next++;
-      process.give({ kind: 'run', index, task: defined(this.#tasks[index], 'a task of the list') });
+      worker.send({ kind: 'run', index, task: defined(this.#tasks[index], 'a task of the list') });
       return;
     }
     if (!this.#areRunsDone()) return;
     const found = this.#outcomes[this.#end];
     if (found !== undefined && !this.#isShrinking) {
       this.#isShrinking = true;
-      process.give({ kind: 'shrink', outcome: found });
+      worker.send({ kind: 'shrink', outcome: found });
       this.#report();
       return;
     }
     if (this.#isSearched && (found === undefined || this.#isShrunk)) {
-      this.#finish({ kind: 'judged', result: this.#result() });
+      this.#finish({ kind: 'finished', result: this.#result() });
     }
   }
 
-  /** All runs up to the first finding. */
+  /** Tests whether all runs before the earliest violation have finished. */
   #areRunsDone(): boolean {
     for (let index = 0; index < this.#end; index++) {
       if (this.#outcomes[index] === undefined) return false;
@@ -171,13 +176,14 @@ class JudgePool {
   #result(): VerificationResult {
     const { original, plan } = this.#request;
     const done = this.#outcomes.filter((each) => each !== undefined);
-    const merged = mergedOutcomes(plan, done);
+    const merged = mergeOutcomes(plan, done);
     const found = merged.found?.finding ?? null;
     const subject = { original, plan, functions: this.#options.functions };
     const shown =
-      this.#shown ?? (found === null || this.#isOver ? null : randomCounterexample(subject, found));
+      this.#counterexample ??
+      (found === null || this.#isOver ? null : randomCounterexample(subject, found));
     const random = this.#tasks.length === 0 ? null : { report: merged.report, shown };
-    return concluded(this.#search, random);
+    return combineResults(this.#search, random);
   }
 
   #report(): void {
@@ -193,15 +199,15 @@ class JudgePool {
     });
   }
 
-  #finish(judged: Judged): void {
+  #finish(outcome: PoolOutcome): void {
     if (this.#isOver) return;
     this.#close();
-    this.#outlet.resolve(judged);
+    this.#settlers.resolve(outcome);
   }
 
   #close(): void {
     this.#isOver = true;
     this.#options.signal.removeEventListener('abort', this.#stop);
-    for (const process of this.#processes) process.kill();
+    for (const worker of this.#workers) worker.kill();
   }
 }

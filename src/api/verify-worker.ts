@@ -1,71 +1,72 @@
 /**
- * A process that judges: its searches never wait, so in the process of the command line they would keep a signal from
- * being seen; and one that runs out of memory dies alone. This module is both sides: started with a word of its
- * own, it does one job after the other that it is sent.
+ * A verification worker process, and the parent's handle on it. Model checking is synchronous, so
+ * in the parent it would block signal handling, and running out of memory would kill the parent.
+ * When this module is started with `WORKER_FLAG`, it serves jobs one at a time.
  */
 
 import { type ChildProcess, fork } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { invariant } from '../base/assert.ts';
-import { readFunctions } from '../cli/flags.ts';
+import { ok } from '../base/result.ts';
 import type { Program } from '../ir/program.ts';
 import type { Counterexample } from '../verify/counterexample.ts';
-import { minimized } from '../verify/random/minimize.ts';
+import { minimizeFinding } from '../verify/random/minimize.ts';
 import { randomCounterexample } from '../verify/random/random-counterexample.ts';
 import {
-  judgeTask,
+  checkRandomRun,
   type RandomOutcome,
   type RandomSubject,
   type RandomTask,
 } from '../verify/random/random-run.ts';
-import { type ExhaustiveJudgement, judgeExhaustively } from '../verify/search/exhaustive.ts';
+import { type ModelCheckResult, modelCheck } from '../verify/search/model-check.ts';
 import type { VerifyOptions } from '../verify/verify.ts';
+import { readFunctions } from './external-functions.ts';
 
-export interface JudgeRequest {
+export interface VerifyRequest {
   readonly original: Program;
   readonly plan: Program;
   readonly options: Omit<VerifyOptions, 'functions'> & { readonly scope: object };
-  /** Whether the scope is searched. */
-  readonly isSearched: boolean;
-  /** Functions can't be sent to a process, so it reads the module itself. */
+  /** True if the plan is model-checked as well as simulated. */
+  readonly modelCheck: boolean;
+  /** Functions cannot be sent to another process, so each worker imports this module itself. */
   readonly functionsFile: string | null;
 }
 
-export type JudgeJob =
+export type WorkerJob =
   | { readonly kind: 'search' }
   | { readonly kind: 'run'; readonly index: number; readonly task: RandomTask }
   | { readonly kind: 'shrink'; readonly outcome: RandomOutcome };
 
-export type JudgeAnswer =
-  | { readonly kind: 'searching'; readonly soFar: ExhaustiveJudgement }
-  | { readonly kind: 'searched'; readonly judgement: ExhaustiveJudgement }
+export type WorkerReply =
+  | { readonly kind: 'searching'; readonly soFar: ModelCheckResult }
+  | { readonly kind: 'searched'; readonly result: ModelCheckResult }
   | { readonly kind: 'ran'; readonly index: number; readonly outcome: RandomOutcome }
   | { readonly kind: 'shrunk'; readonly shown: Counterexample | null }
   | { readonly kind: 'failed'; readonly message: string };
 
-export interface JudgeProcess {
-  readonly give: (job: JudgeJob) => void;
+export interface WorkerHandle {
+  readonly send: (job: WorkerJob) => void;
   readonly kill: () => void;
 }
 
-export interface JudgeListener {
-  readonly answered: (answer: JudgeAnswer) => void;
-  /** It ended without being asked to, as for want of memory. */
-  readonly died: (how: string) => void;
+export interface WorkerListener {
+  readonly onReply: (reply: WorkerReply) => void;
+  /** Called if the worker exits unexpectedly, for example from lack of memory. */
+  readonly onDeath: (how: string) => void;
 }
 
-const ROLE = '--compart-judge';
+const WORKER_FLAG = '--compart-verify-worker';
 
-export function startJudge(request: JudgeRequest, listener: JudgeListener): JudgeProcess {
-  const child: ChildProcess = fork(fileURLToPath(import.meta.url), [ROLE], {
+export function startWorker(request: VerifyRequest, listener: WorkerListener): WorkerHandle {
+  const child: ChildProcess = fork(fileURLToPath(import.meta.url), [WORKER_FLAG], {
     serialization: 'advanced',
   });
-  child.on('message', listener.answered);
-  child.once('error', (error) => listener.died(error.message));
-  child.once('exit', (code, how) => listener.died(how ?? `status ${code}`));
+  child.on('message', listener.onReply);
+  child.once('error', (error) => listener.onDeath(error.message));
+  child.once('exit', (code, how) => listener.onDeath(how ?? `status ${code}`));
   child.send(request);
   return {
-    give: (job) => {
+    send: (job) => {
       if (child.connected) child.send(job);
     },
     kill: () => {
@@ -76,41 +77,42 @@ export function startJudge(request: JudgeRequest, listener: JudgeListener): Judg
   };
 }
 
-/** Jobs may arrive while the functions are still being read. */
-function serve(request: JudgeRequest): void {
+/** Serves jobs, which may arrive while the functions are still being imported. */
+function serve(request: VerifyRequest): void {
   const { original, plan, options, functionsFile } = request;
   const { scope } = options;
-  const ready = readFunctions(functionsFile ?? undefined).then((functions): RandomSubject => {
-    invariant(functions.kind === 'ok', 'the other process has read the functions already');
+  const imported = functionsFile === null ? Promise.resolve(ok({})) : readFunctions(functionsFile);
+  const ready = imported.then((functions): RandomSubject => {
+    invariant(functions.kind === 'ok', 'the parent process has already imported the functions');
     return { original, plan, functions: functions.value, scope };
   });
-  process.on('message', (job: JudgeJob) => {
+  process.on('message', (job: WorkerJob) => {
     ready
-      .then((subject) => answer(work(job, subject, options)))
+      .then((subject) => reply(runJob(job, subject, options)))
       .catch((thrown: unknown) => {
         const message = thrown instanceof Error ? thrown.message : String(thrown);
-        answer({ kind: 'failed', message });
+        reply({ kind: 'failed', message });
       });
   });
 }
 
-function work(
-  job: JudgeJob,
+function runJob(
+  job: WorkerJob,
   subject: RandomSubject,
-  options: JudgeRequest['options'],
-): JudgeAnswer {
+  options: VerifyRequest['options'],
+): WorkerReply {
   switch (job.kind) {
     case 'search': {
       const { original, plan, functions, scope } = subject;
-      const { pools } = options;
-      const onProgress = (soFar: ExhaustiveJudgement): void => answer({ kind: 'searching', soFar });
-      const judgement = judgeExhaustively(original, plan, { scope, functions, pools, onProgress });
-      return { kind: 'searched', judgement };
+      const { commandSets } = options;
+      const onProgress = (soFar: ModelCheckResult): void => reply({ kind: 'searching', soFar });
+      const result = modelCheck(original, plan, { scope, functions, commandSets, onProgress });
+      return { kind: 'searched', result };
     }
     case 'run':
-      return { kind: 'ran', index: job.index, outcome: judgeTask(subject, job.task) };
+      return { kind: 'ran', index: job.index, outcome: checkRandomRun(subject, job.task) };
     case 'shrink': {
-      const finding = minimized(subject, job.outcome);
+      const finding = minimizeFinding(subject, job.outcome);
       return {
         kind: 'shrunk',
         shown: finding === null ? null : randomCounterexample(subject, finding),
@@ -119,11 +121,11 @@ function work(
   }
 }
 
-function answer(message: JudgeAnswer): void {
+function reply(message: WorkerReply): void {
   process.send?.(message);
 }
 
-if (process.argv[2] === ROLE && process.send !== undefined) {
+if (process.argv[2] === WORKER_FLAG && process.send !== undefined) {
   process.once('message', serve);
   process.once('disconnect', () => process.exit());
 }

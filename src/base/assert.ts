@@ -1,32 +1,35 @@
 /**
- * Assertions for bugs of the compiler itself. What a user can cause is a `Diagnostic`, never one
- * of these.
+ * Assertions that detect bugs in the compiler itself. An error that a user can cause is reported as
+ * a `Diagnostic` instead.
  */
 
-/** Raised when the program contradicts its own design; carries no user-facing text. */
+/** An internal error. Its message is meant for developers, not for users. */
 export class InvariantError extends Error {
   override readonly name: string = 'InvariantError';
 }
 
-/** Throws unless `condition` holds; the message says why it can't fail. */
+/** Throws an `InvariantError` unless `condition` is truthy. `message` states what should hold. */
 export function invariant(condition: unknown, message: string): asserts condition {
   if (!condition) throw new InvariantError(`invariant violated: ${message}`);
 }
 
-/** The default branch of a `switch` over a union: the compiler rejects it while a case is missing. */
+/** Exhaustiveness check for the default branch of a `switch`: a missing case is a type error. */
 export function assertNever(value: never): never {
   throw new InvariantError(`unreachable case: ${describe(value)}`);
 }
 
-/** The value, or a bug: for look-ups that can't miss, where `!` would hide the reason. */
+/**
+ * Returns `value`, or throws an `InvariantError` if it is null or undefined. Use it instead of `!`,
+ * with a `message` that explains why the value must exist.
+ */
 export function defined<T>(value: T | null | undefined, message: string): T {
   invariant(value !== undefined && value !== null, message);
   return value;
 }
 
-/** The item at an index that the caller knows to be inside; of a list that holds no null. */
+/** Returns `list[index]`. Throws if the index is out of bounds or the item is null or undefined. */
 export function at<T>(list: ArrayLike<T>, index: number): T {
-  return defined(list[index], 'an index of the list');
+  return defined(list[index], 'the index is within the list');
 }
 
 function describe(value: unknown): string {

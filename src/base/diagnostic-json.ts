@@ -1,4 +1,4 @@
-/** Diagnostics as JSON for tools: ranges resolved to lines and columns, texts as people see them. */
+/** Converts diagnostics to JSON for tools, with spans resolved to lines and columns. */
 import { type Diagnostic, inSourceOrder, type Severity } from './diagnostic.ts';
 import {
   type LineIndex,
@@ -10,7 +10,10 @@ import {
   shownSpan,
 } from './source.ts';
 
-/** A place: 1-based lines and columns in code points, offsets in UTF-16 code units; `end` is past it. */
+/**
+ * A source range with an exclusive `end`. Lines and columns are 1-based and count code points;
+ * offsets are 0-based and count UTF-16 code units.
+ */
 export type RangeJson = {
   readonly start: Position & { readonly offset: number };
   readonly end: Position & { readonly offset: number };
@@ -28,22 +31,22 @@ export type DiagnosticJson = {
   readonly help: readonly string[];
 };
 
-/** In source order, like the rendered text; without a source no ranges are known. */
+/** Returns the diagnostics in source order. Without a `source`, files and ranges are omitted. */
 export function diagnosticsJson(
   diagnostics: readonly Diagnostic[],
   source: Source | undefined,
 ): readonly DiagnosticJson[] {
   const index = source === undefined ? undefined : lineIndex(source.text);
-  return inSourceOrder(diagnostics).map((found) => ({
-    code: found.code,
-    severity: found.severity,
-    message: found.message,
+  return inSourceOrder(diagnostics).map((diagnostic) => ({
+    code: diagnostic.code,
+    severity: diagnostic.severity,
+    message: diagnostic.message,
     ...(source === undefined ? {} : { file: source.name }),
-    ...rangeOf(index, found.span),
-    ...(found.label === '' ? {} : { label: found.label }),
-    labels: found.labels.map(({ message, span }) => ({ message, ...rangeOf(index, span) })),
-    notes: found.notes.map(({ message, span }) => ({ message, ...rangeOf(index, span) })),
-    help: found.help,
+    ...rangeOf(index, diagnostic.span),
+    ...(diagnostic.label === '' ? {} : { label: diagnostic.label }),
+    labels: diagnostic.labels.map(({ message, span }) => ({ message, ...rangeOf(index, span) })),
+    notes: diagnostic.notes.map(({ message, span }) => ({ message, ...rangeOf(index, span) })),
+    help: diagnostic.help,
   }));
 }
 

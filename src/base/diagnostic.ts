@@ -1,10 +1,12 @@
 /**
- * Findings about the user's input, as data. Each folder owns one table of its codes
- * (`src/syntax/messages.ts` and so on) made by `defineMessages`; the text of a code is written
- * there and nowhere else, and `render.ts` lays it out.
+ * Diagnostics: errors and warnings about the user's input, as plain data.
  *
- * Bands of codes: IR00xx lexical, IR01xx syntax, IR02xx names, IR03xx types and arity, IR04xx
- * strata and time, IR05xx placement, IR06xx lints of protocols, IR07xx unused, RW remarks about
+ * Each subsystem defines its codes and their texts in a table built with `defineMessages`, for
+ * example `src/syntax/messages.ts`. `diagnostic-text.ts` and `diagnostic-json.ts` format the
+ * results.
+ *
+ * Code ranges: IR00xx lexical, IR01xx syntax, IR02xx names, IR03xx types and arity, IR04xx
+ * stratification and time, IR05xx placement, IR06xx specifications, IR07xx unused declarations, RW
  * rewrites, PL plans, CM cost models, CF configuration.
  */
 import { compareNumbers, compareStrings, inOrder, sorted } from './order.ts';
@@ -12,30 +14,30 @@ import type { Span } from './source.ts';
 
 export type Severity = 'error' | 'warning' | 'note';
 
-/** A secondary place that is drawn in the same snippet as the primary one. */
+/** A secondary location, drawn in the same snippet as the primary one. */
 export type Label = { readonly span: Span; readonly message: string };
 
-/** A remark below the snippet; with a span it gets a snippet of its own. */
+/** A remark below the snippet. A note with a span gets its own snippet. */
 export type Note = { readonly message: string; readonly span?: Span };
 
 export type Diagnostic = {
   readonly code: string;
   readonly severity: Severity;
-  /** What is wrong, in the user's names: one sentence without a full stop. */
+  /** The problem, in one sentence without a final period. */
   readonly message: string;
-  /** The primary place; absent when the finding is about no place of a text. */
+  /** The primary location. Absent if the diagnostic does not refer to a location. */
   readonly span?: Span;
-  /** What stands beside the caret; may be empty. */
+  /** The text next to the caret. May be empty. */
   readonly label: string;
   readonly labels: readonly Label[];
   readonly notes: readonly Note[];
-  /** What to write instead. */
+  /** Suggested fixes. */
   readonly help: readonly string[];
-  /** What the text was made from, for tools and tests. */
+  /** The values that the texts were rendered from, for tools and tests. */
   readonly parameters: Readonly<Record<string, unknown>>;
 };
 
-/** The text of one finding; what is left out is empty. */
+/** The rendered texts of one diagnostic. Omitted fields default to empty. */
 export type MessageText = {
   readonly message: string;
   readonly label?: string;
@@ -44,7 +46,7 @@ export type MessageText = {
   readonly help?: readonly string[];
 };
 
-/** One code: its title says in general what the code is about. Severity is `error` unless given. */
+/** The definition of one code. `title` describes it in general; `severity` defaults to `error`. */
 export type Message<Parameters> = {
   readonly title: string;
   readonly severity?: Severity;
@@ -57,20 +59,21 @@ export type MessageTable<Table extends ParameterTypes<Table>> = {
   readonly [Code in keyof Table]: Message<Table[Code]>;
 };
 
+/** Creates the diagnostics of one message table. */
 export type Messages<Table extends ParameterTypes<Table>> = {
-  /** Makes the diagnostic of `code`; wrong parameters don't compile. */
+  /** Creates a diagnostic with the given code. */
   readonly report: <Code extends keyof Table & string>(
     code: Code,
     span: Span | undefined,
     parameters: Table[Code],
   ) => Diagnostic;
-  /** Every code with its title, in table order. */
+  /** Maps each code to its title, in table order. */
   readonly titles: ReadonlyMap<string, string>;
 };
 
 /**
- * Makes the reporter of one table. `Table` maps each code to the type of its parameters, so a code
- * without a text, a text without a code, and wrong parameters are all compile errors:
+ * Defines a message table. `Table` maps each code to the type of its parameters, so a code without
+ * a text, a text without a code and wrong parameters are all compile errors:
  *
  *     defineMessages<{ IR0201: { name: string } }>()({ IR0201: { title: …, render: (p) => … } })
  */
@@ -78,24 +81,27 @@ export function defineMessages<Table extends ParameterTypes<Table>>(): (
   table: MessageTable<Table>,
 ) => Messages<Table> {
   return (table) => ({
-    report: (code, span, parameters) => diagnostic(code, table[code], span, parameters),
+    report: (code, span, parameters) => createDiagnostic(code, table[code], span, parameters),
     titles: titlesOf(table),
   });
 }
 
-/** In source order, findings without a place first; of several errors at one span the first stays. */
+/**
+ * Sorts diagnostics by location, those without one first. Drops duplicates, and keeps only the
+ * first error at each span.
+ */
 export function inSourceOrder(diagnostics: readonly Diagnostic[]): readonly Diagnostic[] {
-  const taken = new Set<string>();
-  return sorted(diagnostics, bySource).filter((found) => {
-    const key = placeKey(found);
-    if (taken.has(key)) return false;
-    taken.add(key);
+  const seen = new Set<string>();
+  return sorted(diagnostics, bySource).filter((diagnostic) => {
+    const key = deduplicationKey(diagnostic);
+    if (seen.has(key)) return false;
+    seen.add(key);
     return true;
   });
 }
 
 export function hasErrors(diagnostics: readonly Diagnostic[]): boolean {
-  return diagnostics.some((found) => found.severity === 'error');
+  return diagnostics.some((diagnostic) => diagnostic.severity === 'error');
 }
 
 const bySource = inOrder<Diagnostic>(
@@ -104,15 +110,16 @@ const bySource = inOrder<Diagnostic>(
   (a, b) => compareStrings(a.code, b.code),
 );
 
-/** Two findings share a key when the second adds nothing: one error a place, no finding twice. */
-function placeKey(found: Diagnostic): string {
-  const place = found.span === undefined ? '' : `${found.span.start}:${found.span.end}`;
-  return found.severity === 'error' && place !== ''
-    ? `error ${place}`
-    : `${found.severity} ${place} ${found.code} ${found.message}`;
+/** Returns a key that two diagnostics share if the second one is redundant. */
+function deduplicationKey(diagnostic: Diagnostic): string {
+  const location =
+    diagnostic.span === undefined ? '' : `${diagnostic.span.start}:${diagnostic.span.end}`;
+  return diagnostic.severity === 'error' && location !== ''
+    ? `error ${location}`
+    : `${diagnostic.severity} ${location} ${diagnostic.code} ${diagnostic.message}`;
 }
 
-function diagnostic<Parameters extends object>(
+function createDiagnostic<Parameters extends object>(
   code: string,
   message: Message<Parameters>,
   span: Span | undefined,
@@ -122,20 +129,20 @@ function diagnostic<Parameters extends object>(
   return {
     code,
     severity: message.severity ?? 'error',
-    message: bounded(text.message),
+    message: truncate(text.message),
     ...(span === undefined ? {} : { span }),
-    label: bounded(text.label ?? ''),
-    labels: (text.labels ?? []).map((each) => ({ ...each, message: bounded(each.message) })),
-    notes: (text.notes ?? []).map((each) => ({ ...each, message: bounded(each.message) })),
-    help: (text.help ?? []).map(bounded),
+    label: truncate(text.label ?? ''),
+    labels: (text.labels ?? []).map((each) => ({ ...each, message: truncate(each.message) })),
+    notes: (text.notes ?? []).map((each) => ({ ...each, message: truncate(each.message) })),
+    help: (text.help ?? []).map(truncate),
     parameters: Object.fromEntries(Object.entries(parameters)),
   };
 }
 
 const charactersMax = 2000;
 
-/** A name may be a line of ten million characters; nobody reads that twice. */
-function bounded(text: string): string {
+/** Cuts the middle out of an overlong text, such as one that quotes a huge identifier. */
+function truncate(text: string): string {
   if (text.length <= charactersMax) return text;
   const half = charactersMax / 2;
   return `${text.slice(0, half)} … ${text.slice(-half)}`;

@@ -1,42 +1,48 @@
 /**
- * Directed graphs given by a list of nodes and their successors: strongly connected components and
- * the order that they give. Iterative, since programs of 10^5 clauses make paths as long.
+ * Reachability and strongly connected components of directed graphs. A graph is given as a list of
+ * nodes and a successor function. The algorithms are iterative, because a program with 10^5 clauses
+ * can contain paths of that length.
  */
 
-/** A set of nodes that reach each other; `cyclic` is false for a single node without an edge to itself. */
-export interface Knot<N> {
+/** A strongly connected component. `cyclic` is false only for a single node without a self-loop. */
+export interface StronglyConnectedComponent<N> {
   readonly nodes: readonly N[];
   readonly cyclic: boolean;
 }
 
 /**
- * Strongly connected components (Tarjan 1972), successors before predecessors. The result depends only on the
- * order of `nodes` and of `successors`; successors that aren't in `nodes` are ignored.
+ * Returns the strongly connected components in reverse topological order: successors come first
+ * (Tarjan, "Depth-first search and linear graph algorithms", 1972).
+ *
+ * The result depends only on the order of `nodes` and `successors`. Successors that are not in
+ * `nodes` are ignored.
  */
 export function stronglyConnected<N>(
   nodes: readonly N[],
   successors: (node: N) => Iterable<N>,
-): readonly Knot<N>[] {
+): readonly StronglyConnectedComponent<N>[] {
   const search = newSearch(nodes, successors);
   for (let root = 0; root < nodes.length; root++) {
     if (search.order[root] === unvisited) visitFrom(search, root);
   }
-  return search.knots.map((members) => ({
+  return search.components.map((members) => ({
     nodes: members.map((index) => nodes[index] as N),
     cyclic: members.length > 1 || members.some((i) => (search.edges[i] ?? []).includes(i)),
   }));
 }
 
-/** By node, the members of its strongly connected component, itself included. */
+/** Maps each node to the nodes of its strongly connected component, including itself. */
 export function componentsByNode<N>(
   nodes: readonly N[],
   successors: (node: N) => Iterable<N>,
 ): ReadonlyMap<N, readonly N[]> {
-  const knots = stronglyConnected(nodes, successors);
-  return new Map(knots.flatMap(({ nodes: members }) => members.map((node) => [node, members])));
+  const components = stronglyConnected(nodes, successors);
+  return new Map(
+    components.flatMap(({ nodes: members }) => members.map((node) => [node, members])),
+  );
 }
 
-/** Every node reachable from `starts` over `successors`, the starts included, in order of discovery. */
+/** Returns `starts` and every node reachable from them, in breadth-first order. */
 export function reachable<N>(
   starts: Iterable<N>,
   successors: (node: N) => Iterable<N>,
@@ -48,14 +54,16 @@ export function reachable<N>(
 
 const unvisited = -1;
 
+/** The state of Tarjan's algorithm. Nodes are represented by their indices. */
 interface Search {
   readonly edges: readonly (readonly number[])[];
-  /** Order of discovery by node, or `unvisited`. */
+  /** The discovery index of each node, or `unvisited`. */
   readonly order: number[];
+  /** The lowlink of each node. */
   readonly low: number[];
   readonly onStack: boolean[];
   readonly stack: number[];
-  readonly knots: (readonly number[])[];
+  readonly components: (readonly number[])[];
   count: number;
 }
 
@@ -75,7 +83,7 @@ function newSearch<N>(nodes: readonly N[], successors: (node: N) => Iterable<N>)
     low: nodes.map(() => unvisited),
     onStack: nodes.map(() => false),
     stack: [],
-    knots: [],
+    components: [],
     count: 0,
   };
 }
@@ -101,7 +109,8 @@ function visitFrom(search: Search, root: number): void {
       if (search.order[target] === unvisited) {
         enter(search, target);
         path.push({ node: target, next: 0 });
-      } else if (search.onStack[target]) lower(search, frame.node, search.order[target] ?? 0);
+      } else if (search.onStack[target])
+        updateLowlink(search, frame.node, search.order[target] ?? 0);
     }
   }
 }
@@ -115,11 +124,11 @@ function leave(search: Search, node: number, parent: number | undefined): void {
       members.push(member);
       if (member === node) break;
     }
-    search.knots.push(members.reverse());
+    search.components.push(members.reverse());
   }
-  if (parent !== undefined) lower(search, parent, low);
+  if (parent !== undefined) updateLowlink(search, parent, low);
 }
 
-function lower(search: Search, node: number, value: number): void {
+function updateLowlink(search: Search, node: number, value: number): void {
   if (value < (search.low[node] ?? 0)) search.low[node] = value;
 }

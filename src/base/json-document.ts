@@ -1,8 +1,8 @@
-/** JSON documents that users hand in: parsing, and words for what was found where. */
+/** Helpers for parsing user-supplied JSON documents and describing their contents in errors. */
 
 import { err, ok, type Result } from './result.ts';
 
-/** The error is the parser's, in one line. */
+/** Parses JSON. The error is the parser's message, on one line of at most 160 characters. */
 export function parseJson(text: string): Result<unknown, string> {
   try {
     return ok(JSON.parse(text));
@@ -12,7 +12,7 @@ export function parseJson(text: string): Result<unknown, string> {
   }
 }
 
-/** What stands at a path; undefined where there is nothing. */
+/** Returns the value at `path`, or undefined if there is none. */
 export function valueAt(data: unknown, path: readonly PropertyKey[]): unknown {
   let value: unknown = data;
   for (const key of path) {
@@ -22,13 +22,13 @@ export function valueAt(data: unknown, path: readonly PropertyKey[]): unknown {
   return value;
 }
 
-/** `plan.roles[2].name` */
+/** Formats a path, for example `plan.roles[2].name`. */
 export function fieldName(path: readonly PropertyKey[]): string {
   const parts = path.map((key) => (typeof key === 'number' ? `[${key}]` : `.${String(key)}`));
   return parts.join('').replace(/^\./, '');
 }
 
-/** A value in a message: as JSON when it is short, else what kind of thing it is. */
+/** Describes a value for an error message: scalars as (truncated) JSON, others by their kind. */
 export function describeJson(value: unknown): string {
   if (value === undefined) return 'missing';
   if (value === null) return 'null';

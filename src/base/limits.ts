@@ -1,23 +1,23 @@
 /**
- * Every bound on work and output, by name. Limits count work, never time, so that the same input
- * stops at the same place everywhere; reaching one is an outcome that is reported.
+ * Named limits on input sizes and on diagnostic output. They bound work rather than time, so the
+ * same input gives the same result on every machine.
  */
 export type Limits = {
-  /** Diagnostics printed for one text; the rest are counted. */
+  /** Diagnostics printed per source file. The rest are only counted. */
   readonly diagnosticsShownMax: number;
-  /** Names looked at for one "did you mean". */
+  /** Candidates examined for one "did you mean" suggestion. */
   readonly suggestionCandidatesMax: number;
-  /** Columns of a source line shown in a snippet; longer lines are cut around the place. */
+  /** Columns of a source line shown in a snippet. Longer lines are cut around the marked span. */
   readonly snippetColumnsMax: number;
-  /** Members of a role, and processes of a member. */
+  /** Members per role, and partitions per member. */
   readonly membersMax: number;
-  /** Processes of a program that one process can simulate. */
+  /** The largest value of `--machines`. */
   readonly machinesMax: number;
-  /** Periods, delays and retries, in milliseconds. */
+  /** Timer periods, delays and retry intervals, in milliseconds. */
   readonly periodMsMax: number;
-  /** Characters of a payload that clients issue. */
+  /** Characters in a payload that a client sends. */
   readonly payloadMax: number;
-  /** Keys, clients and weights of a workload. */
+  /** Keys, clients and command weights of a workload. */
   readonly workloadMax: number;
 };
 

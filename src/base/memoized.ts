@@ -1,13 +1,16 @@
-/** Results remembered for as long as what they were computed from lives; programs and what they hold are never mutated. */
+/** Memoization by object identity. */
 
-/** Remembers a function of one object. */
+/**
+ * Memoizes a function of one object, which must never be mutated. A result is cached until its key
+ * is garbage collected.
+ */
 export function memoized<K extends object, V>(compute: (key: K) => V): (key: K) => V {
-  const known = new WeakMap<K, { readonly value: V }>();
+  const cache = new WeakMap<K, { readonly value: V }>();
   return (key) => {
-    const found = known.get(key);
+    const found = cache.get(key);
     if (found !== undefined) return found.value;
     const value = compute(key);
-    known.set(key, { value });
+    cache.set(key, { value });
     return value;
   };
 }

@@ -1,6 +1,6 @@
 /**
- * Expected failures as values. The error of a phase is usually `readonly Diagnostic[]`: every
- * problem found, in source order.
+ * A result type for expected failures. The error of a compiler phase is usually a list of
+ * diagnostics.
  */
 
 export type Ok<T> = { readonly kind: 'ok'; readonly value: T };
@@ -19,17 +19,17 @@ export function isOk<T, E>(result: Result<T, E>): result is Ok<T> {
   return result.kind === 'ok';
 }
 
-/** Applies `transform` to the value and leaves an error as it is. */
+/** Applies `transform` to the value. An error passes through unchanged. */
 export function map<T, U, E>(result: Result<T, E>, transform: (value: T) => U): Result<U, E> {
   return result.kind === 'ok' ? ok(transform(result.value)) : result;
 }
 
-/** Applies `transform` to the error and leaves a value as it is. */
+/** Applies `transform` to the error. A value passes through unchanged. */
 export function mapErr<T, E, F>(result: Result<T, E>, transform: (error: E) => F): Result<T, F> {
   return result.kind === 'ok' ? result : err(transform(result.error));
 }
 
-/** Continues with a step that can fail itself. */
+/** Chains a step that can also fail. */
 export function andThen<T, U, E, F>(
   result: Result<T, E>,
   next: (value: T) => Result<U, F>,
@@ -37,7 +37,9 @@ export function andThen<T, U, E, F>(
   return result.kind === 'ok' ? next(result.value) : result;
 }
 
-/** All values, or all errors of all failures, both in the order given. */
+/**
+ * Collects all values if no result has an error, and otherwise all errors. Both keep their order.
+ */
 export function all<T, E>(
   results: readonly Result<T, readonly E[]>[],
 ): Result<readonly T[], readonly E[]> {

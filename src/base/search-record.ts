@@ -1,52 +1,63 @@
 /**
- * What a search leaves behind: the proofs of its steps, what it declined, and how it ended. The rewriter
- * writes these records and the plan document carries them; they are plain data and belong to neither.
+ * Records of an optimizer search: the proofs of its steps, the rewrites it rejected, and its
+ * statistics. The rewrite engine produces them and plan documents store them, so their field names
+ * are part of the JSON format.
  */
 
 export type ObligationVerdict = 'proved' | 'refuted' | 'unknown';
 
+/** The evidence for one side condition of a rewrite. */
 export interface ProofRecord {
-  /** `sha256:` and the hash of the solver script, or of the argument's text. */
+  /** `sha256:` followed by the hash of the solver script, or of the text of the argument. */
   readonly id: string;
-  /** `run`: seen in runs of this program, and not proved; only by rules that somebody asked for. */
+  /**
+   * How the condition was checked. `instance` is a solver query about this program, `bounded` a
+   * solver query about a bounded model, and `syntactic` a check of the program text. `argued` is
+   * proved on paper only. `run` is tested by simulation, not proved, and only opt-in rules use it.
+   */
   readonly kind: 'instance' | 'bounded' | 'syntactic' | 'argued' | 'run';
   readonly lemma: string;
   readonly verdict: ObligationVerdict;
-  /** In the program's words: what was shown. */
+  /** The statement that was checked, in terms of the program's own names. */
   readonly claim: string;
-  /** What the proof used: declared dependencies, invariants, conditions of the rule. */
+  /** The assumptions used: declared dependencies, invariants and conditions of the rule. */
   readonly hypotheses: readonly string[];
   readonly solver?: string;
 }
 
-/** A side condition that was decided for good: what is argued on paper or seen in runs is no proof. */
+/**
+ * Returns true if the record is machine-checked, rather than proved on paper or tested by
+ * simulation.
+ */
 export function isProof({ kind }: Pick<ProofRecord, 'kind'>): boolean {
   return kind !== 'argued' && kind !== 'run';
 }
 
-export interface DeclinedRewrite {
+/** A rewrite that matched but was rejected, and the reason. */
+export interface RejectedRewrite {
   readonly rule: string;
   readonly at: string;
-  /** The condition that failed, in the user's names. */
+  /** The side condition that failed. */
   readonly condition: string;
   readonly reason: string;
   readonly verdict: 'refuted' | 'unknown' | 'not-applicable';
-  /** Facts of the program that would have met and no longer do, or that show the difference. */
+  /** Facts that demonstrate the failure, for example two that must join but would be separated. */
   readonly counterexample: readonly string[];
 }
 
 export type StopReason = 'saturated' | 'iterations' | 'nodes' | 'matches' | 'time' | 'interrupted';
 
+/** Statistics of one equality saturation and extraction. */
 export interface SearchReport {
   readonly enodes: number;
   readonly eclasses: number;
   readonly iterations: number;
   readonly stop: StopReason;
-  /** True when the extraction is the optimum of the searched space. */
+  /** True if the extracted plan is optimal within the searched space. */
   readonly optimal: boolean;
-  /** How often each rule was applied. */
+  /** The number of applications of each rule, by rule name. */
   readonly rules: Readonly<Record<string, number>>;
-  /** Candidates that a named bound cut off, by bound. */
+  /** The number of candidates that each search bound discarded, by the name of the bound. */
   readonly cutOff: Readonly<Record<string, number>>;
   readonly elapsedMs?: number;
 }

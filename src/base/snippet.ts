@@ -1,7 +1,9 @@
 /**
- * Draws places of a text: the source lines with a gutter of line numbers, and under each line a
- * row of markers for each place on it. Columns are display columns: tabs are expanded, wide
- * characters count two, and characters that would move the cursor are replaced by visible ones.
+ * Draws source snippets for diagnostics: numbered source lines, each followed by one row of markers
+ * per marked span.
+ *
+ * Markers are aligned by display width. Tabs are expanded, wide characters take two columns, and
+ * control characters are replaced by visible ones.
  */
 import stringWidth from 'string-width';
 import { defined } from './assert.ts';
@@ -9,13 +11,14 @@ import { defaultLimits } from './limits.ts';
 import { by, compareNumbers, inOrder, sorted } from './order.ts';
 import { type LineIndex, lineSpan, positionAt, type Span, shownSpan } from './source.ts';
 
+/** A span to underline, with `^` if it is primary and with `-` otherwise. */
 export type Mark = {
   readonly span: Span;
   readonly message: string;
   readonly rank: 'primary' | 'secondary';
 };
 
-/** Colours of the parts; each function gets a text without line ends. */
+/** Functions that colour the elements of a diagnostic. Each receives text without newlines. */
 export type Palette = {
   readonly error: (text: string) => string;
   readonly warning: (text: string) => string;
@@ -26,13 +29,13 @@ export type Palette = {
 };
 
 export type SnippetStyle = {
-  /** Digits that the gutter leaves for line numbers. */
+  /** The width of the line numbers, in digits. */
   readonly gutter: number;
   readonly frame: (text: string) => string;
   readonly primary: (text: string) => string;
 };
 
-/** The lines of the snippet, from the first source line to the last row of markers. */
+/** Returns the lines of the snippet, from the first source line to the last row of markers. */
 export function drawSnippet(
   index: LineIndex,
   marks: readonly Mark[],
@@ -49,17 +52,17 @@ export function drawSnippet(
   return rows;
 }
 
-/** The largest line number that `drawSnippet` would print for these places. */
+/** Returns the largest line number that `drawSnippet` prints for these spans. */
 export function lastLineShown(index: LineIndex, spans: readonly Span[]): number {
   return Math.max(1, ...spans.map((at) => positionAt(index, shownSpan(index, at).start).line));
 }
 
-/** The row of a gutter without a number. */
+/** Returns a gutter without a line number. */
 export function emptyGutter(style: SnippetStyle): string {
   return style.frame(`${' '.repeat(style.gutter)} |`);
 }
 
-/** Replaces, unit for unit, what a terminal would obey instead of showing; tabs stay. */
+/** Replaces unprintable characters with visible ones of the same length, so offsets stay valid. */
 export function visible(text: string): string {
   return text.replace(unprintable, (character) => {
     const code = character.charCodeAt(0);
@@ -67,13 +70,13 @@ export function visible(text: string): string {
   });
 }
 
-/** Control characters but tab, lone surrogates, line separators and changes of text direction. */
+/** Control characters except tab, lone surrogates, line separators and bidirectional controls. */
 const unprintable = /(?!\t)[\p{Cc}\p{Cs}\u2028-\u202e\u2066-\u2069]/gu;
 
-/** A mark on one line, in offsets of the excerpt's text; `end` is past `start` unless empty. */
+/** A mark within one line. `start` and `end` are offsets into the excerpt's text. */
 type LineMark = Mark & { readonly start: number; readonly end: number };
 
-/** One source line, or a part of a long one, with the marks drawn under it. */
+/** A source line, or a slice of a long one, with the marks to draw under it. */
 type Excerpt = {
   readonly line: number;
   readonly text: string;
@@ -82,12 +85,12 @@ type Excerpt = {
 
 function excerptsOf(index: LineIndex, marks: readonly Mark[]): readonly Excerpt[] {
   const byLine = new Map<number, LineMark[]>();
-  const placed = marks.map((mark) => placeMark(index, mark));
+  const located = marks.map((mark) => locateMark(index, mark));
   for (const { line, mark } of sorted(
-    placed,
+    located,
     inOrder(
       by((p) => p.line),
-      byPlace,
+      byOffset,
     ),
   )) {
     const group = byLine.get(line);
@@ -97,14 +100,14 @@ function excerptsOf(index: LineIndex, marks: readonly Mark[]): readonly Excerpt[
   return [...byLine].flatMap(([line, group]) => excerptsOfLine(index, line, group));
 }
 
-type PlacedMark = { readonly line: number; readonly mark: LineMark };
+type LocatedMark = { readonly line: number; readonly mark: LineMark };
 
-function byPlace(a: PlacedMark, b: PlacedMark): number {
+function byOffset(a: LocatedMark, b: LocatedMark): number {
   return compareNumbers(a.mark.start, b.mark.start) || compareNumbers(a.mark.end, b.mark.end);
 }
 
-/** A span over several lines is marked on its first one, and says where it ends. */
-function placeMark(index: LineIndex, mark: Mark): PlacedMark {
+/** Assigns a mark to its first line. The label of a multi-line span also gives its last line. */
+function locateMark(index: LineIndex, mark: Mark): LocatedMark {
   const shown = shownSpan(index, mark.span);
   const { line } = positionAt(index, shown.start);
   const whole = lineSpan(index, line);
@@ -116,7 +119,7 @@ function placeMark(index: LineIndex, mark: Mark): PlacedMark {
   return { line, mark: { ...mark, message: visible(message), start, end: Math.max(start, end) } };
 }
 
-/** A line that fits carries all its marks; a longer one is cut around each mark in turn. */
+/** Returns one excerpt for a line that fits, and otherwise one excerpt around each mark. */
 function excerptsOfLine(
   index: LineIndex,
   line: number,
@@ -128,21 +131,21 @@ function excerptsOfLine(
   return marks.map((mark) => cutAround(text, line, mark));
 }
 
-const cut = '\u2026';
+const ellipsis = '\u2026';
 
 function cutAround(text: string, line: number, mark: LineMark): Excerpt {
   const columns = defaultLimits.snippetColumnsMax;
   const last = Math.max(0, text.length - columns);
   const from = Math.max(0, Math.min(mark.start - Math.floor(columns / 4), last));
   const to = Math.min(text.length, from + columns);
-  const before = from > 0 ? cut : '';
-  const after = to < text.length ? cut : '';
+  const before = from > 0 ? ellipsis : '';
+  const after = to < text.length ? ellipsis : '';
   const shift = before.length - from;
   const moved = { ...mark, start: mark.start + shift, end: Math.min(mark.end, to) + shift };
   return { line, text: before + visible(text.slice(from, to)) + after, marks: [moved] };
 }
 
-/** Nothing between neighbours, the line itself for a gap of one, else an ellipsis. */
+/** Fills the gap between two shown lines: a single line is printed, and more become `...`. */
 function rowsBetween(
   index: LineIndex,
   previous: number | undefined,

@@ -1,12 +1,12 @@
 /**
- * Program texts and places in them. Offsets count UTF-16 code units, as `string` does; lines and
- * columns are 1-based and columns count code points, as editors show them.
+ * Source texts, spans and positions. Offsets count UTF-16 code units, like string indices. Lines
+ * and columns are 1-based, and columns count code points.
  */
 
-/** A text and the name it is reported under (a path as the user gave it, or `<stdin>`). */
+/** A text and its name in diagnostics: the path as the user gave it, or `<stdin>`. */
 export type Source = { readonly name: string; readonly text: string };
 
-/** A half-open range of offsets; `start === end` is a place between two characters. */
+/** A half-open range of offsets. An empty span points between two characters. */
 export type Span = { readonly start: number; readonly end: number };
 
 export type Position = { readonly line: number; readonly column: number };
@@ -15,7 +15,7 @@ export function span(start: number, end: number): Span {
   return { start, end };
 }
 
-/** The smallest span that covers both. */
+/** Returns the smallest span that covers both arguments. */
 export function cover(first: Span, second: Span): Span {
   return { start: Math.min(first.start, second.start), end: Math.max(first.end, second.end) };
 }
@@ -24,7 +24,7 @@ export function textAt(source: Source, at: Span): string {
   return source.text.slice(at.start, at.end);
 }
 
-/** Offset of the first character of each line. Lines end at `\n`, `\r\n` or a lone `\r`. */
+/** A text with the offset at which each line starts. Lines end at `\n`, `\r\n` or a lone `\r`. */
 export type LineIndex = { readonly text: string; readonly starts: readonly number[] };
 
 export function lineIndex(text: string): LineIndex {
@@ -41,7 +41,7 @@ export function lineIndex(text: string): LineIndex {
   return { text, starts };
 }
 
-/** The line and column of an offset; offsets outside the text are clamped to it. */
+/** Returns the line and column of an offset, which is first clamped to the text. */
 export function positionAt(index: LineIndex, offset: number): Position {
   const clamped = Math.max(0, Math.min(offset, index.text.length));
   const line = lineAt(index.starts, clamped);
@@ -49,7 +49,7 @@ export function positionAt(index: LineIndex, offset: number): Position {
   return { line, column: codePoints(index.text, start, clamped) + 1 };
 }
 
-/** The span of a 1-based line without its line end. */
+/** Returns the span of a 1-based line, without its line terminator. */
 export function lineSpan(index: LineIndex, line: number): Span {
   const start = index.starts[line - 1] ?? index.text.length;
   let end = index.starts[line] ?? index.text.length;
@@ -58,8 +58,8 @@ export function lineSpan(index: LineIndex, line: number): Span {
 }
 
 /**
- * Where a span is shown: clamped to the text, and moved from the empty line after the last line
- * end to the end of the text before it, since "expected `;`" is read best right after what is there.
+ * Returns the span to display for `at`, clamped to the text. A span at the end of the file moves
+ * back over trailing whitespace, so that "expected `;`" points just after the last token.
  */
 export function shownSpan(index: LineIndex, at: Span): Span {
   const length = index.text.length;

@@ -1,11 +1,11 @@
-/** Nearest names for "did you mean": edit distance, bounded work, a stable choice among equals. */
+/** "Did you mean" suggestions, based on Levenshtein distance. */
 import { distance } from 'fastest-levenshtein';
 import { defaultLimits } from './limits.ts';
 import { by, inOrder, sorted } from './order.ts';
 
 /**
- * The candidates within `max(1, length / 3)` edits of `name`, nearest first, at most `count`. A
- * difference of letter case alone always counts as near.
+ * Returns up to `count` candidates within `max(1, name.length / 3)` edits of `name`, nearest first
+ * and with ties in string order. A candidate that differs only in letter case has distance 0.
  */
 export function nearestNames(
   name: string,
@@ -32,12 +32,12 @@ export function nearestNames(
   return ranked.slice(0, count).map((item) => item.candidate);
 }
 
-/** The single nearest name, if any is near enough. */
+/** Returns the nearest candidate, or undefined if none is near enough. */
 export function nearestName(name: string, candidates: Iterable<string>): string | undefined {
   return nearestNames(name, candidates, 1)[0];
 }
 
-/** The help line of a message, or none: made to be spread into `help`. */
+/** Returns zero or one "did you mean" lines, to be spread into a diagnostic's `help`. */
 export function didYouMean(name: string, candidates: Iterable<string>): readonly string[] {
   const near = nearestName(name, candidates);
   return near === undefined ? [] : [`did you mean \`${near}\`?`];
@@ -46,11 +46,14 @@ export function didYouMean(name: string, candidates: Iterable<string>): readonly
 function editsBetween(name: string, candidate: string, allowed: number): number {
   if (name.toLowerCase() === candidate.toLowerCase()) return 0;
   if (Math.abs(name.length - candidate.length) > allowed) return Number.POSITIVE_INFINITY;
-  return isSwapped(name, candidate) ? 1 : distance(name, candidate);
+  return isTransposition(name, candidate) ? 1 : distance(name, candidate);
 }
 
-/** Two letters in the wrong order are one slip of the fingers. */
-function isSwapped(name: string, candidate: string): boolean {
+/**
+ * Returns true if the names differ by one transposition of adjacent letters, which counts as one
+ * edit.
+ */
+function isTransposition(name: string, candidate: string): boolean {
   if (name.length !== candidate.length) return false;
   const at = [...name].findIndex((letter, index) => letter !== candidate[index]);
   const swapped = `${name.slice(0, at)}${name[at + 1]}${name[at]}${name.slice(at + 2)}`;

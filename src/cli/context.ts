@@ -1,9 +1,9 @@
-/** What every command gets: the terminal, and what was said before its own flags. */
+/** The environment that every command receives. */
 
 import type { Terminal } from './terminal/terminal.ts';
 
 export interface Context {
   readonly terminal: Terminal;
-  /** The words of the command line, as they were given. */
+  /** The command-line arguments, exactly as given. */
   readonly argv: readonly string[];
 }

@@ -1,17 +1,17 @@
-/** Exit statuses, as the contract says them. */
+/** The exit statuses of all commands. */
 
 export const EXIT = {
-  /** Yes, done. */
+  /** Success, or the answer is yes. */
   yes: 0,
-  /** The answer is no: refuted, violated, not formatted, no plan under the cap. */
+  /** The answer is no: refuted, violated, not formatted, or no plan within the limit. */
   no: 1,
-  /** The input can't be used. */
+  /** The input is invalid. */
   input: 2,
-  /** Unknown where a verdict was asked for. */
+  /** A verdict was requested and could not be reached. */
   unknown: 3,
-  /** The environment failed: disk full, no permission. */
+  /** The environment failed, for example because the disk is full. */
   environment: 4,
-  /** A bug of ours. */
+  /** An internal error. */
   bug: 70,
   interrupted: 130,
   terminated: 143,

@@ -1,40 +1,47 @@
-/** Expected failures of a command: what was found, about which text, and the exit status. */
+/** Expected failures of a command, and how they are printed. */
 
+import type { LoadError } from '../api/load.ts';
 import type { Diagnostic } from '../base/diagnostic.ts';
 import { type DiagnosticJson, diagnosticsJson } from '../base/diagnostic-json.ts';
-import { defaultRenderOptions, renderDiagnostic, renderDiagnostics } from '../base/render.ts';
+import {
+  defaultRenderOptions,
+  renderDiagnostic,
+  renderDiagnostics,
+} from '../base/diagnostic-text.ts';
 import type { Source } from '../base/source.ts';
 import { EXIT, type ExitStatus } from './exit-status.ts';
 import { paletteOf, type Stream, type Terminal } from './terminal/terminal.ts';
 
-export interface Failure {
+export interface Failure extends LoadError {
   readonly status: ExitStatus;
-  readonly diagnostics: readonly Diagnostic[];
-  /** The text that the diagnostics have places in, if any. */
-  readonly source: Source | null;
 }
 
 const ERROR_SCHEMA = 'compart/error@1';
 
-/** The input can't be used. */
-export function unusable(...diagnostics: readonly Diagnostic[]): Failure {
+/** A failure caused by invalid input that has no source text, such as a flag. */
+export function inputError(...diagnostics: readonly Diagnostic[]): Failure {
   return { status: EXIT.input, diagnostics, source: null };
 }
 
-/** Findings in a text. */
-export function unusableText(diagnostics: readonly Diagnostic[], source: Source): Failure {
+/** A failure caused by errors in `source`. */
+export function sourceError(diagnostics: readonly Diagnostic[], source: Source): Failure {
   return { status: EXIT.input, diagnostics, source };
 }
 
-/** Prints what was found on stderr and, where one JSON document is due, that document; gives the status. */
-export function report(terminal: Terminal, failure: Failure, json: boolean): ExitStatus {
+/** A failure caused by a program or plan that does not load. */
+export function loadFailure(error: LoadError): Failure {
+  return { ...error, status: EXIT.input };
+}
+
+/** Prints the diagnostics on stderr, and with `json` also on stdout. Returns the exit status. */
+export function reportFailure(terminal: Terminal, failure: Failure, json: boolean): ExitStatus {
   const { diagnostics, source, status } = failure;
   showDiagnostics(terminal.err, diagnostics, source);
   if (json) terminal.out.write(errorDocument(diagnosticsJson(diagnostics, source ?? undefined)));
   return status;
 }
 
-/** `message` says what kept a command from its answer, where no text or flag is to blame. */
+/** Formats a `compart/error@1` document. `message` describes a failure without diagnostics. */
 export function errorDocument(diagnostics: readonly DiagnosticJson[], message?: string): string {
   const document = {
     schema: ERROR_SCHEMA,

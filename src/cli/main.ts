@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-/** The executables `compart` and `optimize`. */
+/** The entry point of the executables `compart` and `optimize`. */
 
 import { EXIT } from './exit-status.ts';
 import { runCli } from './run-cli.ts';
@@ -7,12 +7,12 @@ import { processTerminal } from './terminal/terminal.ts';
 
 const argv = process.argv.slice(2);
 
-/** What should never happen: said in one line, and with its stack on demand. */
+/** Reports an internal error in one line, with the stack trace under `--debug`. */
 function reportBug(thrown: unknown): void {
   const isDebug = argv.includes('--debug');
   const message = thrown instanceof Error ? thrown.message : String(thrown);
   const stack = thrown instanceof Error && isDebug ? `${thrown.stack ?? ''}\n` : '';
-  const hint = isDebug ? '' : '; `--debug` shows where';
+  const hint = isDebug ? '' : '; run again with `--debug` for a stack trace';
   process.stderr.write(`compart: internal error: ${message}${hint}\n${stack}`);
   process.exitCode = EXIT.bug;
 }

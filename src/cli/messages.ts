@@ -1,4 +1,7 @@
-/** What can be wrong with the command line and the files that it names: CF00xx. */
+/**
+ * Diagnostics for errors in the command line and in the files that it names. They share the range
+ * CF00xx with `src/api/messages.ts`.
+ */
 
 import { defineMessages, type Messages } from '../base/diagnostic.ts';
 import { didYouMean } from '../base/suggest.ts';
@@ -15,14 +18,14 @@ type CommandMessages = {
     readonly candidates: readonly string[];
   };
   readonly CF0007: { readonly file: string; readonly problem: string };
-  readonly CF0008: { readonly file: string; readonly problem: string };
+
   readonly CF0009: { readonly file: string; readonly command: string };
   readonly CF0010: { readonly command: string };
   readonly CF0011: { readonly word: string; readonly candidates: readonly string[] };
-  readonly CF0012: { readonly steps: number; readonly asked: string };
-  readonly CF0013: { readonly machines: number; readonly max: number };
+  readonly CF0012: { readonly steps: number; readonly step: string };
+
   readonly CF0016: { readonly flag: string };
-  readonly CF0017: { readonly functions: readonly FunctionStub[] };
+
   readonly CF0018: { readonly file: string; readonly what: string; readonly flag: string };
   readonly CF0019: {
     readonly problem: string;
@@ -36,13 +39,6 @@ type CommandMessages = {
   readonly CF0015: { readonly folder: string };
   readonly CF0014: { readonly kind: string; readonly target: string };
 };
-
-/** A function that the program declares without a body, as a module would export it. */
-export interface FunctionStub {
-  readonly name: string;
-  /** `export function sign(key, text) { .. }`, with the types behind it. */
-  readonly code: string;
-}
 
 export const commandMessages: Messages<CommandMessages> = defineMessages<CommandMessages>()({
   CF0001: {
@@ -67,45 +63,38 @@ export const commandMessages: Messages<CommandMessages> = defineMessages<Command
     title: 'a file that is not UTF-8 text',
     render: ({ file }) => ({
       message: `${file} is not UTF-8 text`,
-      help: ['save it as UTF-8, which programs, plans and cost models are written in'],
+      help: ['save the file with UTF-8 encoding'],
     }),
   },
   CF0005: {
-    title: 'a flag with a value that it cannot have',
+    title: 'an invalid value for a flag',
     render: ({ flag, text, expected }) => ({
       message: `${flag} got \`${text}\`, expected ${expected}`,
     }),
   },
   CF0006: {
-    title: 'a name that nothing has',
+    title: 'an unknown name',
     render: ({ kind, name, candidates }) => ({
       message: `there is no ${kind} \`${name}\``,
-      help: [...didYouMean(name, candidates), `there are: ${candidates.join(', ')}`],
+      help: [...didYouMean(name, candidates), `expected one of: ${candidates.join(', ')}`],
     }),
   },
   CF0007: {
     title: 'a file that cannot be written',
     render: ({ file, problem }) => ({ message: `${file} cannot be written: ${problem}` }),
   },
-  CF0008: {
-    title: 'a file of functions that cannot be used',
-    render: ({ file, problem }) => ({
-      message: `${file} gives no functions: ${problem}`,
-      help: ['export each function under the name that the program declares'],
-    }),
-  },
   CF0009: {
     title: 'a program where a plan is expected',
     render: ({ file, command }) => ({
       message: `\`${command}\` takes a plan, and ${file} is a program`,
-      help: [`make one with \`optimize ${file} --out plan.json\``],
+      help: [`create a plan with \`optimize ${file} --out plan.json\``],
     }),
   },
   CF0010: {
     title: 'a command that this version does not have',
     render: ({ command }) => ({
       message: `\`${command}\` is not part of this version`,
-      help: ['`optimize --help` lists the commands that are'],
+      help: ['`optimize --help` lists the available commands'],
     }),
   },
   CF0011: {
@@ -117,86 +106,71 @@ export const commandMessages: Messages<CommandMessages> = defineMessages<Command
   },
   CF0012: {
     title: 'a step that the plan does not have',
-    render: ({ steps, asked }) => ({
-      message: `there is no step ${asked}`,
-      help: [steps === 0 ? 'the plan is the original and has no steps' : `steps are 1 to ${steps}`],
-    }),
-  },
-  CF0013: {
-    title: 'a program for more machines than can be simulated',
-    render: ({ machines, max }) => ({
-      message: `the program needs ${machines} machines, and ${max} is the most that is simulated`,
-      help: ['choose smaller parameters with `--set name=value`'],
+    render: ({ steps, step }) => ({
+      message: `there is no step ${step}`,
+      help: [
+        steps === 0 ? 'the plan equals the original and has no steps' : `steps are 1 to ${steps}`,
+      ],
     }),
   },
   CF0014: {
-    title: 'a thing to emit that this version does not have',
+    title: 'an output format that this version does not have',
     render: ({ kind, target }) => ({
       message: `${kind} \`${target}\` is not part of this version`,
       help: ['targets are ir, json, dot, mermaid and svg'],
     }),
   },
   CF0015: {
-    title: 'the latest run, where none was saved',
+    title: '`latest` without a saved run',
     render: ({ folder }) => ({
-      message: `no run is saved under ${folder} in the working directory, so \`latest\` names no plan`,
-      help: ['save one with `optimize PROGRAM`, or name the file of a plan'],
+      message: `\`latest\` needs a saved run, and there is none under ${folder} in the working directory`,
+      help: ['save a run with `optimize PROGRAM`, or name a plan file'],
     }),
   },
   CF0016: {
     title: 'a flag that is given twice',
     render: ({ flag }) => ({ message: `${flag} is given twice` }),
   },
-  CF0017: {
-    title: 'functions without a body that no module gives',
-    render: ({ functions }) => ({
-      message: `the program leaves ${functions.map(({ name }) => `\`${name}\``).join(', ')} to a module, and none was given`,
-      help: [
-        'name one with `--functions FILE.mjs`, which exports:',
-        ...functions.map(({ code }) => code),
-      ],
-    }),
-  },
   CF0018: {
-    title: 'something of a plan that cannot be changed any more',
+    title: 'a flag that cannot change an existing plan',
     render: ({ file, what, flag }) => ({
-      message: `${file} is a plan, and a plan is made for the parameters and machines that it says: its ${what} stays`,
-      help: [`make another with \`optimize PROGRAM ${flag}\``],
+      message: `${file} is a plan, so its ${what} cannot be changed`,
+      help: [`create another plan with \`optimize PROGRAM ${flag}\``],
     }),
   },
   CF0019: {
-    title: 'a command line that is no command',
+    title: 'a malformed command line',
     render: ({ problem, guesses, command }) => ({
       message: problem,
       help: [
         ...guesses.map((guess) => `did you mean \`${guess}\`?`),
-        `\`optimize ${command === undefined ? '--help' : `${command} --help`}\` says what it takes`,
+        `\`optimize ${command === undefined ? '--help' : `help ${command}`}\` lists the arguments and options`,
       ],
     }),
   },
   CF0020: {
-    title: 'a document where a program is expected',
+    title: 'a JSON document where a program is expected',
     render: ({ file, command }) => ({
       message: `\`${command}\` takes a program, and ${file} is JSON`,
-      help: ['the program that a plan is comes from `optimize emit PLAN --target ir`'],
+      help: ['`optimize emit PLAN --target ir` converts a plan to a program'],
     }),
   },
   CF0021: {
-    title: 'a plan is described, and no program is named',
+    title: 'a flag for plans without a program',
     render: ({ flag }) => ({
-      message: `\`${flag}\` says how a plan is made, and rules are proved on programs of their own`,
-      help: [`name the program, as in \`optimize prove paxos.ir ${flag}\`, or leave the flag out`],
+      message: `\`${flag}\` applies to a plan, but no program was given`,
+      help: [`name a program, as in \`optimize prove paxos.ir ${flag}\`, or remove the flag`],
     }),
   },
   CF0022: {
-    title: 'a plan is described where none is made',
+    title: 'a flag for plans together with `--invariants`',
     render: ({ flag }) => ({
-      message: `\`${flag}\` says how a plan is made, and invariants are proved of a program as it is`,
-      help: ['leave the flag out, or name a plan that was made so'],
+      message: `\`${flag}\` applies to a plan, but \`--invariants\` does not optimize the program`,
+      help: ['remove the flag, or name a plan that was created with it'],
     }),
   },
   CF0023: {
-    title: 'invariants of no program',
+    title: '`--invariants` without a program',
     render: () => ({
       message: '`--invariants` needs the program that declares them',
       help: ['name it, as in `optimize prove paxos.ir --invariants`'],

@@ -1,87 +1,106 @@
-/** The commands, their flags and their help. Each command's own module is loaded when it is called. */
+/**
+ * Defines the commands with their flags and help. Each implementation is imported only when its
+ * command runs, so that `--help` does not load the compiler.
+ */
 
+import { availableParallelism } from 'node:os';
+import { setFlagsFromString } from 'node:v8';
 import { Command, type CommanderError, Option } from 'commander';
 import { VERSION } from '../plan/document.ts';
-import { benchDefinition } from './bench-definition.ts';
+import { defineBench } from './commands/bench/options.ts';
+import { defineRun } from './commands/run/options.ts';
 import type { Context } from './context.ts';
-import { compileSparingly } from './engine-flags.ts';
 import type { ExitStatus } from './exit-status.ts';
-import { runDefinition } from './run-definition.ts';
 import {
   functionsOption,
   machinesOption,
   modelOption,
   repeatable,
   setOption,
-} from './shared-options.ts';
-import { filled, helpLayout } from './terminal/help-layout.ts';
+  verboseOption,
+} from './options/shared.ts';
+import { helpLayout, reflow } from './terminal/help-layout.ts';
 import type { Stream } from './terminal/terminal.ts';
 
 export interface Outcome {
   status: ExitStatus;
 }
 
-const exitText = `Exit status: 0 yes, 1 the answer is no, 2 the input can't be used, 3 unknown,
-4 the environment failed, 70 a bug of ours, 130/143 interrupted`;
+const exitText = `Exit status: 0 yes, 1 the answer is no, 2 invalid input, 3 unknown, 4 the environment
+failed, 70 internal error, 130/143 interrupted`;
 
-/** The program; the status of the command that ran is in `outcome`. */
+/** Builds the command-line parser. The command that runs stores its exit status in `outcome`. */
 export function commandProgram(context: Context, outcome: Outcome): Command {
   const { out, err } = context.terminal;
   const program = new Command('optimize');
   program
-    .description('Makes distributed protocols cheaper to run, and proves every step.')
-    .usage('<command> [options]   (a program alone is made cheaper)')
+    .description('Rewrites a distributed protocol into a faster or cheaper deployment.')
+    .usage('[options] <program>\n       optimize <command> [options]')
     .version(VERSION, '--version', 'print the version')
-    .helpOption('-h, --help', 'print this, or the help of a command')
-    .addOption(new Option('--debug', 'show the stack of an internal error').hideHelp())
+    .helpOption('-h, --help', 'print help')
+    .addOption(new Option('--debug', 'show the stack trace of an internal error').hideHelp())
     .configureOutput({
       writeOut: out.write,
       writeErr: err.write,
       getOutHelpWidth: () => widthOf(out),
-      // Said by whoever catches it, as every other mistake is.
+      // `runCli` reports these errors in the same format as all others.
       outputError: () => undefined,
     })
     .showSuggestionAfterError(true)
     .exitOverride()
-    .addHelpText('after', '\n  optimize paxos.ir --cost throughput')
+    .addHelpText(
+      'after',
+      '\nExample: optimize paxos.ir --cost throughput\nOptions of the default command: optimize help optimize',
+    )
     .configureHelp(helpLayout);
-  const ran = async (status: Promise<ExitStatus>): Promise<void> => {
+  const record = async (status: Promise<ExitStatus>): Promise<void> => {
     outcome.status = await status;
   };
-  program.commandsGroup('Make a protocol cheaper:');
-  optimizeDefinition(program, context, ran);
-  traceDefinition(program, context, ran);
-  emitDefinition(program, context, ran);
-  runDefinition(program, context, ran);
-  benchDefinition(program, context, ran);
-  program.commandsGroup('Look at a program, doubt a plan:');
-  programDefinitions(program, context, ran);
-  proveDefinition(program, context, ran);
-  judgeDefinitions(program, context, ran);
+  program.commandsGroup('Optimize and deploy:');
+  defineOptimize(program, context, record);
+  defineTrace(program, context, record);
+  defineEmit(program, context, record);
+  defineRun(program).action(async (file, flags) => {
+    const { runCommand } = await import('./commands/run/command.ts');
+    await record(runCommand(context, file, flags));
+  });
+  defineBench(program).action(async (file, flags) => {
+    const { benchCommand } = await import('./commands/bench/command.ts');
+    await record(benchCommand(context, file, flags));
+  });
+  program.commandsGroup('Inspect and check:');
+  defineProgramCommands(program, context, record);
+  defineProve(program, context, record);
+  defineVerificationCommands(program, context, record);
   const help = new Command('help').argument('[command]').description('print the help of a command');
-  program.addHelpCommand(help.helpGroup('Look at a program, doubt a plan:'));
+  program.addHelpCommand(help.helpGroup('Inspect and check:'));
   for (const command of program.commands) {
     command
       .copyInheritedSettings(program)
-      .addHelpText('after', `\n${filled(exitText, widthOf(out))}`);
-    refuseRepeated(command);
+      .addHelpText('after', `\n${reflow(exitText, widthOf(out))}`);
+    rejectRepeatedFlags(command);
+    // The default command is called without its name.
+    if (command.name() === 'optimize') {
+      command.configureHelp({ ...helpLayout, commandUsage: () => `optimize ${command.usage()}` });
+    }
   }
   return program;
 }
 
-/** Longer lines are hard to read. */
+/** Limits help to 100 columns, because longer lines are hard to read. */
 function widthOf(out: Stream): number {
   return Math.min(out.columns, 100);
 }
 
-type Ran = (status: Promise<ExitStatus>) => Promise<void>;
+type RecordStatus = (status: Promise<ExitStatus>) => Promise<void>;
 
-function optimizeDefinition(program: Command, context: Context, ran: Ran): void {
+function defineOptimize(program: Command, context: Context, record: RecordStatus): void {
   program
     .command('optimize')
-    .summary('find the cheapest proved deployment of a program')
+    .summary('find the best deployment of a program (the default command)')
     .description(
-      `Finds the cheapest deployment of a protocol that is proved to do the same.
+      `Searches for the best deployment of a protocol under a cost model. A rewrite is applied
+only where its side conditions hold.
 
   optimize paxos.ir --cost throughput
   optimize paxos.ir --machines 20 --set f=2
@@ -92,40 +111,42 @@ function optimizeDefinition(program: Command, context: Context, ran: Ran): void 
     .option('-c, --cost <objective>', 'throughput, latency, machines or dollars', 'throughput')
     .addOption(machinesOption())
     .option('--target <rate>', 'commands per second to reach with the fewest machines')
-    .addOption(setOption('the'))
+    .addOption(setOption())
     .option(
       '--rules <list>',
-      'all that are proved, published, or names of rules with commas',
+      'all (except opt-in rules), published, or comma-separated rule names',
       'all',
     )
     .addOption(modelOption('throughput'))
     .addOption(functionsOption())
-    .optionsGroup('Limits of the search:')
-    .option('--limit-iterations <n>', 'rounds of saturation')
+    .optionsGroup('Search limits:')
+    .option('--limit-iterations <n>', 'iterations of equality saturation')
     .option('--limit-nodes <n>', 'e-nodes')
     .option('--limit-matches <n>', 'matches of equations')
-    .option('--limit-components <n>', 'parts that are offered to the rules')
-    .option('--limit-ms <n>', 'milliseconds; the plan then says that time ran out')
-    .option('--seed <n>', 'seed of the simulated run that loads are counted in', '0')
+    .option('--limit-components <n>', 'components that rules are matched against')
+    .option('--limit-ms <n>', 'time in milliseconds; the result may then vary between runs')
+    .option('--seed <n>', 'seed of the simulation that profiles the workload', '0')
     .optionsGroup('Output:')
     .option('-o, --out <file>', 'write the plan as JSON')
     .option('--json', 'print the plan as JSON', false)
-    .option('--no-save', 'keep no folder of the run under .compart/runs')
+    .addOption(verboseOption('clauses, theorems and search statistics'))
+    .option('--no-save', 'do not save the run under .compart/runs')
     .action(async (file, flags) => {
       const { startEarly } = await import('../smt/z3-thread.ts');
       startEarly();
       const { optimizeCommand } = await import('./commands/optimize.ts');
-      compileSparingly();
-      await ran(optimizeCommand(context, file, flags));
+      delayJitCompilation();
+      await record(optimizeCommand(context, file, flags));
     });
 }
 
-function traceDefinition(program: Command, context: Context, ran: Ran): void {
+function defineTrace(program: Command, context: Context, record: RecordStatus): void {
   program
     .command('trace')
-    .summary('show how a plan came about, and what was declined')
+    .summary('show the rewrites behind a plan, and the rejected ones')
     .description(
-      `Shows how a plan came about: each step with its diff, its proofs and what it bought.
+      `Shows the rewrites that led to a plan, each with its diff, its proof obligations and its
+predicted effect.
 
   optimize trace plan.json
   optimize trace plan.json --step 2
@@ -133,27 +154,27 @@ function traceDefinition(program: Command, context: Context, ran: Ran): void {
     )
     .argument('<plan>', 'a plan, a program, or latest')
     .optionsGroup('What to show:')
-    .option('--declined', 'the rewrites that were refused, and why', false)
-    .option('--step <n>', 'one step with all its obligations')
-    .option('--why <role>', 'the steps that made a role')
+    .option('--declined', 'the rejected rewrites, with reasons', false)
+    .option('--step <n>', 'one step with all its proof obligations')
+    .option('--why <role>', 'the steps that created or changed a role')
     .option('--why-not <rule[@role]>', 'why a rewrite is not in the plan')
     .option('--json', 'print JSON', false)
-    .optionsGroup('The plan, when it is made of a program:')
+    .optionsGroup('When the input is a program:')
     .addOption(machinesOption())
-    .addOption(setOption('the'))
+    .addOption(setOption())
     .addOption(functionsOption())
     .action(async (file, flags) => {
       const { traceCommand } = await import('./commands/trace.ts');
-      await ran(traceCommand(context, file, flags));
+      await record(traceCommand(context, file, flags));
     });
 }
 
-function emitDefinition(program: Command, context: Context, ran: Ran): void {
+function defineEmit(program: Command, context: Context, record: RecordStatus): void {
   program
     .command('emit')
-    .summary('write a plan as program, JSON or diagram')
+    .summary('write a plan as a program, JSON or a diagram')
     .description(
-      `Writes what a plan is good for: the plan as a program, as JSON, or as a diagram.
+      `Writes a plan as a program, as JSON or as a diagram.
 
   optimize emit plan.json --target ir > paxos.plan.ir
   optimize emit plan.json --target svg --out diagrams
@@ -161,36 +182,36 @@ function emitDefinition(program: Command, context: Context, ran: Ran): void {
     )
     .argument('<plan>', 'a plan, or latest')
     .requiredOption('-t, --target <target>', 'ir, json, dot, mermaid or svg')
-    .option('-o, --out <folder>', 'write a file there instead of stdout')
+    .option('-o, --out <folder>', 'write a file in this folder instead of to stdout')
     .action(async (file, flags) => {
       const { emitCommand } = await import('./commands/emit.ts');
-      await ran(emitCommand(context, file, flags));
+      await record(emitCommand(context, file, flags));
     });
 }
 
-function programDefinitions(program: Command, context: Context, ran: Ran): void {
+function defineProgramCommands(program: Command, context: Context, record: RecordStatus): void {
   program
     .command('check')
-    .summary('find everything that is wrong with programs')
+    .summary('report errors and warnings in programs')
     .description(
-      `Parses programs and checks names, types, strata and channels. All errors come at once.
+      `Parses programs and checks names, types, strata and channels. Reports all errors at once.
 
   optimize check paxos.ir
   optimize check protocols/*.ir --json
   optimize check paxos.ir --set f=2`,
     )
     .argument('<program...>', '.ir files, or - for stdin')
-    .addOption(setOption('the'))
+    .addOption(setOption())
     .option('--json', 'print JSON', false)
     .action(async (files, flags) => {
       const { checkCommand } = await import('./commands/check.ts');
-      await ran(checkCommand(context, files, flags));
+      await record(checkCommand(context, files, flags));
     });
   program
     .command('fmt')
-    .summary('write programs in the canonical layout')
+    .summary('format programs')
     .description(
-      `Lays programs out in the one canonical way, in place. Comments stay.
+      `Formats programs in place and keeps their comments.
 
   optimize fmt paxos.ir
   optimize fmt protocols/*.ir --check
@@ -201,66 +222,73 @@ function programDefinitions(program: Command, context: Context, ran: Ran): void 
     .option('--json', 'print JSON', false)
     .action(async (files, flags) => {
       const { fmtCommand } = await import('./commands/fmt.ts');
-      await ran(fmtCommand(context, files, flags));
+      await record(fmtCommand(context, files, flags));
     });
   program
     .command('analyze')
-    .summary('say what holds of each relation, channel and role')
+    .summary('show properties of a program and the legal rewrites')
     .description(
-      `Says what holds of each relation, channel and role, where coordination is needed, and
-which compartmentalizations are legal; of those that aren't, which condition fails.
+      `Reports the properties of each role, where coordination is needed, which rewrites are
+legal, and which side condition rejects each of the others.
 
   optimize analyze paxos.ir
   optimize analyze paxos.ir --role acceptor
   optimize analyze paxos.ir --set f=2 --json`,
     )
     .argument('<program>', 'a .ir file, or - for stdin')
-    .addOption(setOption('the'))
-    .option('--role <name>', 'only this role, with every reason')
+    .addOption(setOption())
+    .option('--role <name>', 'show all details of one role')
+    .addOption(verboseOption('every relation, channel and rejected rewrite'))
     .option('--json', 'print JSON', false)
     .action(async (file, flags) => {
       const { analyzeCommand } = await import('./commands/analyze.ts');
-      await ran(analyzeCommand(context, file, flags));
+      await record(analyzeCommand(context, file, flags));
     });
 }
 
-function proveDefinition(program: Command, context: Context, ran: Ran): void {
+function defineProve(program: Command, context: Context, record: RecordStatus): void {
   program
     .command('prove')
-    .summary('prove the rules, or a plan, again from scratch')
+    .summary('prove side conditions, rules or invariants with Z3')
     .description(
-      `Proves again, with a solver that remembers nothing: the rules, or every obligation of a plan.
-Or proves invariants that a program declares, for every run and any number of nodes.
+      `Checks the proof obligations of a plan or of the rules from scratch. Z3 proves side
+conditions and bounded models; the step to whole runs is proved on paper. With --invariants, proves
+the declared invariants of a program for every run and any number of nodes.
 
   optimize prove --rules
   optimize prove plan.json
   optimize prove paxos.ir --invariants
   optimize prove plan.json --smt2 proofs && z3 proofs/*.smt2`,
     )
-    .argument('[plan]', 'a plan, a program, or latest; the rules when there is none')
+    .argument('[plan]', 'a plan, a program, or latest; without one, the rules are checked')
     .optionsGroup('What to prove:')
-    .option('--rules', 'the rules themselves', false)
-    .option('--programs <n>', 'generated programs for each rule, besides its examples', '5')
-    .option('--invariants', 'what the program declares to hold', false)
-    .option('--smt2 <folder>', 'write the obligations for another solver')
+    .option('--rules', 'the rules, on examples and generated programs', false)
+    .option('--programs <n>', 'generated programs per rule', '5')
+    .option('--invariants', 'the invariants that the program declares', false)
+    .option('--smt2 <folder>', 'write the obligations as SMT-LIB scripts')
+    .addOption(verboseOption('every obligation'))
     .option('--json', 'print JSON', false)
-    .optionsGroup('The plan, when it is made of a program:')
+    .optionsGroup('When the input is a program:')
     .addOption(machinesOption())
-    .addOption(setOption('the'))
+    .addOption(setOption())
     .addOption(functionsOption())
     .action(async (file, flags) => {
       const { proveCommand } = await import('./commands/prove.ts');
-      await ran(proveCommand(context, file, flags));
+      await record(proveCommand(context, file, flags));
     });
 }
 
-function judgeDefinitions(program: Command, context: Context, ran: Ran): void {
+function defineVerificationCommands(
+  program: Command,
+  context: Context,
+  record: RecordStatus,
+): void {
   program
     .command('verify')
-    .summary('judge a plan against its original, by simulation')
+    .summary('model-check and simulate a plan against its original')
     .description(
-      `Judges a plan against its original without trusting what made it: every run of a small
-scope, then random runs with faults.
+      `Checks that a plan refines its original, without relying on the optimizer. Model-checks
+all runs within small bounds, then simulates random runs with faults.
 
   optimize verify plan.json
   optimize verify plan.json --exhaustive
@@ -269,42 +297,51 @@ scope, then random runs with faults.
   optimize verify latest --seeds 500 --json`,
     )
     .argument('<plan>', 'a plan, or latest')
-    .option('--exhaustive', 'search the small scope to its end; exit 3 if that is too much', false)
     .option(
-      '--states <n>',
-      'stop the search after so many states (40000; 10000000 with --exhaustive)',
+      '--exhaustive',
+      'explore all states within the bounds; exit 3 if there are too many',
+      false,
     )
-    .option('--commands <n>', 'commands of the largest searches', '2')
-    .option('--send <list>', 'only these commands, on one key: put@0 goes to member 0, put to any')
-    .option('--retries <n>', 'how often one of them is sent again', '1')
-    .option('--batch <n>', 'messages and timers that a tick of a search takes together', '3')
+    .option('--states <n>', 'state limit (40000; 10000000 with --exhaustive)')
+    .option('--commands <n>', 'maximum number of client commands in a model-checked run', '2')
+    .option(
+      '--send <list>',
+      'check only these commands, on one key: put@0 goes to member 0, put to any member',
+    )
+    .option('--retries <n>', 'client retries in a model-checked run', '1')
+    .option(
+      '--batch <n>',
+      'maximum number of messages and timers that one tick handles together',
+      '3',
+    )
     .option(
       '--faults <list>',
-      'what one may befall a run of a search: loss,duplicate,crash, or all, or none',
+      'kinds of the one fault in a model-checked run: loss,duplicate,crash, all or none',
       'all',
     )
-    .option('--seeds <n>', 'random runs', '60')
-    .option('--seed <n>', 'the first seed', '0')
-    .option('--workers <n>', 'processes that judge (as many as there are cores)')
+    .option('--seeds <n>', 'number of simulated runs', '60')
+    .option('--seed <n>', 'seed of the first simulated run', '0')
+    .option('--workers <n>', 'worker processes (default: one per core)')
     .addOption(functionsOption())
+    .addOption(verboseOption('caveats and the whole counterexample'))
     .option('--json', 'print JSON', false)
     .action(async (file, flags) => {
       const { verifyCommand } = await import('./commands/verify.ts');
-      await ran(verifyCommand(context, file, flags));
+      await record(verifyCommand(context, file, flags));
     });
   program
     .command('sim')
-    .summary('run a plan or a program once in a simulated world')
+    .summary('simulate one run of a plan or a program')
     .description(
-      `Runs a plan or a program once in a simulated world: the same seed gives the same run.
+      `Simulates one run of a plan or a program. The same seed gives the same run.
 
   optimize sim paxos.ir
   optimize sim plan.json --faults loss,crash --seed 7
   optimize sim paxos.ir --commands 20 --clients 2 --history
   optimize sim paxos.ir --commands 1 --events
 
-Ends with 1 when an invariant, a declaration or linearizability is violated, or when commands wait for ever without a
-fault; commands that a fault left without an answer are named, and no violation.`,
+Exits with 1 if an invariant, a declared dependency or linearizability is violated, or if commands
+stay unanswered without a fault. Commands that a fault leaves unanswered are not a violation.`,
     )
     .argument('<plan>', 'a plan, a program, or latest')
     .option('--seed <n>', 'seed of the run', '0')
@@ -313,41 +350,41 @@ fault; commands that a fault left without an answer are named, and no violation.
       'loss, duplicate, reorder, crash, restart, part-restart, partition, all',
       'none',
     )
-    .option('--clients <n>', 'clients at a time')
-    .option('--commands <n>', 'commands in all', '100')
-    .option('--keys <n>', 'keys that commands name, at most')
-    .option('--rates <name>', 'how often faults come: usual, harsh', 'usual')
-    .option('--only <numbers>', 'of the faults that come up, those that happen; or none')
-    .addOption(setOption('a'))
+    .option('--clients <n>', 'concurrent clients')
+    .option('--commands <n>', 'total number of commands', '100')
+    .option('--keys <n>', 'maximum number of distinct keys in the workload')
+    .option('--rates <name>', 'fault frequency: usual or harsh', 'usual')
+    .option('--only <numbers>', 'inject only the faults with these numbers, or none')
+    .addOption(setOption())
     .addOption(functionsOption())
-    .option('--history', 'print what the clients saw', false)
-    .option('--events', 'print what every node sent and received (the last 10000)', false)
+    .option('--history', 'print the client history', false)
+    .option('--events', 'print every message sent and received (the last 10000)', false)
     .option('--json', 'print JSON', false)
     .action(async (file, flags) => {
       const { simCommand } = await import('./commands/sim.ts');
-      await ran(simCommand(context, file, flags));
+      await record(simCommand(context, file, flags));
     });
   program
     .command('check-history')
-    .summary('say whether a recorded client history is linearizable')
+    .summary('check a recorded client history for linearizability')
     .description(
-      `Says whether a recorded client history is linearizable, each key a register. One JSON object a
-line: process, type (invoke, ok, fail, info), operation (read, write, cas), key, value, time.
+      `Checks whether a recorded client history is linearizable, with each key as a register.
+Each line is a JSON object: process, type (invoke, ok, fail, info), operation (read, write, cas), key, value, time.
 
   optimize check-history history.jsonl
   optimize check-history history.jsonl --work 100000000 --json`,
     )
     .argument('<file>', 'the history, or - for stdin')
-    .option('--work <n>', 'steps before the verdict is unknown', '10000000')
+    .option('--work <n>', 'search steps before the verdict is unknown', '10000000')
     .option('--json', 'print JSON', false)
     .action(async (file, flags) => {
       const { checkHistoryCommand } = await import('./commands/check-history.ts');
-      await ran(checkHistoryCommand(context, file, flags));
+      await record(checkHistoryCommand(context, file, flags));
     });
 }
 
-/** The last of several values would win in silence. */
-function refuseRepeated(command: Command): void {
+/** Rejects repeated flags. By default, commander would silently keep the last value. */
+function rejectRepeatedFlags(command: Command): void {
   for (const option of command.options) {
     if (option.parseArg === repeatable || option.isBoolean()) continue;
     let isGiven = false;
@@ -358,8 +395,17 @@ function refuseRepeated(command: Command): void {
   }
 }
 
-/** Defaults are shown where they are words or numbers; an empty list and `false` say nothing. */
-/** Help and version leave commander by an error as well: those are the good ones. */
-export function isGoodExit(thrown: CommanderError): boolean {
+/** Commander also throws after it has printed help or the version. Those exits are successes. */
+export function isSuccessExit(thrown: CommanderError): boolean {
   return thrown.exitCode === 0;
+}
+
+/**
+ * Makes V8 wait twelve times longer than usual before it optimizes a function. On Paxos, JIT
+ * compilation took 40% of the CPU time, on threads that compete with the solver on a small machine.
+ * The flag does not exist after Node 20.
+ */
+function delayJitCompilation(): void {
+  if (availableParallelism() > 2 || !process.versions.node.startsWith('20.')) return;
+  setFlagsFromString('--interrupt-budget=800000');
 }

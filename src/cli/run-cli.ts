@@ -1,51 +1,55 @@
-/** One command line, from its words to an exit status. */
+/** Parses a command line, runs the command and returns its exit status. */
 
 import { CommanderError } from 'commander';
 import type { Diagnostic } from '../base/diagnostic.ts';
 import type { Context } from './context.ts';
 import { EXIT, type ExitStatus } from './exit-status.ts';
-import { report, unusable } from './failure.ts';
-import { locate, shippedNames } from './files.ts';
+import { inputError, reportFailure } from './failure.ts';
+import { locate, shippedNames } from './input/files.ts';
 import { commandMessages } from './messages.ts';
-import { commandProgram, isGoodExit, type Outcome } from './program.ts';
+import { commandProgram, isSuccessExit, type Outcome } from './program.ts';
 import type { Terminal } from './terminal/terminal.ts';
 
-/** Named in the contract; not part of this version, and so not in the help. */
-const laterCommands = ['explore', 'import'];
+/** Commands whose names are reserved but which are not implemented yet. */
+const plannedCommands = ['explore', 'import'];
 
 export async function runCli(argv: readonly string[], terminal: Terminal): Promise<ExitStatus> {
   const outcome: Outcome = { status: EXIT.yes };
   const context: Context = { terminal, argv };
   const program = commandProgram(context, outcome);
   const known = [...program.commands.map((command) => command.name()), 'help'];
-  const words = withCommand(argv, known);
+  const words = resolveCommand(argv, known);
   if (words.kind === 'none') {
     terminal.err.write(program.helpInformation());
     return EXIT.input;
   }
   if (words.kind === 'later') {
     const found = commandMessages.report('CF0010', undefined, { command: words.word });
-    return report(terminal, unusable(found), argv.includes('--json'));
+    return reportFailure(terminal, inputError(found), argv.includes('--json'));
   }
   if (words.kind === 'unknown') {
     const { word } = words;
     const candidates = [...known, ...shippedNames()];
     const found = commandMessages.report('CF0011', undefined, { word, candidates });
-    return report(terminal, unusable(found), argv.includes('--json'));
+    return reportFailure(terminal, inputError(found), argv.includes('--json'));
   }
   try {
     await program.parseAsync([...words.argv], { from: 'user' });
     return outcome.status;
   } catch (thrown) {
     if (!(thrown instanceof CommanderError)) throw thrown;
-    if (isGoodExit(thrown)) return EXIT.yes;
+    if (isSuccessExit(thrown)) return EXIT.yes;
     const command = words.argv.find((word) => known.includes(word));
-    return report(terminal, unusable(mistake(thrown, command)), argv.includes('--json'));
+    return reportFailure(
+      terminal,
+      inputError(usageError(thrown, command)),
+      argv.includes('--json'),
+    );
   }
 }
 
-/** What commander says about a command line: `error: unknown option '--machine'\n(Did you mean --machines?)`. */
-function mistake({ message }: CommanderError, command: string | undefined): Diagnostic {
+/** Converts commander's message, such as `error: unknown option '--x'`, to a diagnostic. */
+function usageError({ message }: CommanderError, command: string | undefined): Diagnostic {
   const [first = '', ...rest] = message.split('\n');
   const guesses = rest.flatMap((line) => /^\(Did you mean (.*)\?\)$/.exec(line)?.[1] ?? []);
   const problem = first
@@ -55,33 +59,33 @@ function mistake({ message }: CommanderError, command: string | undefined): Diag
   return commandMessages.report('CF0019', undefined, { problem, guesses, command });
 }
 
-type Words =
+type Invocation =
   | { readonly kind: 'words'; readonly argv: readonly string[] }
   | { readonly kind: 'none' }
   | { readonly kind: 'later'; readonly word: string }
   | { readonly kind: 'unknown'; readonly word: string };
 
-/** `optimize paxos.ir ..` and `optimize --cost latency paxos.ir` mean the command `optimize`. */
-function withCommand(argv: readonly string[], known: readonly string[]): Words {
+/** Inserts the default command `optimize` if the first argument is a flag or a file. */
+function resolveCommand(argv: readonly string[], known: readonly string[]): Invocation {
   const words = argv.filter((word) => word !== '--debug');
   const [first] = words;
   if (first === undefined) return { kind: 'none' };
-  if (first === 'help') return helpOn(words, known);
+  if (first === 'help') return resolveHelp(words, known);
   if (known.includes(first) || ['-h', '--help', '--version'].includes(first)) {
     return { kind: 'words', argv: words };
   }
-  if (laterCommands.includes(first)) return { kind: 'later', word: first };
+  if (plannedCommands.includes(first)) return { kind: 'later', word: first };
   if (first.startsWith('-') || looksLikeFile(first)) {
     return { kind: 'words', argv: ['optimize', ...words] };
   }
   return { kind: 'unknown', word: first };
 }
 
-function helpOn(words: readonly string[], known: readonly string[]): Words {
+function resolveHelp(words: readonly string[], known: readonly string[]): Invocation {
   const [, about] = words;
   if (about === undefined || about.startsWith('-')) return { kind: 'words', argv: words };
   if (about === 'help') return { kind: 'words', argv: ['--help'] };
-  if (laterCommands.includes(about)) return { kind: 'later', word: about };
+  if (plannedCommands.includes(about)) return { kind: 'later', word: about };
   return known.includes(about) ? { kind: 'words', argv: words } : { kind: 'unknown', word: about };
 }
 

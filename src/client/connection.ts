@@ -1,82 +1,96 @@
 /**
- * The clients' end: one connection to each node that takes requests or gives answers, for many logical clients at once.
+ * The client side of the wire protocol. Many logical clients share one connection to each node that
+ * receives requests or sends replies.
  *
- *   const clients = new ClientConnection({ topology, plan, addresses, role: 'client', first: 0, count: 64, onAnswer });
- *   await clients.ready();
- *   clients.send('put', member, [client, id, key, value]);
+ * ```ts
+ * const clients = new ClientConnection({ topology, plan, addresses, onAnswer, ...options });
+ * await clients.ready();
+ * clients.send('put', member, [client, id, key, value]);
+ * ```
  *
- * A request that can't leave is dropped, and what was under way when a connection broke is lost: asking again is the
- * caller's business, as it is in the program's workload.
+ * Delivery is at most once. A request that cannot be sent is dropped, and messages in flight are
+ * lost when a connection breaks. The caller must retry.
  */
 import type { Prng } from '../base/prng.ts';
+import { clientFacingNodes, type Topology, type TopologyNode } from '../exec/topology.ts';
 import type { Fact } from '../exec/value.ts';
-import type { RuntimeLimits } from '../runtime/limits.ts';
-import type { Address, Clock, Dial, Stream } from '../runtime/stream.ts';
-import { clientFacing, type NodePlace, type Topology } from '../runtime/topology.ts';
 import type { ByteReader } from '../wire/byte-reader.ts';
 import { ByteWriter } from '../wire/byte-writer.ts';
 import { FrameReader } from '../wire/frame-reader.ts';
 import {
   CHANNEL_0,
   type ClientSender,
-  PROTOCOL,
+  PROTOCOL_VERSION,
   readRefused,
   readWelcome,
   TAG,
-  writeText,
+  writeJsonFrame,
 } from '../wire/handshake.ts';
+import { redialDelayMs, type WireLimits } from '../wire/limits.ts';
 import { type ChannelCodec, programCodecs, writeMessage } from '../wire/program-codecs.ts';
+import type { Address, Clock, Dial, Stream } from '../wire/stream.ts';
 import { WireFault } from '../wire/wire-fault.ts';
 
 export interface ClientOptions {
   readonly topology: Topology;
+  /** The plan hash of the deployment. */
   readonly plan: string;
-  /** By position of the node in the topology; read again whenever a connection is made. */
+  /**
+   * Returns the address of each node by index, or null where unknown. Called before every
+   * connection attempt.
+   */
   readonly addresses: () => readonly (Address | null)[];
-  /** The external role; its members `first` to `first + count - 1` are here. */
+  /** The external role. This connection serves its members `first` to `first + count - 1`. */
   readonly role: string;
   readonly first: number;
   readonly count: number;
-  /** Names this group of clients: whoever comes with it again takes its place. */
+  /**
+   * Identifies this group of clients. A new connection with the same token replaces the old one.
+   */
   readonly token: string;
-  /** `node` is the position of the answering process in the topology. */
+  /** Called for each reply. `node` is the index of the node that sent it. */
   readonly onAnswer: (client: number, channel: string, fact: Fact, node: number) => void;
-  readonly limits: RuntimeLimits;
+  readonly limits: WireLimits;
   readonly dial: Dial;
   readonly clock: Clock;
   readonly prng: Prng;
-  /** Calls once everything that is asked for now is; requests until then leave in one write. Null: each in its own. */
+  /**
+   * Schedules a flush, so that requests made before it share one write. Null writes each request
+   * immediately.
+   */
   readonly defer: ((call: () => void) => void) | null;
 }
 
+/** Connects on construction, and reconnects with exponential backoff until `close`. */
 export class ClientConnection {
   readonly #options: ClientOptions;
   readonly #codecs: readonly ChannelCodec[];
   readonly #byName: ReadonlyMap<string, ChannelCodec>;
-  /** By node; null for those that have nothing to do with clients. */
-  readonly #ways: readonly (Way | null)[];
+  /** Indexed by node; null for nodes that do not communicate with clients. */
+  readonly #connections: readonly (NodeConnection | null)[];
   #isFlushing = false;
   #onReady: (() => void) | null = null;
-  /** Why nodes refused, and requests that could not be sent. */
+  /** The handshake refusals so far, as `node: reason: detail`. */
   readonly refusals: string[] = [];
+  /** The number of requests that `send` dropped. */
   unsent = 0;
 
   constructor(options: ClientOptions) {
     this.#options = options;
     this.#codecs = programCodecs(options.topology);
-    this.#byName = new Map(this.#codecs.map((each) => [each.place.channel.name, each]));
-    const facing = new Set(clientFacing(options.topology).map(({ index }) => index));
-    this.#ways = options.topology.nodes.map((node) =>
-      facing.has(node.index) ? this.#wayTo(node) : null,
+    this.#byName = new Map(this.#codecs.map((each) => [each.info.channel.name, each]));
+    const facing = new Set(clientFacingNodes(options.topology).map(({ index }) => index));
+    this.#connections = options.topology.nodes.map((node) =>
+      facing.has(node.index) ? this.#connectionTo(node) : null,
     );
-    for (const way of this.#ways) way?.dial();
+    for (const connection of this.#connections) connection?.dial();
   }
 
   get isReady(): boolean {
-    return this.#ways.every((way) => way === null || way.isOpen);
+    return this.#connections.every((connection) => connection === null || connection.isOpen);
   }
 
-  /** When all nodes are connected for the first time. */
+  /** Resolves once all client-facing nodes are connected. */
   async ready(): Promise<void> {
     while (!this.isReady) {
       await new Promise<void>((resolve) => {
@@ -85,17 +99,21 @@ export class ClientConnection {
     }
   }
 
-  /** False when it could not be sent: its node isn't there, or doesn't read. Throws `EncodeFault`. */
+  /**
+   * Sends a request to a member of the channel's receiving role. Returns false if there is no such
+   * member, or if its node is disconnected or backlogged. Throws `EncodeFault` if the fact does not
+   * match the channel.
+   */
   send(channel: string, member: number, fact: Fact): boolean {
-    const to = this.#options.topology.receiver(channel)(member, fact);
-    const way = typeof to === 'number' ? (this.#ways[to] ?? null) : null;
+    const to = this.#options.topology.router(channel)(member, fact);
+    const connection = typeof to === 'number' ? (this.#connections[to] ?? null) : null;
     const codec = this.#byName.get(channel);
-    if (way === null || codec === undefined || !way.send(codec, fact)) {
+    if (connection === null || codec === undefined || !connection.send(codec, fact)) {
       this.unsent += 1;
       return false;
     }
     const { defer } = this.#options;
-    if (defer === null) way.flush();
+    if (defer === null) connection.flush();
     else if (!this.#isFlushing) {
       this.#isFlushing = true;
       defer(() => this.#flush());
@@ -104,19 +122,19 @@ export class ClientConnection {
   }
 
   close(): void {
-    for (const way of this.#ways) way?.close();
+    for (const connection of this.#connections) connection?.close();
   }
 
   #flush(): void {
     this.#isFlushing = false;
-    for (const way of this.#ways) way?.flush();
+    for (const connection of this.#connections) connection?.flush();
   }
 
-  #wayTo(node: NodePlace): Way {
+  #connectionTo(node: TopologyNode): NodeConnection {
     const { role, first, count, token } = this.#options;
     const sender: ClientSender = { kind: 'client', role, first, count, token };
-    return new Way(this.#options, node, sender, {
-      onFrame: (tag, payload) => this.#answer(tag, payload, node.index),
+    return new NodeConnection(this.#options, node, sender, {
+      onFrame: (tag, payload) => this.#handleReply(tag, payload, node.index),
       onOpen: () => {
         if (this.isReady) this.#onReady?.();
       },
@@ -124,35 +142,40 @@ export class ClientConnection {
     });
   }
 
-  #answer(tag: number, payload: ByteReader, node: number): void {
+  #handleReply(tag: number, payload: ByteReader, node: number): void {
     const found = this.#codecs[tag - CHANNEL_0];
-    if (found === undefined || !found.place.toClients) throw new WireFault('unknown-tag');
+    if (found === undefined || !found.info.toClients) throw new WireFault('unknown-tag');
     const client = payload.u32();
     const fact = found.codec.decode(payload);
     payload.finish();
-    this.#options.onAnswer(client, found.place.channel.name, fact, node);
+    this.#options.onAnswer(client, found.info.channel.name, fact, node);
   }
 }
 
-interface WayEvents {
+interface NodeConnectionEvents {
   readonly onFrame: (tag: number, payload: ByteReader) => void;
   readonly onOpen: () => void;
   readonly onRefused: (reason: string) => void;
 }
 
 /** The connection to one node. */
-class Way {
+class NodeConnection {
   readonly #options: ClientOptions;
-  readonly #node: NodePlace;
+  readonly #node: TopologyNode;
   readonly #sender: ClientSender;
-  readonly #events: WayEvents;
+  readonly #events: NodeConnectionEvents;
   readonly #out = new ByteWriter();
   #stream: Stream | null = null;
   #attempts = 0;
   #isClosed = false;
   isOpen = false;
 
-  constructor(options: ClientOptions, node: NodePlace, sender: ClientSender, events: WayEvents) {
+  constructor(
+    options: ClientOptions,
+    node: TopologyNode,
+    sender: ClientSender,
+    events: NodeConnectionEvents,
+  ) {
     this.#options = options;
     this.#node = node;
     this.#sender = sender;
@@ -164,18 +187,18 @@ class Way {
     if (this.#isClosed) return;
     const address = addresses()[this.#node.index];
     if (address === undefined || address === null) {
-      this.#later();
+      this.#redialLater();
       return;
     }
     const frames = new FrameReader(this.#options.limits.frameBytesMax);
     this.#stream = dial(address, {
-      onOpen: () => this.#greet(),
+      onOpen: () => this.#sendHello(),
       onBytes: (chunk) => this.#read(chunk, frames),
       onClosed: () => {
         this.#stream = null;
         this.isOpen = false;
         this.#out.reset();
-        this.#later();
+        this.#redialLater();
       },
     });
   }
@@ -200,11 +223,11 @@ class Way {
     this.#stream?.end();
   }
 
-  #greet(): void {
+  #sendHello(): void {
     const hello = new ByteWriter();
     const { plan } = this.#options;
-    const body = { compart: PROTOCOL, plan, from: this.#sender, to: this.#node.name };
-    writeText(hello, TAG.hello, body);
+    const body = { compart: PROTOCOL_VERSION, plan, from: this.#sender, to: this.#node.name };
+    writeJsonFrame(hello, TAG.hello, body);
     this.#stream?.write(hello.written());
   }
 
@@ -227,14 +250,11 @@ class Way {
     }
   }
 
-  #later(): void {
+  #redialLater(): void {
     if (this.#isClosed) return;
     const { clock, limits, prng } = this.#options;
-    const longest = Math.min(
-      limits.redialMaxMs,
-      limits.redialMs * 2 ** Math.min(this.#attempts, 20),
-    );
+    const delayMs = redialDelayMs(limits, this.#attempts, prng);
     this.#attempts += 1;
-    clock.after(longest / 2 + prng.below(Math.max(1, Math.ceil(longest / 2))), () => this.dial());
+    clock.after(delayMs, () => this.dial());
   }
 }

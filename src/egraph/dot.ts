@@ -1,15 +1,16 @@
-/** E-graphs as Graphviz text: a dashed box for each class, edges from e-nodes to boxes. */
+/** Prints an e-graph in Graphviz's DOT language, with a dashed box around each e-class. */
 import type { EGraph, ENode } from './egraph.ts';
 import type { ClassId } from './ids.ts';
+import { defaultOpText } from './serialize.ts';
 
 export type DotOptions<P> = {
-  /** The label of an e-node: `op`, or `op[key of the payload]`, unless given. */
+  /** Returns the label of an e-node. The default is `op` or `op[payload key]`. */
   readonly label?: (node: ENode<P>) => string;
 };
 
-/** The rebuilt e-graph as a `digraph`. */
+/** Prints a rebuilt e-graph as a `digraph`. */
 export function printDot<P>(egraph: EGraph<P>, options: DotOptions<P> = {}): string {
-  const label = options.label ?? ((node) => defaultLabel(egraph, node));
+  const label = options.label ?? ((node) => defaultOpText(egraph, node));
   const boxes: string[] = [];
   const edges: string[] = [];
   const anchor = (id: ClassId): string => `n${egraph.nodesOf(id)[0]}`;
@@ -27,14 +28,10 @@ export function printDot<P>(egraph: EGraph<P>, options: DotOptions<P> = {}): str
   return [...head, ...boxes, ...edges, '}', ''].join('\n');
 }
 
-/** An edge ends at the box of the child's class; within its own box, at an e-node. */
-function edge(from: string, own: ClassId, position: number, child: ClassId, to: string): string {
-  const head = child === own ? '' : `, lhead=cluster_${child}`;
+/** An edge ends at the box of the child's e-class, or at an e-node if it stays in one box. */
+function edge(from: string, source: ClassId, position: number, child: ClassId, to: string): string {
+  const head = child === source ? '' : `, lhead=cluster_${child}`;
   return `  ${from} -> ${to} [label="${position}"${head}];`;
-}
-
-function defaultLabel<P>(egraph: EGraph<P>, { op, payload }: ENode<P>): string {
-  return payload === undefined ? op : `${op}[${egraph.symbols.payloadKey(payload)}]`;
 }
 
 function quoted(text: string): string {

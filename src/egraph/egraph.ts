@@ -1,16 +1,20 @@
 /**
- * The e-graph: a set of e-nodes, an equivalence over them, and their closure under congruence,
- * restored on demand (`rebuild`) as in Willsey et al., "egg: Fast and Extensible Equality
- * Saturation", POPL 2021. It knows nothing about what its operators mean.
+ * The e-graph: a set of e-nodes, partitioned into e-classes and closed under congruence. It follows
+ * Willsey et al., "egg: Fast and Extensible Equality Saturation", POPL 2021. Operators are
+ * uninterpreted.
  *
- * Unions take effect in `find` at once; what follows from them by congruence, and the facts of
- * analyses, only after `rebuild`. Searching needs a rebuilt e-graph.
+ * A union is visible to `find` at once. Congruence and the facts of analyses are restored only by
+ * `rebuild`. E-matching and extraction need a rebuilt e-graph.
  */
 import { defined, invariant } from '../base/assert.ts';
-import { canonicalJson } from '../base/order.ts';
-import { Analyses } from './analyses.ts';
-import type { Analysis, AnalysisFacts } from './class-analysis.ts';
-import { CongruenceClosure, noApplication } from './congruence-closure.ts';
+import { canonicalJson } from '../base/digest.ts';
+import type { AnalysisFacts, AnalysisOver } from './analysis.ts';
+import { Analyses } from './analysis.ts';
+import { CongruenceClosure, noApplication } from './core/congruence-closure.ts';
+import type { NodeStore } from './core/node-store.ts';
+import { OpIndex } from './core/op-index.ts';
+import { SymbolTable } from './core/symbol-table.ts';
+import { UnionLog } from './core/union-log.ts';
 import {
   type ApplicationId,
   applicationId,
@@ -22,45 +26,49 @@ import {
   type SymbolId,
   symbolId,
 } from './ids.ts';
-import { at } from './ints.ts';
-import type { NodeStore } from './node-store.ts';
-import { OpIndex } from './op-index.ts';
 import type { Restore } from './scope.ts';
-import { SymbolTable } from './symbol-table.ts';
 import { childrenFirst, type PayloadKey, type Term } from './term.ts';
-import { UnionLog } from './union-log.ts';
+import { at } from './typed-arrays.ts';
 
 export type EGraphOptions<P> = {
-  /** Tells payloads apart; canonical JSON unless given, which is right for all plain data. */
+  /**
+   * Maps a payload to a string that identifies it. The default, canonical JSON, suits all plain
+   * data.
+   */
   readonly payloadKey?: PayloadKey<P>;
   /**
-   * Keep what `explain` and `originOf` need (about 20 bytes a node and 30 a union). On unless given.
+   * Records what `explain` and `originOf` need, at about 20 bytes per e-node and 30 per union. The
+   * default is true.
    */
   readonly explanations?: boolean;
 };
 
-/** An e-node read out; children are canonical when the e-graph is rebuilt. */
+/** An e-node as plain data. Its children are canonical if the e-graph is rebuilt. */
 export type ENode<P> = {
   readonly op: string;
   readonly payload: P | undefined;
   readonly children: readonly ClassId[];
 };
 
-/** The label of unions that the host makes without one. */
-const host = 'given';
+/** An e-class analysis with facts of type `T`, for e-graphs with payloads of type `P`. */
+export type Analysis<P, T> = AnalysisOver<EGraph<P>, T>;
 
+/** The default label of a union made outside any rule or analysis. */
+const defaultUnionLabel = 'given';
+
+/** An e-graph whose e-nodes may carry payloads of type `P`. */
 export class EGraph<P = never> {
-  /** For the files of this folder, as are `symbols`, `log`, `scopes` and `searchIndex`. */
+  /** Internal to the library, as are `symbols`, `log`, `scopes` and `searchIndex`. */
   readonly closure: CongruenceClosure;
   readonly symbols: SymbolTable<P>;
-  /** Absent when explanations are switched off. */
-  readonly log: UnionLog<P> | undefined;
-  /** What was pushed and not popped yet, outermost first. */
+  /** The union log, or `undefined` when explanations are off. */
+  readonly log: UnionLog | undefined;
+  /** The snapshots of the open scopes (see `push`), outermost first. */
   readonly scopes: Restore[] = [];
   readonly #store: NodeStore;
   #index: OpIndex = new OpIndex();
-  readonly #analyses: Analyses<P> = new Analyses(this);
-  #maker = host;
+  readonly #analyses: Analyses<EGraph<P>> = new Analyses<EGraph<P>>(this);
+  #unionLabel = defaultUnionLabel;
   #indexedVersion = -1;
 
   constructor(options: EGraphOptions<P> = {}) {
@@ -70,7 +78,7 @@ export class EGraph<P = never> {
     this.#store = this.closure.store;
   }
 
-  /** E-nodes that are alive and not subsumed: congruent ones count once after `rebuild`. */
+  /** The number of live e-nodes that are not hidden. After `rebuild`, congruent ones count once. */
   get nodeCount(): number {
     return this.#store.liveCount - this.#store.hiddenCount;
   }
@@ -79,14 +87,17 @@ export class EGraph<P = never> {
     return this.#store.classCount;
   }
 
-  /** Changes whenever an e-node or a union is added or `pop` takes them back: two equal readings mean an unchanged e-graph. */
+  /**
+   * A counter that increases on every change, including `pop`. Two equal readings mean that the
+   * e-graph has not changed.
+   */
   get version(): number {
     return this.closure.version;
   }
 
-  /** False while unions wait for `rebuild`. */
+  /** False while congruence or an analysis has work pending for `rebuild`. */
   get isRebuilt(): boolean {
-    return this.closure.isClosed && this.#analyses.areSettled;
+    return this.closure.isClosed && this.#analyses.isPropagated;
   }
 
   /** Interns an operator name. */
@@ -99,8 +110,8 @@ export class EGraph<P = never> {
   }
 
   /**
-   * Adds an e-node, or finds the one that is there, and returns it. The result names its class; that
-   * of an e-node that was found may have another leader, so compare by `same`.
+   * Adds an e-node, or returns the existing one. The result also identifies the e-class, but need
+   * not be its leader, so compare e-classes with `same`.
    */
   add(op: OpId | string, children: readonly ClassId[] = [], payload?: P): NodeId {
     const number = typeof op === 'string' ? this.symbols.op(op) : op;
@@ -109,7 +120,7 @@ export class EGraph<P = never> {
     return nodeId(this.closure.intern(this.symbols.symbol(number, payload), children.length));
   }
 
-  /** The e-node, if it is there; adds nothing. */
+  /** Returns the e-node if it exists, without adding it. */
   lookup(op: OpId | string, children: readonly ClassId[] = [], payload?: P): NodeId | undefined {
     const number = typeof op === 'string' ? this.symbols.findOp(op) : op;
     const symbol = number === undefined ? undefined : this.symbols.findSymbol(number, payload);
@@ -120,6 +131,7 @@ export class EGraph<P = never> {
     return found < 0 ? undefined : nodeId(found);
   }
 
+  /** Adds a term with all its subterms, and returns the e-node of its root. */
   addTerm(term: Term<P>): NodeId {
     const nodes = new Map<Term<P>, NodeId>();
     for (const part of childrenFirst(term)) {
@@ -129,6 +141,7 @@ export class EGraph<P = never> {
     return defined(nodes.get(term), 'the term itself comes last');
   }
 
+  /** Returns the e-node that represents a term, or `undefined` if a subterm is absent. */
   lookupTerm(term: Term<P>): NodeId | undefined {
     const nodes = new Map<Term<P>, NodeId>();
     for (const part of childrenFirst(term)) {
@@ -140,49 +153,57 @@ export class EGraph<P = never> {
     return nodes.get(term);
   }
 
-  /** The leader of the class. */
+  /** Returns the leader (the canonical id) of an e-class. Throws if the id is out of range. */
   find(id: ClassId): ClassId {
-    invariant(id >= 0 && id < this.#store.nodeCount, 'the class is one of this e-graph');
+    invariant(id >= 0 && id < this.#store.nodeCount, 'the e-class belongs to this e-graph');
     return classId(this.#store.find(id));
   }
 
+  /** Tests whether two ids belong to the same e-class. */
   same(left: ClassId, right: ClassId): boolean {
     return this.#store.find(left) === this.#store.find(right);
   }
 
   /**
-   * Makes two classes one; true if they weren't. `label` is the reason that explanations give; a union
-   * made inside an applier or by an analysis gets the name of its maker when the label is left out.
+   * Merges two e-classes, and returns false if they were already equal. `label` is the reason shown
+   * in proofs. Without one, a union inside an applier or an analysis is attributed to that rule or
+   * analysis.
    */
   union(left: ClassId, right: ClassId, label?: string): boolean {
     const { application } = this.closure;
     const isApplied = label === undefined && application !== noApplication;
-    const reason = isApplied ? application : (this.log?.labelReason(label ?? this.#maker) ?? 0);
+    const reason = isApplied
+      ? application
+      : (this.log?.labelReason(label ?? this.#unionLabel) ?? 0);
     this.#expand();
     return this.closure.unite(left, right, reason);
   }
 
-  /** Restores congruence and the facts of analyses; returns how many e-nodes turned out congruent. */
+  /**
+   * Restores congruence and propagates the facts of analyses. Returns the number of e-nodes that
+   * were removed as duplicates of a congruent one.
+   */
   rebuild(): number {
     const before = this.closure.deadCount;
     for (;;) {
       if (!this.closure.isClosed) this.closure.restore();
-      else if (!this.#analyses.areSettled) this.#analyses.propagate();
+      else if (!this.#analyses.isPropagated) this.#analyses.propagate();
       else return this.closure.deadCount - before;
     }
   }
 
   /**
-   * Hides an e-node: no rule matches it and nothing extracts it any more, but it is still found by its
-   * children, so the class stays equal to it. For e-nodes that a better one of their class replaces.
+   * Hides an e-node from e-matching and extraction, typically because its e-class has a better one.
+   * The e-node stays in the hashcons, so adding it again returns the same e-class.
    */
   subsume(id: NodeId): void {
     this.closure.hide(id, 'subsumed');
   }
 
   /**
-   * Forgets an e-node of a rebuilt e-graph: added again it starts a class of its own. False if it is the
-   * last one of its class, which others may have as a child.
+   * Removes an e-node from a rebuilt e-graph. Adding it again starts a new e-class. Returns false
+   * and does nothing if the e-node is not visible, or is the last one of its e-class, which may
+   * still have parents.
    */
   remove(id: NodeId): boolean {
     invariant(this.isRebuilt, 'removing needs a rebuilt e-graph');
@@ -194,8 +215,9 @@ export class EGraph<P = never> {
   }
 
   /**
-   * Remembers the rebuilt e-graph, with facts and explanations, until the `pop` that belongs to it. For
-   * tries: it copies some 60 to 100 bytes an e-node, far less work than making the e-graph again.
+   * Opens a scope: takes a snapshot of the rebuilt e-graph, with its analyses and union log, for
+   * the matching `pop`. It copies about 60 to 100 bytes per e-node, which is far cheaper than
+   * building the e-graph again.
    */
   push(): void {
     invariant(this.isRebuilt, 'pushing needs a rebuilt e-graph');
@@ -208,20 +230,21 @@ export class EGraph<P = never> {
   }
 
   /**
-   * Goes back to the last `push`: all is as if nothing had happened since, and runs that were made before
-   * continue from where they were then. Whatever was made since, numbers too, means nothing any more.
+   * Restores the snapshot of the last `push`. A `Saturation` created before the `push` resumes from
+   * its state at that time. Ids and saturation runs created inside the scope become invalid.
    */
   pop(): void {
     const restore = this.scopes.pop();
-    invariant(restore !== undefined, 'every `pop` has a `push` of its own');
+    invariant(restore !== undefined, 'every `pop` has a matching `push`');
     this.#expand();
     restore();
   }
 
   /**
-   * Gives back the room of all that can be made again from the rest, a good half, and spare room: for a
-   * rebuilt e-graph that is kept to be read, as extraction and `explain` do. The first call that needs more
-   * makes it again, in about the time of a `push`; classes that are united later may have other leaders.
+   * Frees spare capacity and derived indexes, which are over half of the memory. It is meant for a
+   * rebuilt e-graph that is kept for extraction and explanations. The first call that needs the
+   * indexes recreates them, in about the time of a `push`. Later unions may choose other leaders
+   * than they would have without compaction.
    */
   compact(): void {
     invariant(this.isRebuilt, 'compacting needs a rebuilt e-graph');
@@ -236,7 +259,7 @@ export class EGraph<P = never> {
     if (this.closure.isCompact) this.closure.expand();
   }
 
-  /** Leaders of all classes in order of their numbers. */
+  /** The leaders of all e-classes, in increasing order. */
   classes(): readonly ClassId[] {
     const leaders: ClassId[] = [];
     for (let id = 0; id < this.#store.nodeCount; id++) {
@@ -246,8 +269,8 @@ export class EGraph<P = never> {
   }
 
   /**
-   * The e-nodes of a class but subsumed ones, oldest first. After `rebuild`, taking the first e-node of a
-   * class, of its children, and so on gives a finite term, unless e-nodes were subsumed or removed.
+   * The visible e-nodes of an e-class, oldest first. After `rebuild`, recursively choosing the
+   * first e-node of each e-class gives a finite term, unless e-nodes were subsumed or removed.
    */
   nodesOf(id: ClassId): readonly NodeId[] {
     const nodes: NodeId[] = [];
@@ -260,7 +283,7 @@ export class EGraph<P = never> {
     return nodes.sort((left, right) => left - right);
   }
 
-  /** The e-nodes but subsumed ones that have the class among their children, each once, in order. */
+  /** The distinct visible e-nodes that have the e-class as a child, oldest first. */
   parentsOf(id: ClassId): readonly NodeId[] {
     this.#expand();
     const parents = this.#store.parentsOf(this.#store.find(id));
@@ -268,7 +291,7 @@ export class EGraph<P = never> {
     return [...new Set(visible)].sort((left, right) => left - right).map(nodeId);
   }
 
-  /** The e-nodes of an operator but subsumed ones in order of their numbers; the e-graph must be rebuilt. */
+  /** The visible e-nodes of an operator, oldest first. The e-graph must be rebuilt. */
   nodesWith(op: OpId | string): readonly NodeId[] {
     const number = typeof op === 'string' ? this.symbols.findOp(op) : op;
     if (number === undefined) return [];
@@ -312,7 +335,7 @@ export class EGraph<P = never> {
     return symbolId(this.#store.symbolOf(id));
   }
 
-  /** Keeps an analysis from now on; facts about what is there already are complete after `rebuild`. */
+  /** Attaches an analysis. Its facts about existing e-classes are complete after `rebuild`. */
   attach<T>(analysis: Analysis<P, T>): AnalysisFacts<T> {
     this.#expand();
     const nodes = Array.from({ length: this.#store.nodeCount }, (_, node) => nodeId(node));
@@ -322,28 +345,31 @@ export class EGraph<P = never> {
     );
   }
 
-  /** The facts of an attached analysis, for rules that are written once for many e-graphs. */
+  /**
+   * The facts of an analysis, or `undefined` if it is not attached. This lets one rule serve many
+   * e-graphs.
+   */
   factsOf<T>(analysis: Analysis<P, T>): AnalysisFacts<T> | undefined {
     return this.#analyses.factsOf(analysis);
   }
 
-  /** The application of a rule that created the e-node; `undefined` if a rule didn't. */
+  /** The rule application that created the e-node, or `undefined` if there is none on record. */
   applicationOf(id: NodeId): ApplicationId | undefined {
     const application = this.closure.originOf(id);
     return application === noApplication ? undefined : applicationId(application);
   }
 
-  /** Runs `body` under a name that is the label of the unions it makes without one. */
-  madeBy<R>(maker: string, body: () => R): R {
-    this.#maker = maker;
+  /** Runs `body` with `label` as the default label of its unions. */
+  withUnionLabel<R>(label: string, body: () => R): R {
+    this.#unionLabel = label;
     try {
       return body();
     } finally {
-      this.#maker = host;
+      this.#unionLabel = defaultUnionLabel;
     }
   }
 
-  /** The live nodes by operator, after making every node point straight at its leader. */
+  /** The index of visible e-nodes for e-matching. Refreshing it also flattens the union-find. */
   searchIndex(): OpIndex {
     invariant(this.isRebuilt, 'searching needs a rebuilt e-graph');
     this.#expand();
@@ -355,20 +381,23 @@ export class EGraph<P = never> {
     return this.#index;
   }
 
-  /** Bytes of live data: e-nodes, hashcons and what explanations keep; not payloads, not spare room. */
+  /**
+   * The size in bytes of the e-nodes, the hashcons and the union log. Payloads and spare capacity
+   * are excluded.
+   */
   get liveBytes(): number {
     return 4 * (this.closure.integerCount + (this.log?.integerCount ?? 0));
   }
 
   #setArguments(children: readonly ClassId[]): void {
-    const room = this.closure.reserveArguments(children.length);
+    const buffer = this.closure.reserveArguments(children.length);
     let position = 0;
     for (const child of children) {
       invariant(
         child >= 0 && child < this.#store.nodeCount,
-        'children are classes of this e-graph',
+        'the children are e-classes of this e-graph',
       );
-      room[position++] = child;
+      buffer[position++] = child;
     }
   }
 }

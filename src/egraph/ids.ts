@@ -1,6 +1,6 @@
 /**
- * Numbers that name the parts of an e-graph. They are valid in the e-graph that made them only, and
- * equal runs give equal numbers.
+ * Branded integer ids for the objects of an e-graph. An id is valid only in the e-graph that issued
+ * it. Ids are deterministic: equal runs give equal ids.
  */
 
 declare const classBrand: unique symbol;
@@ -10,18 +10,18 @@ declare const symbolBrand: unique symbol;
 declare const applicationBrand: unique symbol;
 
 /**
- * An e-class. Any member's number names the class, so numbers stay valid across unions; two of them
- * name one class when `find` maps them to the same number.
+ * An e-class, identified by the id of any of its e-nodes, so the id stays valid across unions. Two
+ * ids denote the same e-class if `find` maps them to the same leader.
  */
 export type ClassId = number & { readonly [classBrand]: true };
 
-/** An e-node as it was first added; usable wherever its class is meant. */
+/** An e-node as it was first added. It can also be used as the id of its e-class. */
 export type NodeId = ClassId & { readonly [nodeBrand]: true };
 
 /** An interned operator name. */
 export type OpId = number & { readonly [operatorBrand]: true };
 
-/** An interned pair of operator and payload: what two e-nodes must share besides children. */
+/** An interned pair of operator and payload. Congruent e-nodes have the same symbol. */
 export type SymbolId = number & { readonly [symbolBrand]: true };
 
 /** One recorded application of a rule to a match. */

@@ -1,8 +1,11 @@
-/** `compart/egraph`: e-graphs, equality saturation, proofs and extraction for any language (docs/egraph.md). */
+/**
+ * The entry point of `compart/egraph`: e-graphs, equality saturation, proofs and extraction for any
+ * term language. See docs/egraph.md.
+ */
 export { Prng } from '../base/prng.ts';
-export type { Analysis, AnalysisFacts } from './class-analysis.ts';
+export type { AnalysisFacts } from './analysis.ts';
 export { type DotOptions, printDot } from './dot.ts';
-export { EGraph, type EGraphOptions, type ENode } from './egraph.ts';
+export { type Analysis, EGraph, type EGraphOptions, type ENode } from './egraph.ts';
 export { collectionCheck } from './explain/check-collection.ts';
 export {
   type CheckedProof,
@@ -10,24 +13,32 @@ export {
   type ProofChecks,
   type ProofProblem,
 } from './explain/check-proof.ts';
-export { explain, explainTerms, type Origin, originOf } from './explain/explain.ts';
-export { Explainer, type ExplainOptions } from './explain/explainer.ts';
+export {
+  Explainer,
+  type ExplainOptions,
+  explain,
+  explainTerms,
+  type Origin,
+  originOf,
+} from './explain/explain.ts';
 export { type Proof, type ProofStep, proofLength } from './explain/proof.ts';
-export { type Balanced, chooseBalanced } from './extract/balance.ts';
 export { bestTrees, type TreeCosts, type TreeSpace } from './extract/best-trees.ts';
 export {
   type ChoiceGraph,
   type ChoiceNode,
   type ChoiceProblem,
   choiceGraph,
-} from './extract/choice-graph.ts';
+} from './extract/dag/choice-graph.ts';
+export { type Choices, choicesOfEGraph, choicesOfSerialized } from './extract/dag/convert.ts';
+export { rankedSolutions } from './extract/dag/k-best.ts';
+export { type MinMaxSolution, solveMinMax } from './extract/dag/min-max.ts';
 export {
-  type Answer,
-  type ChooseOptions,
-  choose,
-  chooseBest,
-  type ProveOptions,
-} from './extract/choose.ts';
+  type ExactOptions,
+  type Solution,
+  type SolveOptions,
+  solveExact,
+  solveHeuristic,
+} from './extract/dag/solve.ts';
 export {
   type DagExtraction,
   extractDag,
@@ -42,11 +53,8 @@ export {
   termSize,
 } from './extract/extract-tree.ts';
 export type { Extraction } from './extract/extraction.ts';
-export { rankedAnswers } from './extract/rank.ts';
-export { type Choices, choicesOfEGraph, choicesOfSerialized } from './extract/sources.ts';
 export type { ClassId, NodeId, OpId } from './ids.ts';
 export { checkInvariants } from './invariants.ts';
-export { Goal, matchesOf, Query } from './match/matcher.ts';
 export {
   type Atom,
   anyPayload,
@@ -65,9 +73,9 @@ export {
   printPattern,
   type TextProblem,
 } from './match/pattern-text.ts';
+export { Goal, matchesOf, Query } from './match/query.ts';
 export type { JoinMethod } from './match/relational-query.ts';
 export { type Binding, type Substitution, substitution } from './match/substitution.ts';
-export { readSerialized } from './read-serialized.ts';
 export {
   type Applier,
   type Condition,
@@ -104,7 +112,13 @@ export {
   type Scheduler,
   simpleScheduler,
 } from './scheduler.ts';
-export { deserialize, printSerialized, type SerializedEGraph, serialize } from './serialize.ts';
+export {
+  deserialize,
+  printSerialized,
+  readSerialized,
+  type SerializedEGraph,
+  serialize,
+} from './serialize.ts';
 export { printTerm, type Term, term } from './term.ts';
 export { inAnyOrder } from './theories/any-order.ts';
 export {

@@ -1,13 +1,16 @@
-/** Checks of what every rebuilt e-graph must satisfy, written without the arrays' own short cuts. */
+/**
+ * Checks the invariants of a rebuilt e-graph through its public methods. For tests and debugging.
+ */
 import type { EGraph } from './egraph.ts';
 import type { ClassId, NodeId } from './ids.ts';
 
 /**
- * What is wrong with a rebuilt e-graph, in sentences; empty if nothing is: no two e-nodes are
- * congruent, each is found by its children, members and parents are complete, counts agree.
+ * Returns one message per violated invariant, or none if the e-graph is consistent. The invariants
+ * are: no two e-nodes are congruent, the hashcons finds every e-node, the member and parent lists
+ * are complete, and the counters are right.
  */
 export function checkInvariants<P>(egraph: EGraph<P>): readonly string[] {
-  if (!egraph.isRebuilt) return ['unions wait for rebuild'];
+  if (!egraph.isRebuilt) return ['the e-graph is not rebuilt'];
   const problems: string[] = [];
   const seen = new Map<string, NodeId>();
   const parents = new Map<ClassId, Set<NodeId>>();
@@ -28,7 +31,8 @@ export function checkInvariants<P>(egraph: EGraph<P>): readonly string[] {
   for (const id of egraph.classes()) {
     const expected = [...(parents.get(id) ?? [])].sort((a, b) => a - b).join(' ');
     const found = egraph.parentsOf(id).join(' ');
-    if (expected !== found) problems.push(`class ${id} has parents ${expected}, lists ${found}`);
+    if (expected !== found)
+      problems.push(`class ${id} has parents ${expected}, but lists ${found}`);
   }
   if (nodeCount !== egraph.nodeCount) {
     problems.push(`${nodeCount} e-nodes in classes, ${egraph.nodeCount} counted`);
@@ -48,11 +52,12 @@ function checkNode<P>(
   const problems: string[] = [];
   const children = egraph.childrenOf(member);
   const key = [egraph.symbolOf(member), ...children].join(' ');
-  const twin = seen.get(key);
-  if (twin !== undefined) problems.push(`e-nodes ${twin} and ${member} are congruent`);
+  const duplicate = seen.get(key);
+  if (duplicate !== undefined) problems.push(`e-nodes ${duplicate} and ${member} are congruent`);
   seen.set(key, member);
-  if (egraph.find(member) !== id) problems.push(`e-node ${member} is listed by a foreign class`);
+  if (egraph.find(member) !== id) problems.push(`e-node ${member} is listed in the wrong class`);
   const { op, payload } = egraph.node(member);
-  if (egraph.lookup(op, children, payload) !== member) problems.push(`e-node ${member} is lost`);
+  if (egraph.lookup(op, children, payload) !== member)
+    problems.push(`e-node ${member} is not in the hashcons`);
   return problems;
 }

@@ -1,11 +1,14 @@
-/** Rewrite rules: what to search, when to accept a match, what to unite the match with. */
+/**
+ * Rewrite rules. A rule has a left side to search for, an optional condition, and a right side that
+ * is merged with each match. Either side may be a pattern or a custom function.
+ */
 import type { EGraph } from './egraph.ts';
 import type { ClassId } from './ids.ts';
 import type { Atom, Pattern } from './match/pattern.ts';
 import type { Substitution } from './match/substitution.ts';
 
 export type Rule<P> = {
-  /** Unique among the rules of a run; proofs and reports refer to it. */
+  /** Identifies the rule in proofs and reports. It must be unique within a run. */
   readonly name: string;
   readonly left: Left<P>;
   readonly right: Right<P>;
@@ -13,24 +16,24 @@ export type Rule<P> = {
   readonly reads: Reads;
 };
 
-/** Rules that run together; schedules and reports refer to them by name. */
+/** A named group of rules that a schedule runs together. */
 export type Ruleset<P> = { readonly name: string; readonly rules: readonly Rule<P>[] };
 
 /**
- * What the host's functions of a rule look at. Those that answer by the classes of the match and the
- * facts of analyses about them need no second question until one of these changes.
+ * Declares what a rule's condition and applier depend on. `match` promises that they read only the
+ * e-classes of the match and their analysis facts, so an unchanged match can be skipped.
  */
 export type Reads = 'anything' | 'match';
 
 export type Left<P> =
   | { readonly kind: 'pattern'; readonly pattern: Pattern<P> }
-  /** All atoms at once, sharing variables; the first atom's variable is the match's root. */
+  /** A multi-pattern: atoms that share variables. The first atom's variable is the root. */
   | { readonly kind: 'patterns'; readonly atoms: readonly Atom<P>[] }
   | { readonly kind: 'search'; readonly search: Searcher<P> };
 
 export type Right<P> =
   | { readonly kind: 'pattern'; readonly pattern: Pattern<P> }
-  /** Unites each variable, bound by the left side, with its pattern. */
+  /** Merges each atom's variable, which the left side binds, with its instantiated pattern. */
   | { readonly kind: 'patterns'; readonly atoms: readonly Atom<P>[] }
   | { readonly kind: 'apply'; readonly apply: Applier<P> };
 
@@ -38,21 +41,21 @@ export type Match<P> = {
   readonly root: ClassId;
   readonly substitution: Substitution<P>;
   /**
-   * Of a searcher of the host's: pairs of e-nodes, equal when it searched, that the match rests on. Proofs
-   * have their equalities as the step's premises.
+   * For custom searchers: the equalities between e-nodes that justify the match. They must hold at
+   * the time of the search, and become the premises of the proof step.
    */
   readonly premises?: readonly (readonly [ClassId, ClassId])[];
 };
 
 /**
- * Finds matches in any way the host likes. The e-graph is rebuilt and must not be changed; at most
- * `matchesMax` matches count, in an order that is the same on every run.
+ * A custom searcher. It must not change the rebuilt e-graph, and must return matches in a
+ * deterministic order. Only the first `matchesMax` are used.
  */
 export type Searcher<P> = (egraph: EGraph<P>, matchesMax: number) => readonly Match<P>[];
 
 /**
- * Judges a match on the rebuilt e-graph, which it must not change, before any rule is applied. The
- * substitution is valid during the call, as is that of an applier.
+ * Decides whether a match is applied. Conditions run on the rebuilt e-graph, before any rule of the
+ * iteration is applied, and must not change it. The substitution is valid only during the call.
  */
 export type Condition<P> = (
   egraph: EGraph<P>,
@@ -61,8 +64,9 @@ export type Condition<P> = (
 ) => boolean;
 
 /**
- * Adds what the match rewrites to and returns it, to be united with the root; or null to decline.
- * The e-graph may hold unions that aren't rebuilt yet.
+ * A custom right side. It adds the rewritten term and returns its e-class, which is merged with the
+ * root, or returns null to skip the match. The e-graph may not be rebuilt. The substitution is
+ * valid only during the call.
  */
 export type Applier<P> = (
   egraph: EGraph<P>,
@@ -72,11 +76,11 @@ export type Applier<P> = (
 
 export type RuleOptions<P> = {
   readonly when?: Condition<P>;
-  /** `anything` unless given. */
+  /** The default is `anything`. */
   readonly reads?: Reads;
 };
 
-/** `left => right`, unconditional or under `when`. */
+/** Creates the rule `left => right`. */
 export function rewrite<P = never>(
   name: string,
   left: Pattern<P>,
@@ -95,7 +99,7 @@ export function rewrite<P = never>(
   };
 }
 
-/** `?x = p, ?y = q => ?x = r, ...`: several patterns with shared variables on either side. */
+/** Creates the multi-pattern rule `?x = p, ?y = q => ?x = r, ...`. */
 export function multiRewrite<P = never>(
   name: string,
   left: readonly Atom<P>[],
@@ -114,7 +118,7 @@ export function multiRewrite<P = never>(
   };
 }
 
-/** A rule with a searcher of the host's own. */
+/** Creates a rule with a custom searcher and applier. */
 export function searchRewrite<P = never>(
   name: string,
   search: Searcher<P>,

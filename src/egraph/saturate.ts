@@ -1,7 +1,7 @@
 /**
- * Equality saturation: in each iteration search all rules, then apply what was found, then rebuild,
- * until nothing changes or a limit is reached. Limits count work, never time, so a run is the same
- * everywhere.
+ * Equality saturation (Tate et al., POPL 2009), with the phases of egg (Willsey et al., POPL 2021).
+ * Each iteration searches all rules, applies the matches and rebuilds, until nothing changes or a
+ * limit is reached. Limits count work rather than time, so runs are deterministic.
  */
 import { invariant } from '../base/assert.ts';
 import type { EGraph } from './egraph.ts';
@@ -13,57 +13,56 @@ import { backoffScheduler, type Scheduler } from './scheduler.ts';
 import { type Restore, ScopedState } from './scope.ts';
 
 export type SaturateOptions = {
-  /** Iterations after which the run stops. */
+  /** The maximum number of iterations. The default is 30. */
   readonly iterationsMax?: number;
-  /** Live e-nodes above which it stops, in the middle of an iteration if need be. */
+  /** The run stops, even within an iteration, above this many e-nodes. The default is 10,000. */
   readonly nodesMax?: number;
-  /** Matches found in the whole run after which it stops. */
+  /** The maximum number of matches in the whole run. The default is 10 million. */
   readonly matchesMax?: number;
-  /** `backoffScheduler()` unless given. A scheduler has state: one for each run. */
+  /**
+   * The default is `backoffScheduler()`. Schedulers are stateful, so use a new one for each run.
+   */
   readonly scheduler?: Scheduler;
   /**
-   * `new` finds matches again only where something changed since the rule last acted, which leads to
-   * the same e-graph and is much faster where most matches are old. The scheduler then counts new
-   * matches only, so under back-off runs differ from those of engines that search everything. Rules
-   * with functions of the host's search everything unless they say that they read the match alone.
+   * `new` selects semi-naive matching, which finds only the matches that have changed since the
+   * rule was last applied. It is much faster when most matches are old, and gives the same e-graph
+   * as the default, `all`. The exception is back-off: the scheduler counts only new matches, so it
+   * bans rules at other times. A rule with a condition or applier is searched in full unless it
+   * declares `reads: 'match'`.
    */
   readonly matching?: 'all' | 'new';
-  /** `estimated` unless given. The matches are the same; their order isn't. */
+  /** The default is `estimated`. The method affects only the order of the matches. */
   readonly join?: JoinMethod;
-  /** Asked between rules; true ends the run as `interrupted`. */
+  /** Polled between rules. Returning true stops the run as `interrupted`. */
   readonly isInterrupted?: () => boolean;
 };
 
-export const saturateDefaults: {
-  readonly iterationsMax: number;
-  readonly nodesMax: number;
-  readonly matchesMax: number;
-} = { iterationsMax: 30, nodesMax: 10_000, matchesMax: 10_000_000 };
+const saturateDefaults = { iterationsMax: 30, nodesMax: 10_000, matchesMax: 10_000_000 };
 
 export type StopReason =
-  /** Nothing is left to find: every consequence of the rules is there. */
+  /** The e-graph contains every consequence of the rules. */
   | { readonly kind: 'saturated' }
   | { readonly kind: 'iterations'; readonly limit: number }
   | { readonly kind: 'nodes'; readonly limit: number }
   | { readonly kind: 'matches'; readonly limit: number }
   | { readonly kind: 'interrupted' };
 
-/** What one iteration did; counts are taken after its rebuild. */
+/** Statistics of one iteration. Sizes are measured after its rebuild. */
 export type Iteration = {
-  /** The ruleset that ran; empty for all rules of the run. */
+  /** The name of the ruleset, or the empty string if all rules ran. */
   readonly ruleset: string;
   readonly nodeCount: number;
   readonly classCount: number;
   /**
-   * Matches found, by rule, before conditions: all or new ones, as asked. Rules without matches are left
-   * out.
+   * The number of matches per rule, before conditions; only new ones under semi-naive matching.
+   * Rules without matches are omitted.
    */
   readonly found: ReadonlyMap<string, number>;
-  /** Matches that changed the e-graph, by rule; rules without are left out. */
+  /** The number of matches per rule that changed the e-graph. Zeros are omitted. */
   readonly applied: ReadonlyMap<string, number>;
-  /** Rules that the scheduler kept from acting. */
+  /** The rules that the scheduler banned. */
   readonly banned: readonly string[];
-  /** E-nodes that turned out congruent to others. */
+  /** The number of e-nodes that the rebuild removed as congruent duplicates. */
   readonly congruences: number;
 };
 
@@ -72,7 +71,10 @@ export type SaturationReport = {
   readonly iterations: readonly Iteration[];
 };
 
-/** Runs to the end. */
+/**
+ * Runs the rules until saturation or a limit, and leaves the e-graph rebuilt. Throws if a rule is
+ * malformed or two rules have the same name.
+ */
 export function saturate<P>(
   egraph: EGraph<P>,
   rules: readonly Rule<P>[],
@@ -86,9 +88,9 @@ export function saturate<P>(
 }
 
 /**
- * A run in steps, so that a host can act between iterations: ask a solver what conditions want to
- * know, add e-nodes, make unions. `saturated` means that the rules found nothing in this step; a host
- * that changes something, or what its conditions answer, can step again.
+ * A saturation run that advances one iteration at a time, so that the caller can query a solver,
+ * add e-nodes or make unions in between. `saturated` means only that the last step changed nothing.
+ * The caller may step again after changing the e-graph or the results of conditions.
  */
 export class Saturation<P> {
   readonly #scoped: ScopedState;
@@ -109,8 +111,8 @@ export class Saturation<P> {
     this.#scoped = new ScopedState(egraph.scopes, () => this.#save());
     this.#runners = rules.map((rule) => new RuleRunner(egraph, rule, options.join));
     this.#runnerOf = new Map(this.#runners.map((runner) => [runner.rule.name, runner]));
-    const isNamed = this.#runnerOf.size === rules.length;
-    invariant(isNamed, 'the rules of a run have names of their own');
+    const areNamesDistinct = this.#runnerOf.size === rules.length;
+    invariant(areNamesDistinct, 'the rules of a run have distinct names');
     this.#scheduler = options.scheduler ?? backoffScheduler();
     this.#iterationsMax = options.iterationsMax ?? saturateDefaults.iterationsMax;
     this.#nodesMax = options.nodesMax ?? saturateDefaults.nodesMax;
@@ -118,26 +120,27 @@ export class Saturation<P> {
     this.#isInterrupted = options.isInterrupted ?? (() => false);
     egraph.closure.store.keepStamps();
     if (options.matching === 'new') {
-      for (const runner of this.#runners) runner.searchNewOnly();
+      for (const runner of this.#runners) runner.enableSemiNaive();
     }
   }
 
   get iterations(): readonly Iteration[] {
-    this.#scoped.follow();
+    this.#scoped.sync();
     return this.#iterations;
   }
 
   /**
-   * One iteration, on what is rebuilt first; the reason to stop, or `undefined` to go on. Given some of
-   * the run's rules, it runs these alone, and `saturated` speaks of them alone.
+   * Rebuilds the e-graph and runs one iteration. Returns the reason to stop, or `undefined` to
+   * continue. Given a subset of the run's rules, it runs only those, and `saturated` refers only to
+   * them.
    */
   step(ruleset?: Ruleset<P>): StopReason | undefined {
-    this.#scoped.follow();
+    this.#scoped.sync();
     const egraph = this.#egraph;
     const runners =
       ruleset?.rules.map((rule) => {
         const runner = this.#runnerOf.get(rule.name);
-        invariant(runner?.rule === rule, 'a ruleset has rules of the run');
+        invariant(runner?.rule === rule, 'a ruleset contains only rules of this run');
         return runner;
       }) ?? this.#runners;
     egraph.rebuild();
@@ -149,7 +152,7 @@ export class Saturation<P> {
     const stop = this.#search(runners, iteration, found, banned) ?? this.#apply(runners, applied);
     for (const runner of runners) {
       runner.clear();
-      // Some matches that were found may not have been applied.
+      // Some matches may not have been applied, so the next search must find them again.
       if (stop !== undefined) runner.since = 0;
     }
     const congruences = egraph.rebuild();
@@ -189,20 +192,20 @@ export class Saturation<P> {
     banned: string[],
   ): StopReason | undefined {
     const { store } = this.#egraph.closure;
-    // What is there is older than the new stamp; what comes from now on isn't.
+    // Existing nodes have timestamps below the new epoch, and later changes will not.
     store.epoch += 2;
     for (const runner of runners) {
       const { name } = runner.rule;
       if (this.#isInterrupted()) return { kind: 'interrupted' };
-      const left = this.#matchesMax - this.#matches;
-      if (left <= 0) return { kind: 'matches', limit: this.#matchesMax };
-      const wanted = this.#scheduler.matchesMax(name, iteration);
-      const count = wanted === 0 ? 0 : runner.search(Math.min(wanted, left + 1));
+      const remaining = this.#matchesMax - this.#matches;
+      if (remaining <= 0) return { kind: 'matches', limit: this.#matchesMax };
+      const allowed = this.#scheduler.matchesMax(name, iteration);
+      const count = allowed === 0 ? 0 : runner.search(Math.min(allowed, remaining + 1));
       this.#matches += count;
       if (count > 0) found.set(name, count);
       if (this.#matches > this.#matchesMax) return { kind: 'matches', limit: this.#matchesMax };
-      if (wanted > 0 && this.#scheduler.accepts(name, iteration, count)) {
-        runner.keepAccepted();
+      if (allowed > 0 && this.#scheduler.accepts(name, iteration, count)) {
+        runner.filterByCondition();
         runner.since = store.epoch;
       } else {
         banned.push(name);

@@ -1,7 +1,7 @@
 /**
- * Schedules: which rules run when, as egglog's `run-schedule` has them. Some rules only shrink terms
- * and may run until nothing is left to do, others grow for ever and may take a few turns. Each turn is
- * an iteration of one `Saturation`, so limits, bans and reports are those of a single run.
+ * Schedules control which rulesets run when, like `run-schedule` in egglog (Zhang et al., PLDI
+ * 2023). A typical schedule saturates the rules that shrink terms and bounds the rules that grow
+ * them. All iterations belong to one `Saturation`, so they share limits, bans and the report.
  */
 import type { EGraph } from './egraph.ts';
 import type { Rule, Ruleset } from './rule.ts';
@@ -10,44 +10,45 @@ import { type Iteration, type SaturateOptions, Saturation, type StopReason } fro
 export type Schedule<P> =
   | { readonly kind: 'run'; readonly ruleset: Ruleset<P> }
   | { readonly kind: 'sequence'; readonly parts: readonly Schedule<P>[] }
-  | { readonly kind: 'repeat'; readonly times: number; readonly part: Schedule<P> }
-  | { readonly kind: 'until'; readonly holds: Test<P>; readonly part: Schedule<P> };
+  | { readonly kind: 'repeat'; readonly times: number; readonly body: Schedule<P> }
+  | { readonly kind: 'until'; readonly holds: Predicate<P>; readonly body: Schedule<P> };
 
-/** Looks at the rebuilt e-graph, which it must not change. */
-export type Test<P> = (egraph: EGraph<P>) => boolean;
+/** A predicate on the rebuilt e-graph. It must not change the e-graph. */
+export type Predicate<P> = (egraph: EGraph<P>) => boolean;
 
-/** One iteration of a ruleset. */
+/** Runs one iteration of a ruleset. */
 export function run<P>(ruleset: Ruleset<P>): Schedule<P> {
   return { kind: 'run', ruleset };
 }
 
+/** Runs schedules one after another. */
 export function sequence<P>(...parts: readonly Schedule<P>[]): Schedule<P> {
   return { kind: 'sequence', parts };
 }
 
-/** The part again and again, at most so many times; it ends when a turn has changed nothing. */
-export function repeat<P>(times: number, part: Schedule<P>): Schedule<P> {
-  return { kind: 'repeat', times, part };
+/** Repeats `body` at most `times` times, stopping early once a repetition changes nothing. */
+export function repeat<P>(times: number, body: Schedule<P>): Schedule<P> {
+  return { kind: 'repeat', times, body };
 }
 
-/** The part until it changes nothing: egglog's `saturate`. */
-export function saturated<P>(part: Schedule<P>): Schedule<P> {
-  return repeat(Number.POSITIVE_INFINITY, part);
+/** Repeats `body` until it changes nothing, like egglog's `saturate`. */
+export function saturated<P>(body: Schedule<P>): Schedule<P> {
+  return repeat(Number.POSITIVE_INFINITY, body);
 }
 
-/** The part, ended as soon as the test holds, which is asked before each iteration. */
-export function until<P>(holds: Test<P>, part: Schedule<P>): Schedule<P> {
-  return { kind: 'until', holds, part };
+/** Runs `body`, but stops as soon as the predicate holds. It is checked before each iteration. */
+export function until<P>(holds: Predicate<P>, body: Schedule<P>): Schedule<P> {
+  return { kind: 'until', holds, body };
 }
 
 export type ScheduleReport = {
-  /** `finished`: the schedule came to its end, and its rules may find more. */
+  /** `finished` means that the schedule ended although its rules may find more matches. */
   readonly stop: StopReason | { readonly kind: 'finished' };
-  /** In order, whatever ruleset ran. */
+  /** The iterations of all rulesets, in order. */
   readonly iterations: readonly Iteration[];
 };
 
-/** Runs a schedule; the limits hold for all its iterations together. */
+/** Runs a schedule. The limits apply to all its iterations together. */
 export function runSchedule<P>(
   egraph: EGraph<P>,
   schedule: Schedule<P>,
@@ -56,17 +57,17 @@ export function runSchedule<P>(
   const rulesets = rulesetsOf(schedule);
   const rules = new Set<Rule<P>>(rulesets.flatMap((ruleset) => ruleset.rules));
   const saturation = new Saturation(egraph, [...rules], options);
-  /** The version of the e-graph in which a ruleset found nothing. */
+  /** For each ruleset, the version of the e-graph at which it was last saturated. */
   const saturatedAt = new Map<Ruleset<P>, number>();
   egraph.rebuild();
-  const turns = turnsOf(egraph, schedule);
-  for (let turn = turns.next(); turn.done !== true; ) {
-    const stop = saturation.step(turn.value);
+  const steps = stepsOf(egraph, schedule);
+  for (let step = steps.next(); step.done !== true; ) {
+    const stop = saturation.step(step.value);
     if (stop !== undefined && stop.kind !== 'saturated') {
       return { stop, iterations: saturation.iterations };
     }
-    if (stop !== undefined) saturatedAt.set(turn.value, egraph.version);
-    turn = turns.next(stop === undefined);
+    if (stop !== undefined) saturatedAt.set(step.value, egraph.version);
+    step = steps.next(stop === undefined);
   }
   const isSaturated = rulesets.every((each) => saturatedAt.get(each) === egraph.version);
   return {
@@ -76,33 +77,33 @@ export function runSchedule<P>(
 }
 
 /**
- * The rulesets in the order of their turns. It is told after each turn whether that changed something,
- * or could if repeated, and says the same of the whole schedule in the end.
+ * Yields the ruleset of each iteration. After each one it receives whether that iteration changed
+ * the e-graph, or could if repeated. It returns the same for the whole schedule.
  */
-type Turns<P> = Generator<Ruleset<P>, boolean, boolean>;
+type ScheduleSteps<P> = Generator<Ruleset<P>, boolean, boolean>;
 
-function* turnsOf<P>(egraph: EGraph<P>, schedule: Schedule<P>): Turns<P> {
+function* stepsOf<P>(egraph: EGraph<P>, schedule: Schedule<P>): ScheduleSteps<P> {
   let changed = false;
   switch (schedule.kind) {
     case 'run':
       return yield schedule.ruleset;
     case 'sequence':
-      for (const part of schedule.parts) {
-        if (yield* turnsOf(egraph, part)) changed = true;
+      for (const body of schedule.parts) {
+        if (yield* stepsOf(egraph, body)) changed = true;
       }
       return changed;
     case 'repeat':
       for (let time = 0; time < schedule.times; time++) {
-        if (!(yield* turnsOf(egraph, schedule.part))) break;
+        if (!(yield* stepsOf(egraph, schedule.body))) break;
         changed = true;
       }
       return changed;
     case 'until': {
-      const turns = turnsOf(egraph, schedule.part);
-      for (let turn = turns.next(); turn.done !== true && !schedule.holds(egraph); ) {
-        const change = yield turn.value;
+      const steps = stepsOf(egraph, schedule.body);
+      for (let step = steps.next(); step.done !== true && !schedule.holds(egraph); ) {
+        const change = yield step.value;
         changed ||= change;
-        turn = turns.next(change);
+        step = steps.next(change);
       }
       return changed;
     }
@@ -117,6 +118,6 @@ function rulesetsOf<P>(schedule: Schedule<P>): readonly Ruleset<P>[] {
       return schedule.parts.flatMap(rulesetsOf);
     case 'repeat':
     case 'until':
-      return rulesetsOf(schedule.part);
+      return rulesetsOf(schedule.body);
   }
 }

@@ -1,25 +1,25 @@
 /**
- * Decides which rules may act in an iteration, so that a rule with very many matches can't starve
- * the others.
+ * Rule schedulers. A scheduler decides which rules are applied in an iteration, so that a rule with
+ * very many matches cannot starve the others.
  */
 
 import type { Restore } from './scope.ts';
 
 export type Scheduler = {
-  /** The most matches of a rule worth searching in an iteration: 0 while it may not act. */
+  /** The maximum number of matches to search for in an iteration, or 0 if the rule is banned. */
   readonly matchesMax: (rule: string, iteration: number) => number;
-  /** Told how many were found, says whether they are applied. */
+  /** Decides from the number of matches found whether they are applied. */
   readonly accepts: (rule: string, iteration: number, matches: number) => boolean;
   /**
-   * Asked after an iteration that changed nothing, with the rules that it kept from acting: whether that
-   * means saturation. If not, the next iteration can differ from this one.
+   * Called with the banned rules after an iteration that changed nothing. Returns true if the run
+   * is saturated, and false if the next iteration can have a different result.
    */
   readonly isDone: (iteration: number, banned: readonly string[]) => boolean;
-  /** Remembers the state for an e-graph's `push`; what it returns brings it back. */
+  /** Takes a snapshot of the scheduler's state, for `EGraph.push`. */
   readonly save: () => Restore;
 };
 
-/** Every rule acts in every iteration. */
+/** Applies every rule in every iteration. */
 export function simpleScheduler(): Scheduler {
   return {
     matchesMax: () => Number.MAX_SAFE_INTEGER,
@@ -30,19 +30,19 @@ export function simpleScheduler(): Scheduler {
 }
 
 export type BackoffOptions = {
-  /** Matches above which a rule is banned for a while; doubles with each ban of the rule. */
+  /** A rule with more matches is banned. The limit doubles with each ban. The default is 1,000. */
   readonly matchesMax?: number;
-  /** Iterations of the first ban; doubles with each ban of the rule. */
+  /** The length of a rule's first ban in iterations. It doubles with each ban. The default is 5. */
   readonly banLength?: number;
 };
 
-/** Of a rule that was banned; nothing is kept for the others, which are most. */
+/** The state of a rule that has been banned at least once. Other rules have none. */
 type BackoffState = { readonly factor: number; bannedUntil: number };
 
 /**
- * Exponential back-off as in egg: a rule that finds more than its limit applies none of its matches
- * and rests. When nothing changed while rules rest, all bans are shortened by the time until the first
- * one ends.
+ * Exponential back-off, as in egg. A rule that exceeds its match limit applies none of its matches
+ * and is banned for some iterations. If an iteration changes nothing while rules are banned, all
+ * bans are fast-forwarded to the end of the earliest.
  */
 export function backoffScheduler(options: BackoffOptions = {}): Scheduler {
   const matchesMax = options.matchesMax ?? 1000;

@@ -1,27 +1,28 @@
-/** What `push` remembers and `pop` brings back. */
+/** Snapshots for `EGraph.push` and `EGraph.pop`. */
 import { invariant } from '../base/assert.ts';
 
-/** Brings back the state that was there when it was made; called once at most. */
+/** Restores a snapshot. It may be called at most once. */
 export type Restore = () => void;
 
-/** Forgets what was interned after the first `count`, in the list and in the map that finds it. */
-export function forgetAfter<K>(list: K[], count: number, numbers: Map<K, unknown>): void {
+/** Truncates an interning table to its first `count` keys, in both the list and the map. */
+export function truncateInterned<K>(list: K[], count: number, numbers: Map<K, unknown>): void {
   for (const key of list.splice(count)) numbers.delete(key);
 }
 
 /**
- * State about an e-graph that its owner keeps, such as a run's bans. The e-graph doesn't know it, so that
- * it can be dropped without a word; it looks instead which scopes were opened and closed since last time.
+ * Makes state outside the e-graph, such as a run's bans, follow `push` and `pop`. The e-graph holds
+ * no reference to that state, so it can be garbage-collected without unregistering. Instead, `sync`
+ * lazily catches up with the scopes opened and closed since its last call.
  */
 export class ScopedState {
   readonly #open: readonly Restore[];
   readonly #save: () => Restore;
-  /** The number of scopes that were open when the state began, and the innermost of them. */
+  /** The number of scopes that were open at construction, and the innermost of them. */
   readonly #depth: number;
   readonly #innermost: Restore | undefined;
   readonly #known: { readonly scope: Restore; readonly restore: Restore }[] = [];
 
-  /** `open` are the scopes of the e-graph, outermost first, as they come and go. */
+  /** `open` is the e-graph's live array of scopes, outermost first. */
   constructor(open: readonly Restore[], save: () => Restore) {
     this.#open = open;
     this.#save = save;
@@ -29,11 +30,11 @@ export class ScopedState {
     this.#innermost = open.at(-1);
   }
 
-  /** To be called before the state is read or changed. */
-  follow(): void {
+  /** Must be called before the state is read or changed. */
+  sync(): void {
     if (this.#open.length + this.#known.length + this.#depth === 0) return;
     const isOpen = this.#open[this.#depth - 1] === this.#innermost;
-    invariant(isOpen, 'a run is not used after the `pop` of the scope that it was made in');
+    invariant(isOpen, 'a run is not used after the `pop` of the scope in which it was created');
     const closed = this.#known.findIndex(
       ({ scope }, index) => this.#open[this.#depth + index] !== scope,
     );

@@ -1,7 +1,7 @@
 /**
- * E-graphs as JSON in the format of egraph-serialize, which extractors and visualizers of other
- * engines read: nodes by id with the ids of children standing for their classes, the root classes, and
- * data about classes.
+ * Converts e-graphs to and from the JSON format of egraph-serialize, which the extractors and
+ * visualizers of other engines read. The format lists e-nodes by id, the root e-classes, and data
+ * about e-classes. A child is the id of any e-node in the child's e-class.
  */
 import { defined } from '../base/assert.ts';
 import { err, ok, type Result } from '../base/result.ts';
@@ -9,16 +9,16 @@ import type { EGraph, ENode } from './egraph.ts';
 import type { ClassId, NodeId } from './ids.ts';
 
 export type SerializedEGraph = {
-  /** By node id, in the order of the text. */
+  /** The e-nodes by id, in document order. */
   readonly nodes: ReadonlyMap<string, SerializedNode>;
   readonly rootClasses: readonly string[];
-  /** By class, its type; classes without one are left out. */
+  /** The type of each e-class that has one. */
   readonly classTypes: ReadonlyMap<string, string>;
 };
 
 export type SerializedNode = {
   readonly op: string;
-  /** Ids of nodes, each standing for its whole class. */
+  /** Node ids, each of which stands for its e-class. */
   readonly children: readonly string[];
   readonly eclass: string;
   readonly cost: number;
@@ -27,21 +27,25 @@ export type SerializedNode = {
 
 export type SerializeOptions<P> = {
   readonly roots?: readonly ClassId[];
-  /** The text of operator and payload: `op`, or `op[key of the payload]`, unless given. */
+  /** Prints the operator and payload. The default is `op` or `op[payload key]`. */
   readonly opText?: (node: ENode<P>) => string;
-  /** 1 unless given; must be finite. */
+  /** Returns the cost of an e-node, which must be finite. The default is 1. */
   readonly costOf?: (node: ENode<P>) => number;
   readonly typeOf?: (id: ClassId) => string | undefined;
 };
 
-/** The rebuilt e-graph as data. Classes are numbered in order, nodes `class.position`. */
+/**
+ * Serializes a rebuilt e-graph. E-classes are numbered from 0, and e-nodes are named
+ * `class.position`.
+ */
 export function serialize<P>(
   egraph: EGraph<P>,
   options: SerializeOptions<P> = {},
 ): SerializedEGraph {
   const classes = egraph.classes();
   const names = new Map(classes.map((id, index) => [id, `${index}`] as const));
-  const nameOf = (id: ClassId): string => defined(names.get(egraph.find(id)), 'classes are named');
+  const nameOf = (id: ClassId): string =>
+    defined(names.get(egraph.find(id)), 'every e-class has a name');
   const nodes = new Map<string, SerializedNode>();
   const classTypes = new Map<string, string>();
   const opText = options.opText ?? ((node) => defaultOpText(egraph, node));
@@ -63,7 +67,7 @@ export function serialize<P>(
   return { nodes, rootClasses: (options.roots ?? []).map(nameOf), classTypes };
 }
 
-/** The JSON text, one node a line. */
+/** Prints the JSON document, one e-node per line. */
 export function printSerialized(serialized: SerializedEGraph): string {
   const nodes = [...serialized.nodes].map(([id, node]) => {
     const { op, children, eclass, cost, isSubsumed } = node;
@@ -77,28 +81,29 @@ export function printSerialized(serialized: SerializedEGraph): string {
   return `{"nodes":{\n${nodes.join(',\n')}\n},\n"root_eclasses":${roots},\n"class_data":{${types.join(',\n')}}}\n`;
 }
 
-function defaultOpText<P>(egraph: EGraph<P>, { op, payload }: ENode<P>): string {
+/** Prints an e-node's operator and payload as `op` or `op[payload key]`. */
+export function defaultOpText<P>(egraph: EGraph<P>, { op, payload }: ENode<P>): string {
   return payload === undefined ? op : `${op}[${egraph.symbols.payloadKey(payload)}]`;
 }
 
 export type DeserializeOptions<P> = {
-  /** Operator and payload of a text; `undefined` for a text that stands for neither. */
+  /** Parses the text of an operator and its payload. Returns `undefined` if it is invalid. */
   readonly decode: (op: string) => { readonly op: string; readonly payload?: P } | undefined;
 };
 
 export type Deserialized = {
   readonly roots: readonly ClassId[];
-  /** The class that each serialized class became; congruent ones became one. */
+  /** Maps each serialized e-class to its new id. Congruent e-classes are merged. */
   readonly classes: ReadonlyMap<string, ClassId>;
 };
 
-/** What keeps serialized data from being an e-graph. */
+/** A reason why serialized data is not a valid e-graph. */
 export type SerializationProblem = { readonly message: string };
 
 /**
- * Adds serialized data to an e-graph and rebuilds it. Every class needs a finite term, since e-nodes
- * are added children first; classes that only have cycles are a problem and leave the e-graph
- * without them.
+ * Adds serialized data to an e-graph and rebuilds it. E-nodes are added children first, so every
+ * e-class needs a finite term. Unknown operators and e-classes without a finite term are returned
+ * as problems, and the e-graph keeps whatever could be added.
  */
 export function deserialize<P>(
   egraph: EGraph<P>,
@@ -111,14 +116,14 @@ export function deserialize<P>(
   const add = ({ op, children, eclass }: SerializedNode): void => {
     const decoded = decode(op);
     if (decoded === undefined) {
-      problems.push({ message: `no operator is written \`${op}\`` });
+      problems.push({ message: `unknown operator \`${op}\`` });
       return;
     }
     const ids = children.map((child) => defined(classes.get(classOf(child)), 'children first'));
-    const made: NodeId = egraph.add(decoded.op, ids, decoded.payload);
+    const added: NodeId = egraph.add(decoded.op, ids, decoded.payload);
     const known = classes.get(eclass);
-    if (known === undefined) classes.set(eclass, made);
-    else egraph.union(known, made, 'serialized');
+    if (known === undefined) classes.set(eclass, added);
+    else egraph.union(known, added, 'serialized');
   };
   childrenFirst([...nodes.values()], classOf, add);
   const missing = new Set([...nodes.values()].map((node) => node.eclass));
@@ -133,34 +138,148 @@ export function deserialize<P>(
   return ok({ roots, classes });
 }
 
-/** Visits each node once the classes of all its children were visited; the rest not at all. */
+/**
+ * Visits each node after at least one node of each child e-class. Nodes for which that never
+ * happens are skipped.
+ */
 function childrenFirst(
   nodes: readonly SerializedNode[],
   classOf: (node: string) => string,
   visit: (node: SerializedNode) => void,
 ): void {
   const missing = new Map<SerializedNode, number>();
-  const users = new Map<string, SerializedNode[]>();
+  const parents = new Map<string, SerializedNode[]>();
   const ready: SerializedNode[] = [];
   for (const node of nodes) {
     const needed = new Set(node.children.map(classOf));
     missing.set(node, needed.size);
     if (needed.size === 0) ready.push(node);
     for (const eclass of needed) {
-      const list = users.get(eclass);
-      if (list === undefined) users.set(eclass, [node]);
+      const list = parents.get(eclass);
+      if (list === undefined) parents.set(eclass, [node]);
       else list.push(node);
     }
   }
-  // Grows while it is walked.
+  // `ready` grows during the loop.
   for (const node of ready) {
     visit(node);
-    const waiting = users.get(node.eclass) ?? [];
-    users.delete(node.eclass);
-    for (const user of waiting) {
-      const left = (missing.get(user) ?? 0) - 1;
-      missing.set(user, left);
-      if (left === 0) ready.push(user);
+    const waiting = parents.get(node.eclass) ?? [];
+    parents.delete(node.eclass);
+    for (const parent of waiting) {
+      const left = (missing.get(parent) ?? 0) - 1;
+      missing.set(parent, left);
+      if (left === 0) ready.push(parent);
     }
   }
+}
+
+/** The maximum number of problems reported for one document. */
+const problemsMax = 100;
+
+type JsonObject = Readonly<Record<string, unknown>>;
+
+/**
+ * Parses and validates egraph-serialize JSON. Returns up to 100 problems at once: invalid JSON,
+ * fields of the wrong type, and children or roots that do not exist. Unknown fields are ignored.
+ */
+export function readSerialized(
+  text: string,
+): Result<SerializedEGraph, readonly SerializationProblem[]> {
+  let parsed: unknown;
+  try {
+    parsed = JSON.parse(text);
+  } catch (error) {
+    return err([{ message: `not JSON: ${error instanceof Error ? error.message : 'unreadable'}` }]);
+  }
+  const problems: string[] = [];
+  const serialized = readGraph(parsed, problems);
+  if (problems.length === 0) return ok(serialized);
+  return err(problems.slice(0, problemsMax).map((message) => ({ message })));
+}
+
+function readGraph(parsed: unknown, problems: string[]): SerializedEGraph {
+  const empty = { nodes: new Map(), rootClasses: [], classTypes: new Map() };
+  if (!isJsonObject(parsed)) {
+    problems.push('expected an object with `nodes` and `root_eclasses`');
+    return empty;
+  }
+  const { nodes: found, root_eclasses: roots = [], class_data: data = {} } = parsed;
+  if (!isJsonObject(found)) {
+    problems.push('`nodes` must be an object of nodes by id');
+    return empty;
+  }
+  const nodes = new Map<string, SerializedNode>();
+  for (const [id, value] of Object.entries(found)) {
+    const node = readNode(id, value, problems);
+    if (node !== undefined) nodes.set(id, node);
+  }
+  const rootClasses = isStringArray(roots) ? roots : [];
+  if (!isStringArray(roots)) problems.push('`root_eclasses` must be a list of class names');
+  checkReferences(found, nodes, rootClasses, problems);
+  return { nodes, rootClasses, classTypes: readTypes(data, problems) };
+}
+
+function readNode(id: string, value: unknown, problems: string[]): SerializedNode | undefined {
+  if (!isJsonObject(value)) {
+    problems.push(`node \`${id}\` must be an object`);
+    return undefined;
+  }
+  const { op, children = [], eclass, cost = 1, subsumed = false } = value;
+  const before = problems.length;
+  if (typeof op !== 'string') problems.push(`node \`${id}\`: \`op\` must be a string`);
+  if (!isStringArray(children))
+    problems.push(`node \`${id}\`: \`children\` must be a list of node ids`);
+  if (typeof eclass !== 'string') problems.push(`node \`${id}\`: \`eclass\` must be a class name`);
+  if (typeof cost !== 'number') problems.push(`node \`${id}\`: \`cost\` must be a number`);
+  if (typeof subsumed !== 'boolean')
+    problems.push(`node \`${id}\`: \`subsumed\` must be true or false`);
+  if (problems.length > before) return undefined;
+  if (typeof op !== 'string' || !isStringArray(children) || typeof eclass !== 'string')
+    return undefined;
+  if (typeof cost !== 'number' || typeof subsumed !== 'boolean') return undefined;
+  return { op, children, eclass, cost, isSubsumed: subsumed };
+}
+
+function checkReferences(
+  found: JsonObject,
+  nodes: ReadonlyMap<string, SerializedNode>,
+  roots: readonly string[],
+  problems: string[],
+): void {
+  const classes = new Set<string>();
+  for (const [id, node] of nodes) {
+    classes.add(node.eclass);
+    for (const child of node.children) {
+      if (!Object.hasOwn(found, child)) {
+        problems.push(`node \`${id}\` has a child \`${child}\` that doesn't exist`);
+      }
+    }
+  }
+  for (const root of roots) {
+    if (!classes.has(root)) problems.push(`root class \`${root}\` has no nodes`);
+  }
+}
+
+function readTypes(data: unknown, problems: string[]): ReadonlyMap<string, string> {
+  const types = new Map<string, string>();
+  if (!isJsonObject(data)) {
+    problems.push('`class_data` must be an object by class');
+    return types;
+  }
+  for (const [eclass, value] of Object.entries(data)) {
+    const { type }: JsonObject = isJsonObject(value) ? value : {};
+    if (typeof type === 'string') types.set(eclass, type);
+    else if (type !== undefined && type !== null) {
+      problems.push(`class \`${eclass}\`: \`type\` must be a string`);
+    }
+  }
+  return types;
+}
+
+function isJsonObject(value: unknown): value is JsonObject {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
+}
+
+function isStringArray(value: unknown): value is readonly string[] {
+  return Array.isArray(value) && value.every((item) => typeof item === 'string');
 }

@@ -1,18 +1,18 @@
 /**
- * Terms: trees of operators without an e-graph. Equal parts may be one shared object, and a term
- * taken out of an e-graph shares as much as the e-graph does, so walk terms with a memory of what
- * was seen (`TermIndex`), never as plain trees.
+ * Terms, independent of any e-graph. Equal subterms may be one shared object, and an extracted term
+ * can be exponentially larger as a tree than as a DAG. Traversals must therefore memoize, as
+ * `TermIndex` and `childrenFirst` do.
  */
-import { canonicalJson } from '../base/order.ts';
+import { canonicalJson } from '../base/digest.ts';
 
 export type Term<P> = {
   readonly op: string;
-  /** `undefined` for an operator without payload. */
+  /** `undefined` if the operator has no payload. */
   readonly payload: P | undefined;
   readonly children: readonly Term<P>[];
 };
 
-/** A term; leave the payload out for operators without one. */
+/** Creates a term. */
 export function term<P = never>(
   op: string,
   children: readonly Term<P>[] = [],
@@ -21,12 +21,12 @@ export function term<P = never>(
   return { op, payload, children };
 }
 
-/** The text by which payloads are told apart; must be injective. */
+/** Maps a payload to a string that identifies it. It must be injective. */
 export type PayloadKey<P> = (payload: P) => string;
 
 /**
- * Numbers terms so that equal terms get equal numbers, in time linear in the shared size and without
- * recursion, however deep the term.
+ * Hash-conses terms, so that equal terms get equal numbers. It takes time linear in the size of the
+ * DAG and does not recurse.
  */
 export class TermIndex<P> {
   readonly #payloadKey: PayloadKey<P>;
@@ -45,17 +45,17 @@ export class TermIndex<P> {
     const known = this.#byObject.get(root);
     if (known !== undefined) return known;
     let number = -1;
-    for (const part of childrenFirst(root, (seen) => this.#byObject.has(seen))) {
-      number = this.#intern(part);
-      this.#byObject.set(part, number);
+    for (const subterm of childrenFirst(root, (seen) => this.#byObject.has(seen))) {
+      number = this.#intern(subterm);
+      this.#byObject.set(subterm, number);
     }
     return number;
   }
 
-  #intern(part: Term<P>): number {
-    const children = part.children.map((child) => this.#byObject.get(child));
-    const payload = part.payload === undefined ? '' : this.#payloadKey(part.payload);
-    const key = JSON.stringify([part.op, part.payload !== undefined, payload, children]);
+  #intern(subterm: Term<P>): number {
+    const children = subterm.children.map((child) => this.#byObject.get(child));
+    const payload = subterm.payload === undefined ? '' : this.#payloadKey(subterm.payload);
+    const key = JSON.stringify([subterm.op, subterm.payload !== undefined, payload, children]);
     const found = this.#byKey.get(key);
     if (found !== undefined) return found;
     const number = this.#byKey.size;
@@ -64,40 +64,41 @@ export class TermIndex<P> {
   }
 }
 
-/** Every distinct object below `root` once, children before parents; `known` parts are left out. */
+/** Lists the distinct subterm objects of `root` in post-order, skipping the `known` ones. */
 export function childrenFirst<P>(
   root: Term<P>,
-  known: (part: Term<P>) => boolean = () => false,
+  known: (subterm: Term<P>) => boolean = () => false,
 ): readonly Term<P>[] {
   const order: Term<P>[] = [];
   const seen = new Set<Term<P>>();
-  const stack: { readonly part: Term<P>; next: number }[] = [];
-  const open = (part: Term<P>): void => {
-    if (seen.has(part) || known(part)) return;
-    seen.add(part);
-    stack.push({ part, next: 0 });
+  const stack: { readonly subterm: Term<P>; next: number }[] = [];
+  const open = (subterm: Term<P>): void => {
+    if (seen.has(subterm) || known(subterm)) return;
+    seen.add(subterm);
+    stack.push({ subterm, next: 0 });
   };
   open(root);
   for (let frame = stack.at(-1); frame !== undefined; frame = stack.at(-1)) {
-    const child = frame.part.children[frame.next++];
-    if (child === undefined) order.push(stack.pop()?.part ?? frame.part);
+    const child = frame.subterm.children[frame.next++];
+    if (child === undefined) order.push(stack.pop()?.subterm ?? frame.subterm);
     else open(child);
   }
   return order;
 }
 
 /**
- * The term as an s-expression: `(+ x num[2])`. Text grows with the tree, not with the shared size:
- * for messages and tests about small terms.
+ * Prints a term as an s-expression, such as `(+ x num[2])`. Shared subterms are printed repeatedly,
+ * so use it only for small terms.
  */
 export function printTerm<P>(root: Term<P>, payloadKey: PayloadKey<P> = canonicalJson): string {
   const texts = new Map<Term<P>, string>();
   let text = '';
-  for (const part of childrenFirst(root)) {
-    const head = part.payload === undefined ? part.op : `${part.op}[${payloadKey(part.payload)}]`;
-    const children = part.children.map((child) => texts.get(child) ?? '');
+  for (const subterm of childrenFirst(root)) {
+    const head =
+      subterm.payload === undefined ? subterm.op : `${subterm.op}[${payloadKey(subterm.payload)}]`;
+    const children = subterm.children.map((child) => texts.get(child) ?? '');
     text = children.length === 0 ? head : `(${[head, ...children].join(' ')})`;
-    texts.set(part, text);
+    texts.set(subterm, text);
   }
   return text;
 }

@@ -1,4 +1,7 @@
-/** The original beside the plan as boxes and arrows: what every picture is drawn from. */
+/**
+ * A format-independent diagram of the original beside the plan, with roles as boxes and channels as
+ * arrows. The DOT, Mermaid and SVG emitters render it.
+ */
 
 import type { Program } from '../ir/program.ts';
 import {
@@ -14,8 +17,9 @@ export type NodeKind = ChangeKind | 'client';
 
 export interface DiagramNode {
   readonly id: string;
-  /** Name with its mark, then how many processes, and by what they share their facts. */
+  /** The role's name with its change mark. */
   readonly title: string;
+  /** The lines below the title: process count, partitioning key and bottleneck mark. */
   readonly details: readonly string[];
   readonly kind: NodeKind;
 }
@@ -24,10 +28,11 @@ export interface DiagramEdge {
   readonly from: string;
   readonly to: string;
   readonly labels: readonly string[];
-  /** A rewrite introduced one of its channels. */
+  /** True if a rewrite introduced one of the edge's channels. */
   readonly isNew: boolean;
 }
 
+/** One deployment: the original or the plan. */
 export interface DiagramSide {
   readonly id: string;
   readonly title: string;
@@ -40,20 +45,21 @@ export interface Diagram {
   readonly sides: readonly DiagramSide[];
 }
 
+/** Builds the diagram of a plan document, given its two programs. */
 export function diagramOf(document: PlanDocument, original: Program, plan: Program): Diagram {
   const clients = original.roles.filter((role) => role.external).map((role) => role.name);
   const introduced = document.plan.channels.filter((channel) => channel.introduced);
-  const fresh = new Set(introduced.map((channel) => channel.name));
+  const introducedNames = new Set(introduced.map((channel) => channel.name));
   const changes = new Map(roleChanges(document).map((each) => [changedRole(each).name, each.kind]));
   return {
     title: document.program.name,
     sides: [
-      sideOf('original', document.original, channelsOf(original, fresh), {
+      sideOf('original', document.original, channelsOf(original, introducedNames), {
         clients,
         kindOf: (name) => (changes.get(name) === 'removed' ? 'removed' : 'kept'),
         hasMarks: false,
       }),
-      sideOf('plan', document.plan, channelsOf(plan, fresh), {
+      sideOf('plan', document.plan, channelsOf(plan, introducedNames), {
         clients,
         kindOf: (name) => changes.get(name) ?? 'kept',
         hasMarks: true,
@@ -62,15 +68,21 @@ export function diagramOf(document: PlanDocument, original: Program, plan: Progr
   };
 }
 
-/** Channels from the roles that send on them: after a cut these are parts of the role that a channel names. */
-function channelsOf(program: Program, fresh: ReadonlySet<string>): readonly PlanChannel[] {
+/**
+ * Returns one entry per channel and sending role. After a cut, the senders are components of the
+ * role that the channel declares.
+ */
+function channelsOf(
+  program: Program,
+  introducedNames: ReadonlySet<string>,
+): readonly PlanChannel[] {
   return program.channels.flatMap(({ name, from, to }) => {
     const sends = program.roles.filter((role) =>
       role.clauses.some((clause) => clause.kind === 'send' && clause.head.relation === name),
     );
     const senders = sends.length === 0 ? [from] : sends.map((role) => role.name);
     return senders.map((sender): PlanChannel => {
-      return { name, from: sender, to, route: '', introduced: fresh.has(name) };
+      return { name, from: sender, to, route: '', introduced: introducedNames.has(name) };
     });
   });
 }
@@ -100,13 +112,13 @@ function sideOf(
       kind,
     };
   });
-  const outside = clients.map(
+  const clientNodes = clients.map(
     (name): DiagramNode => ({ id: `${id}.${name}`, title: name, details: [], kind: 'client' }),
   );
   return {
     id,
     title: [id, `${machines} machines`, `predicted ${rate} k/s`].join('\n'),
-    nodes: [...outside, ...nodes],
+    nodes: [...clientNodes, ...nodes],
     edges: arrowsOf(channels).map((arrow) => ({
       from: `${id}.${arrow.from}`,
       to: `${id}.${arrow.to}`,

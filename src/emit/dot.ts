@@ -1,4 +1,7 @@
-/** Diagrams as Graphviz text. New is green with `+`, changed is yellow with `~`; marks carry the meaning. */
+/**
+ * Renders diagrams in Graphviz's DOT language. New roles are green and marked `+`, and changed
+ * roles are yellow and marked `~`, so colour is never the only cue.
+ */
 
 import type { Diagram, DiagramEdge, DiagramNode, DiagramSide, NodeKind } from './diagram.ts';
 
@@ -11,8 +14,8 @@ const fills: Readonly<Record<NodeKind, { readonly fill: string; readonly line: s
 };
 
 /**
- * One font, for Graphviz measures a list of them as a narrow one and labels then spill; and the widest of the usual
- * ones, so that with another there is room to spare.
+ * The font used for layout. It is a single name, because Graphviz measures a font list as a narrow
+ * font and labels then overflow. It is the widest common font, so substitutes fit.
  */
 export const diagramFont = 'DejaVu Sans';
 
@@ -33,7 +36,7 @@ export function printDot({ title, sides }: Diagram): string {
 function sideLines({ id, title, nodes, edges }: DiagramSide): readonly string[] {
   return [
     `  subgraph ${quoted(`cluster_${id}`)} {`,
-    `    graph [label=${leftLines(title)}, labeljust=l, style=rounded, color="#d0d7de", margin=16]`,
+    `    graph [label=${leftAligned(title)}, labeljust=l, style=rounded, color="#d0d7de", margin=16]`,
     ...nodes.map((node) => `    ${nodeLine(node)}`),
     ...edges.map((edge) => `    ${edgeLine(edge, isUpward(edge, nodes))}`),
     '  }',
@@ -48,24 +51,24 @@ function nodeLine({ id, title, details, kind }: DiagramNode): string {
   return `${quoted(id)} [label=${label}, fillcolor="${fill}", color="${line}", penwidth=${width}${shape}]`;
 }
 
-/** Towards the clients, which stand on top. */
+/** Returns true if the edge points to an earlier node, towards the clients at the top. */
 function isUpward({ from, to }: DiagramEdge, nodes: readonly DiagramNode[]): boolean {
-  const place = (id: string): number => nodes.findIndex((node) => node.id === id);
-  return place(to) < place(from);
+  const positionOf = (id: string): number => nodes.findIndex((node) => node.id === id);
+  return positionOf(to) < positionOf(from);
 }
 
 function edgeLine({ from, to, labels, isNew }: DiagramEdge, isUpward: boolean): string {
   const style = isNew ? ', color="#1a7f37", penwidth=2.2, fontcolor="#1a7f37"' : '';
-  // Left-aligned lines, with space between the text and the arrow.
+  // Labels are left-aligned and padded, so that they do not touch the arrow.
   const text = labels.map((label) => ` ${isNew ? '+ ' : ''}${label} \\l`).join('');
-  // Said downwards, so that labels of upward arrows stay within the frame.
+  // An upward edge is declared in reverse, which keeps its label inside the frame.
   const ends = isUpward ? [to, from] : [from, to];
   const direction = isUpward ? ', dir=back' : '';
   return `${ends.map(quoted).join(' -> ')} [label="${text.replaceAll('"', '\\"')}"${style}${direction}]`;
 }
 
-/** Lines of a text that begin at the left edge, so that a wide font can only spill to the right. */
-function leftLines(text: string): string {
+/** Quotes a text as left-aligned lines, so that a wide font can overflow only to the right. */
+function leftAligned(text: string): string {
   return quoted(`${text}\n`).replaceAll('\\n', '\\l');
 }
 

@@ -1,4 +1,4 @@
-/** Diagrams as Mermaid text, which code hosts draw in Markdown. */
+/** Renders diagrams as Mermaid flowcharts, which code hosts display in Markdown. */
 
 import type { Diagram, DiagramEdge, DiagramNode, DiagramSide } from './diagram.ts';
 
@@ -12,16 +12,16 @@ const classes = [
 
 export function printMermaid({ title, sides }: Diagram): string {
   const edges = sides.flatMap((side) => side.edges);
-  const fresh = edges.flatMap((edge, at) => (edge.isNew ? [at] : []));
+  const newEdges = edges.flatMap((edge, index) => (edge.isNew ? [index] : []));
   const lines = [
     '---',
     `title: ${JSON.stringify(title)}`,
     '---',
     'flowchart TB',
     ...sides.flatMap(sideLines),
-    ...(fresh.length === 0
+    ...(newEdges.length === 0
       ? []
-      : [`  linkStyle ${fresh.join(',')} stroke:#1a7f37,stroke-width:3px`]),
+      : [`  linkStyle ${newEdges.join(',')} stroke:#1a7f37,stroke-width:3px`]),
     ...classes.map((line) => `  ${line}`),
   ];
   return `${lines.join('\n')}\n`;
@@ -48,12 +48,12 @@ function edgeText({ from, to, labels, isNew }: DiagramEdge): string {
   return `${nameOf(from)} ${isNew ? '==>' : '-->'}|${label}| ${nameOf(to)}`;
 }
 
-/** Identifiers of Mermaid know no dots, and `end` is a word of its language. */
+/** Mermaid identifiers cannot contain dots, and the prefix avoids keywords such as `end`. */
 function nameOf(id: string): string {
   return `n_${id.replace(/\W/g, '_')}`;
 }
 
-/** Text between quotes; Mermaid reads entities with `#` in place of `&`. */
+/** Quotes a text. Mermaid entities start with `#` instead of `&`. */
 function quoted(text: string): string {
   return `"${text.replaceAll('"', '#quot;')}"`;
 }

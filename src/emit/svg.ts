@@ -1,10 +1,10 @@
-/** Diagrams as SVG, laid out by Graphviz compiled to WebAssembly: no program has to be installed. */
+/** Renders diagrams as SVG. Graphviz runs as WebAssembly, so it need not be installed. */
 
 import { Graphviz } from '@hpcc-js/wasm-graphviz';
 import type { Diagram } from './diagram.ts';
 import { diagramFont, printDot } from './dot.ts';
 
-/** As wide as the font that the layout was made for, then narrower ones. */
+/** The viewer's font list: one as wide as the layout font first, then narrower ones. */
 const viewerFonts = `Verdana,${diagramFont},Helvetica,Arial,sans-serif`;
 
 export async function drawSvg(diagram: Diagram): Promise<string> {

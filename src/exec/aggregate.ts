@@ -1,13 +1,16 @@
 /**
- * Heads with aggregates and ranks. The body of such a clause yields raw rows: the plain arguments, then the
- * expressions of each aggregate; the set of distinct rows decides everything (docs/language.md, Meaning).
+ * Non-incremental evaluation of aggregate heads.
+ *
+ * The body of an aggregate clause yields raw rows, which hold the plain arguments and the
+ * expressions of each aggregate. The head facts depend only on the set of distinct rows
+ * (docs/language.md, Meaning).
  */
 import { assertNever, defined } from '../base/assert.ts';
 import type { AggregateName } from '../ir/clause.ts';
 import { EvaluationAbort } from './fault.ts';
 import { compareFacts, distinctSorted, type Fact, keyOfFact, type Value } from './value.ts';
 
-/** Where an argument of the head finds its values in a raw row. */
+/** A head argument and its position in a raw row: `width` columns from column `at`. */
 export type HeadPart =
   | { readonly kind: 'plain'; readonly at: number }
   | {
@@ -18,13 +21,16 @@ export type HeadPart =
     }
   | { readonly kind: 'index'; readonly at: number; readonly width: number };
 
-/** A group without rows: its plain values, and the values of its aggregates by head argument. */
+/** The fallback of a group without rows: its plain values, and a default per aggregate argument. */
 export interface DefaultGroup {
   readonly plain: Fact;
   readonly values: readonly (Value | null)[];
 }
 
-/** The head facts. With `groups`, exactly those groups have one. */
+/**
+ * Groups the rows by their plain columns and returns one head fact per group. If `groups` is given,
+ * the result has exactly those groups, with defaults for the ones without rows.
+ */
 export function aggregateRows(
   parts: readonly HeadPart[],
   rows: Iterable<Fact>,
@@ -65,7 +71,7 @@ function headOf(parts: readonly HeadPart[], group: readonly Fact[]): Fact {
   });
 }
 
-/** The columns that an aggregate fills, from the distinct tuples of its expressions; never none. */
+/** Computes the head columns of an aggregate from its distinct tuples, which must not be empty. */
 function aggregateOf(aggregate: AggregateName, tuples: readonly Fact[]): readonly Value[] {
   switch (aggregate) {
     case 'count':
@@ -77,10 +83,10 @@ function aggregateOf(aggregate: AggregateName, tuples: readonly Fact[]): readonl
     case 'max':
       return tuples.reduce((a, b) => (compareFacts(a, b) >= 0 ? a : b));
     case 'collect':
-      return [distinctSorted(tuples.map(whole))];
+      return [distinctSorted(tuples.map(tupleToValue))];
     case 'choose':
-      // Any element would do; the least one makes runs repeat.
-      return [whole(tuples.reduce((a, b) => (compareFacts(a, b) <= 0 ? a : b)))];
+      // Any element is correct. Taking the least keeps runs reproducible.
+      return [tupleToValue(tuples.reduce((a, b) => (compareFacts(a, b) <= 0 ? a : b)))];
     default:
       return assertNever(aggregate);
   }
@@ -102,17 +108,19 @@ function defaultHead(
   });
 }
 
-/** Fills as many columns as it has expressions. */
-export function isLexicographic(aggregate: AggregateName): boolean {
+/** Whether the aggregate compares tuples and so fills one head column per expression. */
+function isLexicographic(aggregate: AggregateName): boolean {
   return aggregate === 'min' || aggregate === 'max';
 }
 
+/** Returns the value that a tuple contributes to a sum. Aborts the tick on a non-integer. */
 export function addend(tuple: Fact): number {
   const [value] = tuple;
   if (typeof value === 'number') return value;
-  throw new EvaluationAbort('expression', 'a sum of values that are no integers');
+  throw new EvaluationAbort('expression', 'a sum of values that are not integers');
 }
 
-function whole(tuple: Fact): Value {
+/** Converts an aggregate's tuple to one value: a 1-tuple becomes its element. */
+export function tupleToValue(tuple: Fact): Value {
   return tuple.length === 1 ? (tuple[0] as Value) : tuple;
 }

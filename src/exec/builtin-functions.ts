@@ -1,21 +1,24 @@
-/** The kernels of the built-in functions that `ir/builtins.ts` lists: one of each, on values. */
+/** Implementations of the built-in functions that `ir/builtins.ts` declares. */
 import { type BuiltinName, isBuiltin } from '../ir/builtins.ts';
 import { EvaluationAbort } from './fault.ts';
 import { entriesOf, itemsOf } from './lattice.ts';
 import { routeHash } from './route.ts';
 import { compareValues, equalValues, isTuple, keyOfValue, makeSet, type Value } from './value.ts';
 
-type Kernel = (a: Value, b: Value, c: Value) => Value;
+type Implementation = (a: Value, b: Value, c: Value) => Value;
 
-/** How to call a built-in; null for a name that is none. The checker has counted the arguments. */
-export function builtinKernel(name: string): ((args: readonly Value[]) => Value) | null {
+/**
+ * Returns the implementation of a built-in, or null for an unknown name. The checker has already
+ * verified the number of arguments.
+ */
+export function builtinImplementation(name: string): ((args: readonly Value[]) => Value) | null {
   if (!isBuiltin(name)) return null;
-  const kernel = kernels[name];
-  return (args) => kernel(args[0] as Value, args[1] as Value, args[2] as Value);
+  const implementation = implementations[name];
+  return (args) => implementation(args[0] as Value, args[1] as Value, args[2] as Value);
 }
 
-const kernels: Readonly<Record<BuiltinName, Kernel>> = {
-  // 48 bits: as many as stay exact beside the arithmetic that a program may do with them.
+const implementations: Readonly<Record<BuiltinName, Implementation>> = {
+  // 48 bits leave room for further arithmetic within the 53 bits of an exact integer.
   hash: (value) => routeHash([value]) * 0x10000 + (routeHash([[value]]) & 0xffff),
   sign: signature,
   verify: (signer, value, given) => equalValues(given, signature(signer, value)),
@@ -34,7 +37,10 @@ const kernels: Readonly<Record<BuiltinName, Kernel>> = {
   ordinal: (member) => member,
 };
 
-/** Injective, so that nobody but the signer can have made it, as long as programs don't build it by hand. */
+/**
+ * A symbolic signature. It is injective, so it cannot be forged unless a program builds the string
+ * by hand.
+ */
 function signature(signer: Value, value: Value): string {
   return `signed(${keyOfValue(signer)},${keyOfValue(value)})`;
 }

@@ -1,20 +1,19 @@
-/** A role of a program compiled to the code that its processes run. */
+/** Compiles one role of a checked program to the `NodeCode` that its processes run (ADR 6). */
 import { defined, invariant } from '../base/assert.ts';
-import { evaluateInteger, parameterValues } from '../ir/constant.ts';
+import { constantIn } from '../ir/constant.ts';
 import type { Expression } from '../ir/expression.ts';
 import type { Program, Role } from '../ir/program.ts';
+import { compileExpression, type ExpressionScope, type Frame } from './closures/expression.ts';
+import { type VariableTable, variableTable } from './closures/join.ts';
 import { compileKernel } from './codegen/compile-kernel.ts';
 import { isPersist } from './codegen/plan/role-plan.ts';
-import { compileExpression, type ExpressionScope } from './expression.ts';
 import { EMPTY, FactSet, type Merging } from './fact-set.ts';
 import { type ExternalFunctions, functionTable, scopeOf } from './functions.ts';
-import { type VariableTable, variableTable } from './join.ts';
 import { type Merge, mergingOf } from './lattice.ts';
 import { type Layout, layoutOf } from './layout.ts';
 import {
   defaultExecLimits,
   type ExecLimits,
-  type Frame,
   type InitialCode,
   type NodeCode,
 } from './node-code.ts';
@@ -22,9 +21,9 @@ import type { Fact, Value } from './value.ts';
 
 export interface CompileOptions {
   readonly functions: ExternalFunctions;
-  /** Logical members of a role, by name. */
+  /** Returns the number of logical members of the named role. */
   readonly members: (role: string) => number;
-  /** Count what each clause derives; slower. */
+  /** Whether to count the facts that each clause derives. This makes the code slower. */
   readonly measure: boolean;
   readonly limits: ExecLimits;
 }
@@ -35,13 +34,7 @@ export const defaultCompileOptions: Omit<CompileOptions, 'members'> = {
   limits: defaultExecLimits,
 };
 
-/** The value of an expression that the checker requires to be constant, such as the size of a role. */
-export function constantIn(program: Program, expression: Expression): number {
-  const value = evaluateInteger(expression, parameterValues(program));
-  invariant(value.kind === 'ok', 'the checker allows constant integers only here');
-  return value.value;
-}
-
+/** Compiles a role. The program must have passed the checker. */
 export function compileRole(program: Program, role: Role, options: CompileOptions): NodeCode {
   const call = functionTable(program, options.functions);
   const scope = (table: VariableTable): ExpressionScope => scopeOf(program, table.at, call);
@@ -66,13 +59,13 @@ export function compileRole(program: Program, role: Role, options: CompileOption
     merging,
     channels: layout.channels,
     timers: layout.timers,
-    rigid: rigidFacts(layout, options, scope),
+    staticFacts: staticFacts(layout, options, scope),
     durable: durables(role, layout),
     sites: layout.sites,
     initial: initialFacts(role, layout, scope),
     heldCount: sends.filter(({ strategy }) => strategy !== 'event').length,
     sends: sends.map(({ clause }) => clause.id),
-    restless: sends.find(({ strategy }) => strategy === 'event')?.clause.id ?? null,
+    eventSendClause: sends.find(({ strategy }) => strategy === 'event')?.clause.id ?? null,
     carried: plan.carried,
     clauseIds: role.clauses.map((clause) => clause.id),
     isEventClause: plan.clauses.map(({ strategy }) => strategy === 'event'),
@@ -114,7 +107,7 @@ function mergings(
 ): readonly (Merging | null)[] {
   const declared = (name: string): Merge => {
     const lattice = program.lattices.find((each) => each.name === name);
-    const { parameters, merge } = defined(lattice, `\`${name}\` is declared, says the checker`);
+    const { parameters, merge } = defined(lattice, `the checker resolves the lattice \`${name}\``);
     const table = variableTable();
     for (const parameter of parameters) table.at(parameter);
     const evaluate = compileExpression(merge, scope(table));
@@ -148,20 +141,23 @@ function initialFacts(
   scope: (table: VariableTable) => ExpressionScope,
 ): readonly InitialCode[] {
   return role.initial.map((initial) => {
-    const slot = defined(layout.slotOf.get(initial.relation), 'declared, says the checker');
+    const slot = defined(
+      layout.slotOf.get(initial.relation),
+      'the checker resolves every relation name',
+    );
     const fact = (me: number): Fact => initial.args.map((arg) => evaluateAlone(arg, me, scope));
     return { slot, durable: layout.stable.has(slot), fact };
   });
 }
 
-/** Statics and lists of members, made once for each member. */
-function rigidFacts(
+/** Returns a function from a member to its static tables and member lists, memoized per member. */
+function staticFacts(
   layout: Layout,
   options: CompileOptions,
   scope: (table: VariableTable) => ExpressionScope,
-): NodeCode['rigid'] {
-  const byMember = new Map<number, ReturnType<NodeCode['rigid']>>();
-  const make = (me: number): ReturnType<NodeCode['rigid']> => [
+): NodeCode['staticFacts'] {
+  const byMember = new Map<number, ReturnType<NodeCode['staticFacts']>>();
+  const make = (me: number): ReturnType<NodeCode['staticFacts']> => [
     ...layout.statics.map(({ slot, table }) => ({
       slot,
       facts: FactSet.of(table.facts.map((row) => row.map((e) => evaluateAlone(e, me, scope)))),

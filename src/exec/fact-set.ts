@@ -1,43 +1,43 @@
 /**
- * The facts of one relation: an immutable-looking set with hash indexes and a canonical text, all lazy.
+ * A set of facts with cheap copies, lazy hash indexes and a lazy canonical text.
  *
- * Sets that grow share one append-only store, each a view of its first `size` facts, as slices of one array do: adding
- * to the newest costs what is added, and what was added since an older one is known. Adding to an older view and replacing
- * copy. Relations with lattice columns keep one fact for each value of the other columns and merge
- * into it.
+ * Copies share one append-only store, and each is a view of its first `size` facts. Adding to the
+ * newest view appends in place, and the difference from an older view is a slice. Adding to an
+ * older view or replacing a shared fact copies the store. A relation with lattice columns keeps one
+ * fact per value of its other columns and merges into it.
  */
 import { compareStrings } from '../base/order.ts';
 import { equalValues, type Fact, keyOfFact, keyOfValue, type Value } from './value.ts';
 
-/** How facts that agree on all columns but the lattice ones become one. */
+/** How to merge facts that agree on all non-lattice columns. */
 export interface Merging {
   readonly keyOf: (fact: Fact) => string;
   readonly merge: (a: Fact, b: Fact) => Fact;
 }
 
-/** Below this many facts a scan beats building and probing an index. */
+/** Below this many facts, a scan is faster than building and probing an index. */
 const indexedFrom = 9;
 
 interface Index {
   readonly columns: readonly number[];
-  /** Places in the store, ascending. */
+  /** By key: ascending positions in the store. */
   readonly buckets: Map<string, number[]>;
-  /** Facts of the store that are filed. */
-  filed: number;
+  /** The number of facts of the store that have been indexed. */
+  indexed: number;
 }
 
 interface Store {
   readonly facts: Fact[];
-  /** By place: the key of the columns that aren't lattices. */
+  /** By position: the key of the non-lattice columns. */
   readonly keys: string[];
-  readonly places: Map<string, number>;
+  readonly positions: Map<string, number>;
   indexes: Index[];
 }
 
 export class FactSet {
   #store: Store;
   #size: number;
-  /** No other view looks at the store, so that it may be changed in place. */
+  /** Whether no other view shares the store, so that it may be changed in place. */
   #isOwner: boolean;
   readonly #merging: Merging | null;
   #text: string | null = null;
@@ -63,88 +63,93 @@ export class FactSet {
     return this.#size;
   }
 
-  /** A set with the same facts that can be filled further. */
+  /** Returns an independent set with the same facts, in constant time. */
   copy(): FactSet {
     if (this.#size === 0) return FactSet.make(this.#merging);
     this.#isOwner = false;
     return new FactSet(this.#store, this.#size, this.#merging);
   }
 
-  /** Adds or merges; the fact that now stands for it, or null when nothing changed. */
+  /** Adds or merges a fact. Returns the stored fact, or null if the set did not change. */
   add(fact: Fact): Fact | null {
     if (this.#merging !== null) return this.#mergeIn(fact, this.#merging);
     const key = keyOfFact(fact);
-    if (this.#placeOf(key) !== -1) return null;
+    if (this.#positionOf(key) !== -1) return null;
     this.#append(key, fact);
     return fact;
   }
 
-  /** A copy without some facts; for sets without lattice columns. */
+  /** Returns a copy without these facts. The set must have no lattice columns. */
   without(facts: readonly Fact[]): FactSet {
     const gone = FactSet.of(facts);
     const kept = FactSet.make(this.#merging);
-    for (let place = 0; place < this.#size; place++) {
-      const key = this.#store.keys[place] as string;
-      if (gone.#placeOf(key) === -1) kept.#append(key, this.#store.facts[place] as Fact);
+    for (let position = 0; position < this.#size; position++) {
+      const key = this.#store.keys[position] as string;
+      if (gone.#positionOf(key) === -1) kept.#append(key, this.#store.facts[position] as Fact);
     }
     return kept;
   }
 
-  /** Exactly this fact is there. */
+  /** Whether the set contains exactly this fact, including its lattice values. */
   has(fact: Fact): boolean {
     if (this.#size === 0) return false;
-    if (this.#merging === null) return this.#placeOf(keyOfFact(fact)) !== -1;
-    const place = this.#placeOf(this.#merging.keyOf(fact));
-    return place !== -1 && sameFact(this.#store.facts[place] as Fact, fact);
+    if (this.#merging === null) return this.#positionOf(keyOfFact(fact)) !== -1;
+    const position = this.#positionOf(this.#merging.keyOf(fact));
+    return position !== -1 && sameFact(this.#store.facts[position] as Fact, fact);
   }
 
-  /** In insertion order. */
+  /** Returns the facts in insertion order. */
   values(): readonly Fact[] {
     const { facts } = this.#store;
     return this.#size === facts.length ? facts : facts.slice(0, this.#size);
   }
 
   /**
-   * Facts that may have `values` in `columns` (ascending): all facts of a small set, else exactly those of
-   * the index, so callers check the columns themselves when `size` is small.
+   * Returns a superset of the facts with `values` in the ascending `columns`. A small set returns
+   * all of its facts, so callers must check the columns.
    */
   probe(columns: readonly number[], values: readonly Value[]): readonly Fact[] {
     if (this.#size < indexedFrom) return this.values();
     const bucket = this.#indexOn(columns).buckets.get(keyOfFact(values));
     const found: Fact[] = [];
-    for (const place of bucket ?? []) {
-      if (place >= this.#size) break;
-      found.push(this.#store.facts[place] as Fact);
+    for (const position of bucket ?? []) {
+      if (position >= this.#size) break;
+      found.push(this.#store.facts[position] as Fact);
     }
     return found;
   }
 
-  /** What was added to `older` to make this set; null when that isn't known, or more than additions happened. */
+  /**
+   * Returns the facts appended since `older`, or null unless this set is a later view of the same
+   * store.
+   */
   addedSince(older: FactSet): readonly Fact[] | null {
     if (this === older) return [];
     if (this.#store !== older.#store || older.#size > this.#size) return null;
     return older.#size === this.#size ? [] : this.#store.facts.slice(older.#size, this.#size);
   }
 
-  /** The facts that `older` doesn't have. */
+  /** Returns the facts that are not in `older`. */
   missingIn(older: FactSet): readonly Fact[] {
     const added = this.addedSince(older);
     if (added !== null) return added;
-    return this.values().filter((fact, place) => {
-      const there = older.#placeOf(this.#store.keys[place] as string);
-      if (there === -1) return true;
-      return this.#merging !== null && !sameFact(older.#store.facts[there] as Fact, fact);
+    return this.values().filter((fact, position) => {
+      const existing = older.#positionOf(this.#store.keys[position] as string);
+      if (existing === -1) return true;
+      return this.#merging !== null && !sameFact(older.#store.facts[existing] as Fact, fact);
     });
   }
 
-  /** Same facts. */
   equals(other: FactSet): boolean {
     if (this === other) return true;
     if (this.#size !== other.#size) return false;
     return this.#store === other.#store || this.missingIn(other).length === 0;
   }
 
-  /** Text that two sets of one relation share exactly when they are equal. */
+  /**
+   * Returns a canonical text: two sets of one relation have the same text exactly if they are
+   * equal.
+   */
   text(): string {
     this.#text ??= this.#makeText();
     return this.#text;
@@ -154,13 +159,13 @@ export class FactSet {
     if (this.#size === 0) return '';
     const { keys } = this.#store;
     const texts = this.#merging === null ? keys.slice(0, this.#size) : this.values().map(keyOfFact);
-    // The one fact without columns has the empty key, and must not look like no fact.
+    // The nullary fact has the empty key, and must differ from the empty set.
     return texts.sort(compareStrings).join(';') || '()';
   }
 
-  #placeOf(key: string): number {
-    const place = this.#store.places.get(key);
-    return place === undefined || place >= this.#size ? -1 : place;
+  #positionOf(key: string): number {
+    const position = this.#store.positions.get(key);
+    return position === undefined || position >= this.#size ? -1 : position;
   }
 
   #append(key: string, fact: Fact): void {
@@ -172,27 +177,27 @@ export class FactSet {
 
   #mergeIn(fact: Fact, merging: Merging): Fact | null {
     const key = merging.keyOf(fact);
-    const place = this.#placeOf(key);
-    if (place === -1) {
+    const position = this.#positionOf(key);
+    if (position === -1) {
       this.#append(key, fact);
       return fact;
     }
-    const there = this.#store.facts[place] as Fact;
-    const merged = merging.merge(there, fact);
-    if (sameFact(there, merged)) return null;
+    const existing = this.#store.facts[position] as Fact;
+    const merged = merging.merge(existing, fact);
+    if (sameFact(existing, merged)) return null;
     if (!this.#isOwner) this.#fork();
-    this.#store.facts[place] = merged;
+    this.#store.facts[position] = merged;
     this.#store.indexes = [];
     this.#text = null;
     return merged;
   }
 
-  /** A store of its own, with the facts of this view. */
+  /** Copies this view's facts into a private store. */
   #fork(): void {
     const { facts, keys } = this.#store;
     const fork = emptyStore();
-    for (let place = 0; place < this.#size; place++) {
-      put(fork, keys[place] as string, facts[place] as Fact);
+    for (let position = 0; position < this.#size; position++) {
+      put(fork, keys[position] as string, facts[position] as Fact);
     }
     this.#store = fork;
     this.#isOwner = true;
@@ -202,28 +207,28 @@ export class FactSet {
     const { facts, indexes } = this.#store;
     let index = indexes.find((each) => sameColumns(each.columns, columns));
     if (index === undefined) {
-      index = { columns, buckets: new Map(), filed: 0 };
+      index = { columns, buckets: new Map(), indexed: 0 };
       indexes.push(index);
     }
-    for (; index.filed < facts.length; index.filed++) {
-      const key = keyOfColumns(facts[index.filed] as Fact, columns);
+    for (; index.indexed < facts.length; index.indexed++) {
+      const key = keyOfColumns(facts[index.indexed] as Fact, columns);
       const bucket = index.buckets.get(key);
-      if (bucket === undefined) index.buckets.set(key, [index.filed]);
-      else bucket.push(index.filed);
+      if (bucket === undefined) index.buckets.set(key, [index.indexed]);
+      else bucket.push(index.indexed);
     }
     return index;
   }
 }
 
-/** Never filled: `copy` of an empty set has a store of its own. */
+/** The shared empty set. Never add to it; its `copy` has a store of its own. */
 export const EMPTY: FactSet = FactSet.make();
 
 function emptyStore(): Store {
-  return { facts: [], keys: [], places: new Map(), indexes: [] };
+  return { facts: [], keys: [], positions: new Map(), indexes: [] };
 }
 
 function put(store: Store, key: string, fact: Fact): void {
-  store.places.set(key, store.facts.length);
+  store.positions.set(key, store.facts.length);
   store.facts.push(fact);
   store.keys.push(key);
 }

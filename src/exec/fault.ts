@@ -1,33 +1,33 @@
 /**
- * What can go wrong while a checked program runs: a function that fails, a tick or a settling that goes on
- * for ever, an address that doesn't exist. It is an outcome of the run, never a thrown error.
+ * Run-time faults of a checked program, such as a failing function, divergence or a bad address. A
+ * fault is returned as the outcome of a run and is never thrown to the caller.
  */
 
 export type FaultKind =
-  /** One tick derived more facts than allowed: recursion that makes new values. */
+  /** One tick exceeded a limit of `ExecLimits`, as recursion that creates new values does. */
   | 'tick-diverges'
-  /** Too many ticks without input still changed or sent something. */
+  /** The process still changed or sent something after too many ticks without input. */
   | 'never-settles'
-  /** A message to a member that doesn't exist, or a channel that doesn't say which part. */
+  /** A message is addressed to a missing member, or its channel does not select a partition. */
   | 'no-such-address'
-  /** Division by zero, a component of something that is no tuple, and the like. */
+  /** An expression failed, for example by division by zero. */
   | 'expression'
-  /** A function bound by the user threw, returned something that is no value, or isn't bound at all. */
+  /** An external function threw, returned an invalid value, or is not bound. */
   | 'function';
 
 export interface RuntimeFault {
   readonly kind: FaultKind;
-  /** One sentence in the program's names, without a full stop. */
+  /** One sentence that uses the program's names, without a full stop. */
   readonly message: string;
-  /** The clause that was being evaluated, if any. */
+  /** The id of the clause that was being evaluated, or null. */
   readonly clause: string | null;
-  /** `role:member` or `role:member/part`; null until the world says where. */
+  /** `role:member` or `role:member/partition`. Null until the simulator or runtime fills it in. */
   readonly node: string | null;
 }
 
 /**
- * Leaves the evaluation of a tick. Thrown and caught inside `exec` only: closures deep in a join have no
- * other way out that costs nothing when all is well.
+ * Aborts the evaluation of a tick; `Machine` turns it into a `RuntimeFault`. An exception is the
+ * only exit from deep inside a join that costs nothing in the normal case.
  */
 export class EvaluationAbort extends Error {
   override readonly name: string = 'EvaluationAbort';
@@ -39,6 +39,7 @@ export class EvaluationAbort extends Error {
   }
 }
 
+/** Formats a fault as `message (node, clause)`. */
 export function describeFault(fault: RuntimeFault): string {
   const where = [fault.node, fault.clause].filter((part) => part !== null).join(', ');
   return where === '' ? fault.message : `${fault.message} (${where})`;

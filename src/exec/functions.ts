@@ -1,18 +1,28 @@
-/** What a call in an expression runs: a built-in, a function with a body, or one that the user bound. */
+/**
+ * Resolves the calls in expressions to built-in, declared or external functions, and validates the
+ * values that external functions return.
+ */
 import { defined, invariant } from '../base/assert.ts';
 import type { FunctionDeclaration, Program } from '../ir/program.ts';
-import { printType } from '../ir/type.ts';
-import { builtinKernel } from './builtin-functions.ts';
-import { type Apply, compileExpression, type ExpressionScope } from './expression.ts';
+import { type Lattice, latticeType, printType, type Type } from '../ir/type.ts';
+import { elementOf } from '../ir/typing.ts';
+import { builtinImplementation } from './builtin-functions.ts';
+import { type Apply, compileExpression, type ExpressionScope } from './closures/expression.ts';
+import { variableTable } from './closures/join.ts';
 import { EMPTY } from './fact-set.ts';
 import { EvaluationAbort } from './fault.ts';
-import { variableTable } from './join.ts';
 import { isTuple, makeMap, makeSet, printValue, type Value } from './value.ts';
-import { isOfType } from './value-type.ts';
 
-/** Functions of `--functions FILE.mjs`, by name. What they return is checked at every call. */
+/**
+ * The functions of `--functions FILE.mjs`, by name. Every result is checked against the declared
+ * type.
+ */
 export type ExternalFunctions = Readonly<Record<string, (...args: Value[]) => unknown>>;
 
+/**
+ * Returns a memoized lookup from a function's name to its implementation. Calling an external
+ * function that is unbound, throws or returns a wrong type throws `EvaluationAbort`.
+ */
 export function functionTable(
   program: Program,
   external: ExternalFunctions,
@@ -21,13 +31,13 @@ export function functionTable(
   const resolve = (name: string): Apply => {
     const declaration = program.functions.find((each) => each.name === name);
     if (declaration === undefined) {
-      return defined(builtinKernel(name), `\`${name}\` is a function, says the checker`);
+      return defined(builtinImplementation(name), `the checker resolves the function \`${name}\``);
     }
     const { body } = declaration;
-    if (body === null) return bound(declaration, external[name], program);
+    if (body === null) return externalFunction(declaration, external[name], program);
     const table = variableTable();
     for (const parameter of declaration.parameters) table.at(parameter.name);
-    // The body is compiled at the first call, so that functions may stand in any order.
+    // Compile at the first call, so that functions may be declared in any order.
     let evaluate: ReturnType<typeof compileExpression> | null = null;
     return (args) => {
       evaluate ??= compileExpression(body, scopeOf(program, table.at, lookUp));
@@ -44,13 +54,14 @@ export function functionTable(
   const lookUp = (name: string): Apply => {
     const found = compiled.get(name);
     if (found !== undefined) return found;
-    const made = resolve(name);
-    compiled.set(name, made);
-    return made;
+    const resolved = resolve(name);
+    compiled.set(name, resolved);
+    return resolved;
   };
   return lookUp;
 }
 
+/** Builds the scope for compiling an expression of the program. */
 export function scopeOf(
   program: Program,
   variable: (name: string) => number,
@@ -62,12 +73,12 @@ export function scopeOf(
     parameter: (name) =>
       defined(
         program.parameters.find((each) => each.name === name),
-        `\`${name}\` is a parameter, says the checker`,
+        `the checker resolves the parameter \`${name}\``,
       ).value,
   };
 }
 
-function bound(
+function externalFunction(
   { name, result: type }: FunctionDeclaration,
   implementation: ExternalFunctions[string] | undefined,
   program: Program,
@@ -85,7 +96,8 @@ function bound(
     }
     const value = asValue(result);
     if (value !== null && isOfType(value, type, program)) return value;
-    const returned = value === null ? 'what is no value of the language' : printValue(value);
+    const returned =
+      value === null ? 'something that is not a value of the language' : printValue(value);
     throw new EvaluationAbort(
       'function',
       `\`${name}\` returned ${returned}, and its type is ${printType(type)}`,
@@ -93,7 +105,10 @@ function bound(
   };
 }
 
-/** Plain JavaScript data as a value; null when it is none. Sets and maps of JavaScript are taken too. */
+/**
+ * Converts JavaScript data, including `Set` and `Map`, to a value. Returns null if that is
+ * impossible.
+ */
 export function asValue(data: unknown): Value | null {
   if (typeof data === 'boolean' || typeof data === 'string') return data;
   if (typeof data === 'number') return Number.isSafeInteger(data) ? data + 0 : null;
@@ -127,4 +142,65 @@ function allValues(data: readonly unknown[]): readonly Value[] | null {
 
 function ignore(): void {
   invariant(false, 'the frame of a function emits nothing');
+}
+
+/**
+ * Whether a value has the type. An opaque `type T` accepts every value. Ids are not checked against
+ * the size of their role; the wire codec does that.
+ */
+function isOfType(value: Value, type: Type, program: Program): boolean {
+  const each = (items: readonly Value[], of: Type): boolean =>
+    items.every((item) => isOfType(item, of, program));
+  switch (type.kind) {
+    case 'int':
+      return typeof value === 'number';
+    case 'id':
+      return typeof value === 'number' && value >= 0;
+    case 'bool':
+      return typeof value === 'boolean';
+    case 'string':
+      return typeof value === 'string';
+    case 'opaque':
+      return true;
+    case 'list':
+      return typeof value === 'object' && isTuple(value) && each(value, type.item);
+    case 'tuple':
+      return (
+        typeof value === 'object' &&
+        isTuple(value) &&
+        value.length === type.items.length &&
+        type.items.every((item, at) => isOfType(value[at] as Value, item, program))
+      );
+    case 'lattice':
+      return isOfLattice(value, type.lattice, program, each);
+  }
+}
+
+function isOfLattice(
+  value: Value,
+  lattice: Lattice,
+  program: Program,
+  each: (items: readonly Value[], of: Type) => boolean,
+): boolean {
+  switch (lattice.kind) {
+    case 'or':
+      return typeof value === 'boolean';
+    case 'set':
+      return (
+        typeof value === 'object' &&
+        !isTuple(value) &&
+        value.kind === 'set' &&
+        each(value.items, lattice.of)
+      );
+    case 'map': {
+      if (typeof value !== 'object' || isTuple(value)) return false;
+      // The empty map is the empty set.
+      if (value.kind === 'set') return value.items.length === 0;
+      const keys = value.entries.map(([key]) => key);
+      const values = value.entries.map(([, held]) => held);
+      return each(keys, lattice.key) && each(values, latticeType(lattice.value));
+    }
+    default:
+      return isOfType(value, elementOf(lattice, program), program);
+  }
 }

@@ -1,6 +1,8 @@
 /**
- * Bodies with their names resolved, and the order in which they are evaluated: filters as soon as they can
- * run, then the smallest or most constrained join next. Facts of events come first; there are few of them.
+ * Goals, which are body literals with relations resolved to slots, and their join order.
+ *
+ * The order is greedy: filters run as soon as their variables are bound, followed by the smallest
+ * or most constrained relation. Events count as small.
  */
 import { defined, invariant } from '../base/assert.ts';
 import type { Literal } from '../ir/clause.ts';
@@ -9,7 +11,7 @@ import { isTotal, neverTotal } from './total.ts';
 
 export type Goal =
   | { readonly kind: 'match'; readonly slot: number; readonly args: readonly Expression[] }
-  /** No fact of the slot meets the arguments and passes all tests. */
+  /** A negation: no fact of the slot matches the arguments and passes all tests. */
   | {
       readonly kind: 'absent';
       readonly slot: number;
@@ -19,16 +21,19 @@ export type Goal =
   | { readonly kind: 'test'; readonly expression: Expression }
   | { readonly kind: 'bind'; readonly variable: string; readonly value: Expression };
 
+export type MatchGoal = Extract<Goal, { readonly kind: 'match' }>;
+export type AbsentGoal = Extract<Goal, { readonly kind: 'absent' }>;
+
 export interface OrderOptions {
-  /** Variables that have values before the first goal. */
+  /** The variables that are bound before the first goal. */
   readonly bound: Iterable<string>;
-  /** The goal that must come first: the one that reads new facts. */
+  /** The index of the goal that reads the delta and so must come first, or null. */
   readonly first: number | null;
-  /** Slots that are expected to hold few facts. */
+  /** Whether a slot is expected to hold few facts. */
   readonly isSmall: (slot: number) => boolean;
 }
 
-/** The goal of a literal; names are resolved to slots. */
+/** Converts a literal to a goal. */
 export function goalOf(
   literal: Literal,
   slotOf: (literal: Exclude<Literal, { kind: 'condition' | 'bind' }>) => number,
@@ -48,46 +53,50 @@ export function goalOf(
 }
 
 /**
- * The same goals, so that some order can evaluate them. `cell(x / 2, x)` may be all that gives `x` a value: then its first column is
- * read, and compared afterwards. Goals keep their places; comparisons come last.
+ * Rewrites the goals so that some join order exists. If only `cell(x / 2, x)` binds `x`, its first
+ * column is read into a fresh variable and compared afterwards. Goals keep their indexes, and the
+ * new tests are appended.
  */
 export function evaluable(goals: readonly Goal[]): readonly Goal[] {
   const bound = new Set<string>();
   const shared = sharedVariables(goals, bound);
-  const made = [...goals];
+  const rewritten = [...goals];
   const tests: Goal[] = [];
   const waiting = new Set(goals.keys());
   const options = { bound: [], first: null, isSmall: () => false };
-  const goalAt = (index: number): Goal => defined(made[index], 'a goal');
+  const goalAt = (index: number): Goal => defined(rewritten[index], 'a goal');
   while (waiting.size > 0) {
     const next = [...waiting].find((at) => scoreOf(goalAt(at), bound, shared, options) > 0);
     const stuck = next ?? [...waiting].find((at) => goalAt(at).kind === 'match');
     if (stuck === undefined) break;
     const goal = goalAt(stuck);
     if (next === undefined && goal.kind === 'match') {
-      const args = goal.args.map((arg) => readFirst(arg, bound, tests));
-      made[stuck] = { ...goal, args };
+      const args = goal.args.map((arg) => deferArgument(arg, bound, tests));
+      rewritten[stuck] = { ...goal, args };
     }
     waiting.delete(stuck);
     for (const name of bindsOf(goalAt(stuck))) bound.add(name);
   }
-  return [...made, ...tests];
+  return [...rewritten, ...tests];
 }
 
-/** What can't be computed yet is a variable, and what that must be is asked for. */
-function readFirst(arg: Expression, bound: ReadonlySet<string>, tests: Goal[]): Expression {
+/**
+ * Replaces an argument that cannot be evaluated yet by a fresh variable, and appends the equality
+ * to `tests`.
+ */
+function deferArgument(arg: Expression, bound: ReadonlySet<string>, tests: Goal[]): Expression {
   if (canMatch(arg, bound)) return arg;
   if (arg.kind === 'tuple') {
-    return { ...arg, items: arg.items.map((item) => readFirst(item, bound, tests)) };
+    return { ...arg, items: arg.items.map((item) => deferArgument(item, bound, tests)) };
   }
-  // No program has a name like this one.
+  // No identifier of a program contains a space.
   const column: Expression = { kind: 'variable', name: `column ${tests.length}` };
   const expression: Expression = { kind: 'binary', operator: '==', left: column, right: arg };
   tests.push({ kind: 'test', expression });
   return column;
 }
 
-/** The indexes of the goals in the order of evaluation. */
+/** Returns the indexes of the goals in join order. */
 export function orderGoals(goals: readonly Goal[], options: OrderOptions): readonly number[] {
   const bound = new Set(options.bound);
   const shared = sharedVariables(goals, bound);
@@ -109,13 +118,13 @@ export function orderGoals(goals: readonly Goal[], options: OrderOptions): reado
         bestScore = score;
       }
     }
-    invariant(best !== null, 'the body is range-restricted, says the checker');
+    invariant(best !== null, 'the checker requires a range-restricted body');
     take(best);
   }
   return order;
 }
 
-/** Zero: it can't run yet. */
+/** Returns the goal's priority. The highest runs next, and 0 means that it cannot run yet. */
 function scoreOf(
   goal: Goal,
   bound: ReadonlySet<string>,
@@ -129,7 +138,8 @@ function scoreOf(
     case 'bind':
       return hasAll(variablesOf(goal.value), bound) ? 900 : 0;
     case 'absent': {
-      // A variable of this goal alone is existential: `!r(x)` with `x` nowhere else means "no fact".
+      // A variable that occurs only in this goal is existential: `!r(x)` then means that `r` is
+      // empty.
       const names = [...goal.args, ...goal.tests].flatMap(variablesOf);
       const needed = names.filter((name) => shared.has(name));
       return hasAll(needed, bound) ? 800 : 0;
@@ -143,18 +153,36 @@ function scoreOf(
   }
 }
 
-/** Variables that some goal can bind, or that have values already. */
+/** Returns the variables that are bound already or that some goal can bind. */
 function sharedVariables(goals: readonly Goal[], bound: Iterable<string>): ReadonlySet<string> {
-  const names = new Set(bound);
-  for (const goal of goals) {
-    if (goal.kind === 'match')
-      for (const arg of goal.args) for (const v of variablesOf(arg)) names.add(v);
-    if (goal.kind === 'bind') names.add(goal.variable);
-  }
-  return names;
+  return new Set([...bound, ...boundBy(goals)]);
 }
 
-/** What has a value once the goal has run. */
+/** Returns the variables that the positive goals and assignments bind. */
+export function boundBy(goals: readonly Goal[]): ReadonlySet<string> {
+  return new Set(
+    goals.flatMap((goal) => {
+      if (goal.kind === 'match') return goal.args.flatMap(variablesOf);
+      return goal.kind === 'bind' ? [goal.variable] : [];
+    }),
+  );
+}
+
+/** Returns the variables of a goal. */
+export function namesIn(goal: Goal): readonly string[] {
+  switch (goal.kind) {
+    case 'match':
+      return goal.args.flatMap(variablesOf);
+    case 'absent':
+      return [...goal.args, ...goal.tests].flatMap(variablesOf);
+    case 'test':
+      return variablesOf(goal.expression);
+    case 'bind':
+      return [goal.variable, ...variablesOf(goal.value)];
+  }
+}
+
+/** Returns the variables that are bound after the goal has run. */
 function bindsOf(goal: Goal): readonly string[] {
   if (goal.kind === 'match') return goal.args.flatMap(variablesOf);
   if (goal.kind === 'test') return variablesOf(goal.expression);
@@ -162,8 +190,9 @@ function bindsOf(goal: Goal): readonly string[] {
 }
 
 /**
- * `x == e` gives `x` its value where it has none yet, so that what reads `x` is probed and not searched. Only where `e` can't fail:
- * a test that comes early may see values that no fact would have let it see.
+ * Turns a test `x == e` with unbound `x` into an assignment, so that later goals can probe by `x`.
+ * Returns null otherwise. `e` must be total, because an early test may see values that the joins
+ * would have filtered out.
  */
 export function bindingOf(
   goal: Goal,
@@ -185,14 +214,14 @@ export function bindingOf(
   return null;
 }
 
-/** The argument has a value before the fact is looked at, so it can be probed. */
+/** Whether the argument can be evaluated before a fact is read, and so can be used in a probe. */
 export function isKnown(arg: Expression, bound: ReadonlySet<string>): boolean {
   if (arg.kind === 'wildcard') return false;
   if (arg.kind === 'variable') return bound.has(arg.name);
   return subexpressions(arg).every((sub) => isKnown(sub, bound));
 }
 
-/** A variable, `_`, a tuple of such, or an expression whose variables have values. */
+/** Whether the argument is a variable, `_`, a bound expression, or a tuple of these. */
 export function canMatch(arg: Expression, bound: ReadonlySet<string>): boolean {
   if (arg.kind === 'variable' || arg.kind === 'wildcard') return true;
   if (arg.kind === 'tuple') return arg.items.every((item) => canMatch(item, bound));

@@ -1,4 +1,6 @@
-/** Heads of clauses: the raw row that a body yields, and the facts that rows become. */
+/**
+ * Plans clause heads: the raw row that each solution of the body yields, and how rows become facts.
+ */
 import { defined } from '../base/assert.ts';
 import type { Atom, Head } from '../ir/clause.ts';
 import type { Expression } from '../ir/expression.ts';
@@ -7,16 +9,19 @@ import type { FactSet } from './fact-set.ts';
 import { type Fact, keyOfFact, type Value } from './value.ts';
 
 export interface HeadPlan {
-  /** What the body evaluates for each solution: the destination first, if any. */
+  /**
+   * The expressions evaluated for each solution, starting with the destination of a send clause.
+   */
   readonly row: readonly Expression[];
   readonly parts: readonly HeadPart[];
   readonly shape: 'plain' | 'aggregate' | 'index';
   readonly fallbacks: readonly FallbackPlan[];
 }
 
+/** The `default .. over ..` of one aggregate. `part` is that aggregate's index in `parts`. */
 export interface FallbackPlan {
   readonly over: Atom;
-  /** For each fact of `over`: the plain part of the row, then the default. */
+  /** The expressions evaluated for each fact of `over`: the plain arguments, then the default. */
   readonly row: readonly Expression[];
   readonly part: number;
 }
@@ -54,7 +59,10 @@ export function planHead(head: Head): HeadPlan {
   return { row, parts, shape: shapeOf(head), fallbacks };
 }
 
-/** Head facts of aggregates from the distinct raw rows; `fallbackRows` by fallback of the plan. */
+/**
+ * Computes the head facts of an aggregate. `fallbackRows` has the rows of each fallback of the
+ * plan.
+ */
 export function headFacts(
   plan: HeadPlan,
   rows: FactSet,
@@ -64,7 +72,7 @@ export function headFacts(
   return aggregateRows(plan.parts, rows.values(), groupsOf(plan, fallbackRows));
 }
 
-/** Groups that the `over` of every fallback names, with their defaults. */
+/** Returns the groups that occur in the `over` of every fallback, with their defaults. */
 function groupsOf(plan: HeadPlan, fallbackRows: readonly FactSet[]): readonly DefaultGroup[] {
   const width = plan.parts.filter((part) => part.kind === 'plain').length;
   const groups = new Map<string, { plain: Fact; values: (Value | null)[]; seen: number }>();

@@ -1,4 +1,4 @@
-/** Merges of lattice-typed columns: associative, commutative, idempotent. */
+/** The merge functions of lattice columns. Each is associative, commutative and idempotent. */
 import { assertNever, defined } from '../base/assert.ts';
 import type { Column, Lattice } from '../ir/type.ts';
 import type { Merging } from './fact-set.ts';
@@ -16,8 +16,10 @@ import {
 
 export type Merge = (a: Value, b: Value) => Value;
 
-/** The least upper bound of two elements; `declared` gives the merges that the program declares. */
-export function mergeOf(lattice: Lattice, declared: (name: string) => Merge): Merge {
+/**
+ * Returns the least upper bound function of a lattice. `declared` resolves user-defined lattices.
+ */
+function mergeOf(lattice: Lattice, declared: (name: string) => Merge): Merge {
   switch (lattice.kind) {
     case 'max':
       return (a, b) => (compareValues(a, b) >= 0 ? a : b);
@@ -38,7 +40,7 @@ export function mergeOf(lattice: Lattice, declared: (name: string) => Merge): Me
   }
 }
 
-/** How the facts of a relation with these columns merge; null without a lattice column. */
+/** Returns how the facts of a relation merge, or null if it has no lattice column. */
 export function mergingOf(
   columns: readonly Column[],
   declared: (name: string) => Merge,
@@ -60,13 +62,16 @@ function mergeFacts(a: Fact, b: Fact, merges: readonly (Merge | null)[]): Fact {
   });
 }
 
-/** The elements of a set. */
+/** Returns the elements of a set. Throws `EvaluationAbort` for any other value. */
 export function itemsOf(value: Value): readonly Value[] {
   if (typeof value === 'object' && !isTuple(value) && value.kind === 'set') return value.items;
   throw new EvaluationAbort('expression', 'a set was expected');
 }
 
-/** The entries of a map; the empty map is the empty set. */
+/**
+ * Returns the entries of a map, where the empty set is the empty map. Throws `EvaluationAbort`
+ * otherwise.
+ */
 export function entriesOf(value: Value): MapValue['entries'] {
   if (typeof value === 'object' && !isTuple(value)) {
     if (value.kind === 'map') return value.entries;
@@ -80,8 +85,8 @@ function mergeMaps(merge: Merge): Merge {
     const entries = new Map<string, readonly [Value, Value]>();
     for (const [key, value] of [...entriesOf(a), ...entriesOf(b)]) {
       const text = keyOfFact([key]);
-      const there = entries.get(text);
-      entries.set(text, [key, there === undefined ? value : merge(there[1], value)]);
+      const existing = entries.get(text);
+      entries.set(text, [key, existing === undefined ? value : merge(existing[1], value)]);
     }
     return makeMap(entries.values());
   };

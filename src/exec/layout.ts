@@ -1,12 +1,27 @@
-/** Where the names of a role live: every relation, channel, timer, static, list of members and view has a slot. */
+/**
+ * Numbers everything that a role can read. Each relation, static table, timer, inbound channel,
+ * member list, stable view and expiry site gets an index, called its slot.
+ */
 import { defined, invariant } from '../base/assert.ts';
 import { atomOf, type Clause, type Literal } from '../ir/clause.ts';
 import type { Expression } from '../ir/expression.ts';
 import type { Program, Role, StaticRelation } from '../ir/program.ts';
 import { inboundChannels } from '../ir/schema.ts';
 import type { Column } from '../ir/type.ts';
-import type { ExpirySite } from './node-code.ts';
 
+/**
+ * `after delayMs since r(..)`: one timer per fact of `r`, shared by all literals with that delay.
+ */
+export interface ExpirySite {
+  readonly relation: string;
+  readonly delayMs: number;
+  /** The slot of the relation. */
+  readonly source: number;
+  /** The slot of the expired facts. */
+  readonly slot: number;
+}
+
+/** The slots of a role. `names` and `columns` are indexed by slot, and relations come first. */
 export interface Layout {
   readonly names: readonly string[];
   readonly columns: readonly (readonly Column[])[];
@@ -16,12 +31,12 @@ export interface Layout {
   readonly timers: ReadonlyMap<string, { readonly slot: number; readonly periodMs: number }>;
   readonly statics: readonly { readonly slot: number; readonly table: StaticRelation }[];
   readonly members: readonly { readonly slot: number; readonly role: string }[];
-  /** Slot of a durable relation to the slot of its stable view. */
+  /** Maps the slot of a durable relation to the slot of its stable view. */
   readonly stable: ReadonlyMap<number, number>;
   readonly sites: readonly ExpirySite[];
 }
 
-/** `constant` evaluates expressions without variables: periods and delays. */
+/** Assigns the slots of a role. `constant` evaluates timer periods and expiry delays. */
 export function layoutOf(
   program: Program,
   role: Role,
@@ -54,7 +69,7 @@ export function layoutOf(
     channel.name,
     visible(channel.name, channel.columns),
   ]);
-  // Of the many roles that a program may have, a role reads the members of few.
+  // A program may have many roles, so only the member lists that this role reads get a slot.
   const named = namesIn(role.clauses);
   const members = program.roles
     .filter((each) => named.has(each.name))
@@ -66,7 +81,7 @@ export function layoutOf(
   for (const literal of role.clauses.flatMap((clause) => clause.body)) {
     if (literal.kind !== 'expired') continue;
     const relation = literal.atom.relation;
-    const source = defined(slotOf.get(relation), `\`${relation}\` is visible, says the checker`);
+    const source = defined(slotOf.get(relation), `the checker resolves \`${relation}\``);
     const delayMs = constant(literal.delayMs);
     if (sites.some((site) => site.source === source && site.delayMs === delayMs)) continue;
     const slot = place(`after ${delayMs} since ${relation}`, columns[source] ?? []);
@@ -86,16 +101,16 @@ export function layoutOf(
   };
 }
 
-/** The slot that a literal reads; `constant` as for the layout. */
+/** Returns the slot that a literal reads. `constant` evaluates expiry delays. */
 export function slotOfLiteral(
   layout: Layout,
   literal: Exclude<Literal, { readonly kind: 'condition' | 'bind' }>,
   constant: (expression: Expression) => number,
 ): number {
   const { relation } = literal.atom;
-  const slot = defined(layout.slotOf.get(relation), `\`${relation}\` is visible, says the checker`);
+  const slot = defined(layout.slotOf.get(relation), `the checker resolves \`${relation}\``);
   if (literal.kind === 'stable') {
-    return defined(layout.stable.get(slot), `\`${relation}\` is durable, says the checker`);
+    return defined(layout.stable.get(slot), `the checker requires \`${relation}\` to be durable`);
   }
   if (literal.kind !== 'expired') return slot;
   const delayMs = constant(literal.delayMs);
@@ -104,7 +119,7 @@ export function slotOfLiteral(
   return site.slot;
 }
 
-/** Names that bodies and heads read. */
+/** Returns the relation names that bodies and defaults read. */
 function namesIn(clauses: readonly Clause[]): ReadonlySet<string> {
   const names = new Set<string>();
   for (const { head, body } of clauses) {

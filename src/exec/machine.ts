@@ -1,13 +1,14 @@
 /**
- * One process that owns its state: a tick changes it in place and costs what changed. It can be saved as a value and
- * filled from one, for who keeps many states of one process (`node.ts`).
+ * The mutable state of one process. A tick updates it in place, at a cost proportional to the
+ * change. The state can be saved as an immutable value and loaded again (node.ts).
  *
- * An incremental tick joins what began to hold with what held before, so it may evaluate an expression on values that never
- * hold together. When one fails, the tick is done once more from what is carried alone; what fails then is the program's.
+ * An incremental tick joins new facts with old ones, so it may evaluate an expression on values
+ * that never hold together. A failed tick is therefore retried from the carried facts alone, and
+ * only a second failure is a fault of the program.
  */
 import { defined, invariant } from '../base/assert.ts';
 import type { Kernel } from './codegen/kernel.ts';
-import { Meter } from './codegen/meter.ts';
+import { Meter } from './codegen/runtime/meter.ts';
 import { EMPTY, FactSet } from './fact-set.ts';
 import { EvaluationAbort, type RuntimeFault } from './fault.ts';
 import type { NodeCode } from './node-code.ts';
@@ -17,12 +18,12 @@ import { compareFacts, type Fact } from './value.ts';
 export type MachineResult =
   | {
       readonly kind: 'ticked';
-      /** Each message once, in a fixed order. */
+      /** The messages of the tick, without duplicates and in a deterministic order. */
       readonly outbox: readonly Outgoing[];
       /** Null unless the code was compiled to measure. */
       readonly stats: TickStats | null;
     }
-  /** The machine is as it was after the last good tick. */
+  /** The machine keeps the state of its last successful tick. */
   | { readonly kind: 'fault'; readonly fault: RuntimeFault };
 
 export interface ArmedTimer {
@@ -30,6 +31,7 @@ export interface ArmedTimer {
   readonly fact: Fact;
 }
 
+/** Runs the compiled code of a role as member `me`. */
 export class Machine {
   readonly code: NodeCode;
   readonly me: number;
@@ -37,13 +39,13 @@ export class Machine {
   readonly #meter: Meter;
   #phase: NodeState['phase'] = 'fresh';
   #settled = false;
-  /** The kernel is empty and must be filled with this state before it ticks. */
+  /** A state that must be loaded into the kernel before the next tick, or null. */
   #pending: NodeState | null;
-  /** The state that was saved or loaded last, and the kernel's tick then. */
+  /** The state that was last saved or loaded, and the kernel's tick number at that time. */
   #known: NodeState;
   #knownAt = 0;
   #generation = 0;
-  /** The last tick was the first one. */
+  /** Whether the last tick was the process's first. */
   #wasFresh = true;
 
   constructor(code: NodeCode, me: number) {
@@ -55,12 +57,15 @@ export class Machine {
     this.#pending = this.#known;
   }
 
-  /** An empty tick would change and send nothing. */
+  /** Whether an empty tick would change and send nothing. */
   get settled(): boolean {
     return this.#settled;
   }
 
-  /** Grows whenever the machine was filled anew: what was added before says nothing any more. */
+  /**
+   * Increases whenever the kernel is reloaded. Observers must then discard the deltas that they
+   * have accumulated.
+   */
   get generation(): number {
     return this.#generation;
   }
@@ -69,6 +74,7 @@ export class Machine {
     return this.#phase;
   }
 
+  /** Runs one full tick with these inputs. */
   tick(inbox: readonly NodeInput[]): MachineResult {
     const failed = this.#attempt(inbox);
     if (failed === null) return this.#finish(inbox);
@@ -82,49 +88,51 @@ export class Machine {
   }
 
   /**
-   * Takes inputs from this place on while the code has a short way for them, and says how many: each has a tick for itself
-   * alone, and the one that follows. None, and nothing has happened, where it has no short way for the first one, or where the
-   * machine isn't settled.
+   * Handles the inputs from index `from` on the fast path, and returns how many it handled. Each
+   * input stands for a tick of its own and the tick after it. Returns 0, with no visible effect, if
+   * the machine is not settled or the first input has no fast path.
    */
-  react(inputs: readonly NodeInput[], from: number): number {
+  runFastPath(inputs: readonly NodeInput[], from: number): number {
     if (!this.#settled || this.#pending !== null) return 0;
     let taken = this.#run(inputs, from);
     if (taken === 0) {
-      // Some records may be left that an empty tick looks at, though it changes nothing.
+      // Pending records may block the fast path. An empty tick clears them and changes nothing.
       if (this.#kernel.idle() || this.tick([]).kind === 'fault') return 0;
       taken = this.#run(inputs, from);
       if (taken === 0) return 0;
     }
     this.#wasFresh = false;
-    // What the last tick has left to do is done by the next one.
-    this.#settled = !this.#kernel.isBegun();
+    // If the last tick is still open, the next call of `tick` completes it.
+    this.#settled = !this.#kernel.isTickOpen();
     return taken;
   }
 
   #run(inputs: readonly NodeInput[], from: number): number {
     try {
-      this.#kernel.react(inputs, from);
+      this.#kernel.runFastPath(inputs, from);
     } catch (thrown) {
-      // It fails in the long way too, or it meets values there that hold together.
+      // Leave the input to a full tick, which decides whether the failure is a real fault.
       if (faultOf(thrown, null) === null) throw thrown;
     }
-    return this.#kernel.endOfRun();
+    return this.#kernel.endFastPath();
   }
 
-  /** What the ticks of the last reaction sent, but for the last one; the first `sentEarly` depend on nothing that they put on disk. */
-  get sentBefore(): readonly Outgoing[] {
-    return this.#kernel.sentBefore();
+  /** The messages of the last fast-path run, except those of its last tick, which are in `sent`. */
+  get fastPathOutbox(): readonly Outgoing[] {
+    return this.#kernel.fastPathOutbox();
   }
 
-  get sentEarly(): number {
-    return this.#kernel.sentEarly();
+  /** How many of `fastPathOutbox`, from the first, depend on no disk write of that run. */
+  get earlySendCount(): number {
+    return this.#kernel.earlySendCount();
   }
 
-  /** What the last tick sent. */
+  /** The messages of the last tick. */
   get sent(): readonly Outgoing[] {
     return this.#kernel.sent();
   }
 
+  /** Replaces the state. The kernel is reloaded lazily, at the next tick. */
   load(state: NodeState): void {
     invariant(state.me === this.me, 'a state of this member');
     this.#phase = state.phase;
@@ -132,28 +140,28 @@ export class Machine {
     this.#pending = state;
   }
 
-  /** The state as a value; what didn't change since the last one is shared with it. */
+  /** Returns the state as a value, which shares unchanged relations with the previous one. */
   save(): NodeState {
     if (this.#pending !== null) return this.#pending;
-    invariant(!this.#kernel.isBegun(), 'a state is one between two ticks');
+    invariant(!this.#kernel.isTickOpen(), 'a state can be saved only between ticks');
     if (this.#knownAt === this.#kernel.now()) return this.#known;
     this.#known = this.#export('after');
     this.#knownAt = this.#kernel.now();
     return this.#known;
   }
 
-  /** The machine is at this state, whatever it takes to know it. */
+  /** Whether the machine is known to be in this state, by object identity. */
   isAt(state: NodeState): boolean {
     if (this.#pending !== null) return this.#pending === state;
     return this.#knownAt === this.#kernel.now() && this.#known === state;
   }
 
-  /** What a relation, channel or view held in the last tick. */
+  /** Returns the facts that a slot held in the last tick. */
   facts(slot: number): readonly Fact[] {
     return this.#pending === null ? this.#slot(slot).facts() : [];
   }
 
-  /** What began to hold in the last tick; all that held, of events. */
+  /** Returns the facts inserted in the last tick. For an event, those are all of its facts. */
   added(slot: number): readonly Fact[] {
     return this.#pending === null ? this.#slot(slot).added() : [];
   }
@@ -162,17 +170,19 @@ export class Machine {
     return this.#pending === null ? this.#slot(slot).removed() : [];
   }
 
-  /** What the last tick changes on disk, by durable relation; an empty list if it changes nothing. */
+  /**
+   * Returns the last tick's disk changes by durable relation, or an empty list if there are none.
+   */
   diskChanges(): readonly DiskChange[] {
     return this.#pending === null ? this.#kernel.diskChanges(this.#kernel.now()) : [];
   }
 
-  /** As `diskChanges`, of all ticks of the last reaction together; the very last one has none. */
-  diskChangesBefore(): readonly DiskChange[] {
+  /** Returns the combined disk changes of the last fast-path run. Its last tick has none. */
+  fastPathDiskChanges(): readonly DiskChange[] {
     return this.#kernel.diskChanges(this.#kernel.now() - 1);
   }
 
-  /** Facts whose timer may expire in the next tick, in canonical order. */
+  /** Returns the armed timers, in canonical order. */
   armed(): readonly ArmedTimer[] {
     const pending = this.#pending;
     return this.code.sites.flatMap((_, site) => {
@@ -182,29 +192,29 @@ export class Machine {
     });
   }
 
-  /** The number of facts that are carried into the next tick. */
+  /** Returns the number of facts that are carried into the next tick. */
   carriedCount(slot: number): number {
     return this.#pending === null
       ? this.#slot(slot).carriedCount()
       : (this.#pending.carried[slot]?.size ?? 0);
   }
 
-  /** The number of facts that held in the last tick. */
+  /** Returns the number of facts that held in the last tick. */
   count(slot: number): number {
     return this.#pending === null ? this.#slot(slot).count() : 0;
   }
 
-  /** Facts that the machine remembers, for whatever reason: what it holds in memory. */
+  /** Returns the number of records in all tables, as a measure of memory use. */
   records(): number {
     return this.#kernel.records();
   }
 
-  /** The last tick changed what the slot holds. */
+  /** Whether the last tick changed the slot's facts. */
   changed(slot: number): boolean {
     return this.#pending === null && this.#slot(slot).changed();
   }
 
-  /** Timers that began to run in the last tick, in canonical order. */
+  /** Returns the timers that the last tick armed, in canonical order. */
   newlyArmed(): readonly ArmedTimer[] {
     const armed = this.#kernel.armed();
     if (armed.length < 2) return armed;
@@ -216,7 +226,10 @@ export class Machine {
     return this.#kernel.sites[site]?.has(fact) === true;
   }
 
-  /** Null when the tick ran; the kernel can be read but not ticked after a failure. */
+  /**
+   * Runs a tick up to its end phase, and returns the fault or null. After a fault the kernel can be
+   * read, but must be reloaded before it ticks.
+   */
   #attempt(inbox: readonly NodeInput[]): RuntimeFault | null {
     const kernel = this.#kernel;
     const pending = this.#pending;
@@ -229,7 +242,7 @@ export class Machine {
         this.#knownAt = kernel.now() - 1;
       }
       this.#pending = null;
-      this.#give(inbox);
+      this.#deliver(inbox);
       kernel.run();
       return null;
     } catch (thrown) {
@@ -247,9 +260,9 @@ export class Machine {
     const same = this.#phase === 'running' && !kernel.changed();
     const quiet = inbox.length === 0 && outbox.length === 0;
     this.#wasFresh = this.#phase === 'fresh';
-    // What was on disk before the first tick isn't what was there before the second one.
-    const isBorn = !this.#wasFresh || this.code.durable.length === 0;
-    this.#settled = (kernel.idle() && isBorn) || (same && (this.#settled || quiet));
+    // The first tick changes `diskBefore` of a durable role, so the second tick is not a no-op.
+    const isDiskSteady = !this.#wasFresh || this.code.durable.length === 0;
+    this.#settled = (kernel.idle() && isDiskSteady) || (same && (this.#settled || quiet));
     this.#phase = 'running';
     return { kind: 'ticked', outbox, stats: this.code.measure ? this.#stats() : null };
   }
@@ -258,7 +271,7 @@ export class Machine {
     const { code } = this;
     if (code.measure) this.#meter.clear();
     this.#generation += 1;
-    for (const { slot, facts } of code.rigid(this.me)) {
+    for (const { slot, facts } of code.staticFacts(this.me)) {
       for (const fact of facts.values()) this.#slot(slot).load(fact);
     }
     for (const [slot, facts] of state.carried.entries()) {
@@ -278,7 +291,7 @@ export class Machine {
     }
   }
 
-  #give(inbox: readonly NodeInput[]): void {
+  #deliver(inbox: readonly NodeInput[]): void {
     const { code } = this;
     if (this.#phase !== 'running') {
       for (const { slot, durable, fact } of code.initial) {
@@ -286,10 +299,10 @@ export class Machine {
         this.#slot(slot).input(fact(this.me));
       }
     }
-    this.#kernel.give(inbox);
+    this.#kernel.deliver(inbox);
   }
 
-  /** `before`: in the midst of a tick, the state that it began with. */
+  /** Builds the state `after` the current tick, or, during a tick, the state `before` it. */
   #export(tick: 'before' | 'after'): NodeState {
     const { code } = this;
     const kernel = this.#kernel;
@@ -329,7 +342,7 @@ export class Machine {
     };
   }
 
-  /** What was on disk before the tick `now`. */
+  /** Returns the disk contents before tick `now`. */
   #diskBefore(disk: readonly FactSet[], now: number): readonly FactSet[] {
     if (this.#knownAt === now - 1) return this.#known.disk;
     const changes = this.#kernel.diskChanges(now);
@@ -337,15 +350,15 @@ export class Machine {
       const { slot } = defined(this.code.durable[at], 'a durable relation');
       const { added, removed } = changes[at] ?? { added: [], removed: [] };
       if (added.length + removed.length === 0) return facts;
-      const came = FactSet.of(added);
-      const stayed = facts.values().filter((fact) => !came.has(fact));
+      const inserted = FactSet.of(added);
+      const stayed = facts.values().filter((fact) => !inserted.has(fact));
       return setOf([...stayed, ...removed], this.code.merging[slot] ?? null);
     });
   }
 
   #stats(): TickStats {
     const derived = this.#meter.take();
-    // A plain `persist` has no text of its own: it carries whatever is new.
+    // A plain `persist` has no generated code. Its new derivations are the relation's insertions.
     for (const { slot, index } of this.code.persists) {
       const handle = this.#slot(slot);
       if (handle.changed()) derived[index] = handle.added().length;
@@ -358,7 +371,7 @@ export class Machine {
   }
 }
 
-/** Before the first tick. */
+/** Returns the state before the first tick. */
 export function freshState(code: NodeCode, me: number): NodeState {
   const empty = (count: number): readonly FactSet[] => new Array<FactSet>(count).fill(EMPTY);
   return {
@@ -375,8 +388,8 @@ export function freshState(code: NodeCode, me: number): NodeState {
 }
 
 /**
- * The shared empty set where there are none, so that sets which are equal are often one. In canonical order, so that what a
- * machine does that is filled from a state depends on the state alone.
+ * Builds a set in canonical order, so that a loaded machine's behaviour depends only on the state.
+ * Empty sets share one object.
  */
 function setOf(facts: readonly Fact[], merging: Parameters<typeof FactSet.of>[1]): FactSet {
   return facts.length === 0 ? EMPTY : FactSet.of(facts.toSorted(compareFacts), merging);
@@ -386,9 +399,9 @@ function faultOf(thrown: unknown, clause: string | null): RuntimeFault | null {
   if (thrown instanceof EvaluationAbort) {
     return { kind: thrown.kind, message: thrown.message, clause, node: null };
   }
-  // Expressions nest as deep as the program writes them; a stack that overflows is the program's.
+  // The program controls how deeply expressions nest, so a stack overflow is its fault.
   if (thrown instanceof RangeError) {
-    const message = 'an expression needs more stack than there is';
+    const message = 'an expression overflows the stack';
     return { kind: 'expression', message, clause, node: null };
   }
   return null;

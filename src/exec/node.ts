@@ -1,11 +1,12 @@
 /**
- * One process as values: a tick is a pure function of its state and its inbox (docs/language.md, Meaning). `machine.ts` is
- * the same in place.
+ * A tick as a pure function of a process's state and inbox (docs/language.md, Meaning). It wraps
+ * the in-place evaluator of machine.ts.
  *
- * What is on disk after a tick is what a durable relation carries into the next one, so `stable r` is that
- * (docs/theory.md#durability); a durable relation that no clause carries over is a log, and what a tick derives is
- * flushed. An initial fact of a durable relation holds in the very first tick only; those of other relations
- * hold again after a restart, since everything that followed from them is lost.
+ * After a tick, the disk holds the facts that each durable relation carries into the next one, and
+ * `stable r` reads those (docs/theory.md#durability). A durable relation that no clause carries
+ * writes the facts that the tick derives. An initial fact of a durable relation holds only in the
+ * very first tick. Other initial facts hold again after a restart, because everything derived from
+ * them is lost.
  */
 import { defined } from '../base/assert.ts';
 import type { RuntimeFault } from './fault.ts';
@@ -14,14 +15,14 @@ import type { NodeCode } from './node-code.ts';
 import type { NodeInput, NodeState, Stepped, StepResult } from './node-state.ts';
 import { compareFacts, type Fact } from './value.ts';
 
-/** Before the first tick. */
+/** Returns the state before the first tick. */
 export function initialState(code: NodeCode, me: number): NodeState {
   return freshState(code, me);
 }
 
 /**
- * The state after a crash and a restart: what is on disk, and nothing else. `lost` is the crash that came
- * before the last tick's flush; a process that hadn't flushed anything starts afresh.
+ * Returns the state after a crash and restart, which keeps only the disk. With `lost`, the crash
+ * precedes the last tick's flush. A process that never flushed starts fresh.
  */
 export function restart(
   code: NodeCode,
@@ -38,7 +39,7 @@ export function restart(
   return { ...fresh, carried, disk, diskBefore: disk, phase: 'restarted' };
 }
 
-/** One tick. */
+/** Runs one tick and returns the new state or a fault. `state` is not modified. */
 export function step(code: NodeCode, state: NodeState, inbox: readonly NodeInput[]): StepResult {
   const machine = machineOf(code, state.me);
   if (!machine.isAt(state)) machine.load(state);
@@ -48,12 +49,14 @@ export function step(code: NodeCode, state: NodeState, inbox: readonly NodeInput
   return { kind: 'stepped', state: machine.save(), outbox, stats };
 }
 
-/** What a relation, channel or view held in the last tick that `step` ran for this member. */
+/** Returns the facts that a slot held in the last tick that `step` ran for this member. */
 export function factsOfLastStep(code: NodeCode, me: number, slot: number): readonly Fact[] {
   return machineOf(code, me).facts(slot);
 }
 
-/** One machine for each member serves all its states: it is filled with the one that ticks, unless it is there already. */
+/**
+ * Returns the machine that runs all states of a member. `step` loads a state into it when needed.
+ */
 function machineOf(code: NodeCode, me: number): Machine {
   const members = machines.get(code) ?? new Map<number, Machine>();
   machines.set(code, members);
@@ -65,11 +68,14 @@ function machineOf(code: NodeCode, me: number): Machine {
 const machines = new WeakMap<NodeCode, Map<number, Machine>>();
 
 export type SettleResult =
-  /** Every tick in order; the last one's state is settled. */
+  /** `ticks` lists every tick in order, and the last one's state is settled. */
   | { readonly kind: 'settled'; readonly ticks: readonly Stepped[]; readonly state: NodeState }
   | { readonly kind: 'fault'; readonly ticks: readonly Stepped[]; readonly fault: RuntimeFault };
 
-/** A tick with the inbox, then ticks without input until nothing changes and nothing is sent. */
+/**
+ * Runs a tick with the inbox, then empty ticks until the state is settled or `settleTicksMax` is
+ * reached.
+ */
 export function settle(
   code: NodeCode,
   state: NodeState,
@@ -89,13 +95,13 @@ export function settle(
   const fault: RuntimeFault = {
     kind: 'never-settles',
     message: `after ${ticks.length} ticks without input it still changes or sends`,
-    clause: code.restless,
+    clause: code.eventSendClause,
     node: null,
   };
   return { kind: 'fault', ticks, fault };
 }
 
-/** Facts whose timer may expire in the next tick, in canonical order, by site of the code. */
+/** Returns the armed timers, ordered by site and then by fact. */
 export function armedTimers(state: NodeState): readonly { site: number; fact: Fact }[] {
   return state.armed.flatMap((facts, site) =>
     facts

@@ -1,22 +1,23 @@
 /**
- * Which part of the addressed member gets a fact: `by (e, ..)` of its channel.
+ * Routes a message to a partition of the addressed member, by the key `by (e, ..)` of its channel.
  *
- * One integer `e` goes to part `e mod parts` (never negative). Anything else goes to `hash mod parts`,
- * the hash being FNV-1a of 32 bits over the UTF-8 bytes of the canonical text of the values, finished
- * with the mixer of MurmurHash3. It is part of what a plan means, so it must not change:
- * `routeHash(['a'])` is 0x499fde3c, `routeHash([1, 2])` is 0x407a6f66 (test/exec/route.test.ts).
+ * A single integer `e` goes to partition `e mod n`, which is never negative. Any other key goes to
+ * `hash mod n`. The hash is 32-bit FNV-1a over the UTF-8 bytes of the key's canonical text,
+ * followed by the finalizer of MurmurHash3. Existing plans depend on it, so it must not change:
+ * `routeHash(['a'])` is 0x499fde3c and `routeHash([1, 2])` is 0x407a6f66 (test/exec/route.test.ts).
  */
-import { floorModulo } from './expression.ts';
+import { floorModulo } from './arithmetic.ts';
 import { type Fact, keyOfFact } from './value.ts';
 
-export function partOf(values: Fact, parts: number): number {
-  if (parts === 1) return 0;
+/** Returns the partition, from 0, that receives a message with this key. */
+export function partitionOf(values: Fact, partitions: number): number {
+  if (partitions === 1) return 0;
   const [only] = values;
-  if (values.length === 1 && typeof only === 'number') return floorModulo(only, parts);
-  return routeHash(values) % parts;
+  if (values.length === 1 && typeof only === 'number') return floorModulo(only, partitions);
+  return routeHash(values) % partitions;
 }
 
-/** An unsigned 32-bit integer. */
+/** Hashes a key to an unsigned 32-bit integer. */
 export function routeHash(values: Fact): number {
   let hash = 0x811c9dc5;
   for (const byte of Buffer.from(keyOfFact(values), 'utf8')) {

@@ -1,10 +1,15 @@
-/** Expressions that have a value whatever their variables are: when they are evaluated makes no difference. */
+/**
+ * Recognizes total expressions, which cannot fail and so may be evaluated early or speculatively.
+ */
 import type { Expression } from '../ir/expression.ts';
 import type { Program } from '../ir/program.ts';
 
 const comparisons: ReadonlySet<string> = new Set(['==', '!=', '<', '<=', '>', '>=', '&&', '||']);
 
-/** `isTotalFunction` says whether a call fails only if an argument does. Arithmetic may exceed what an integer can be. */
+/**
+ * Whether the expression cannot fail. The test is conservative, and arithmetic is never total
+ * because it may overflow. `isTotalFunction` decides the same for a called function.
+ */
 export function isTotal(
   expression: Expression,
   isTotalFunction: (name: string) => boolean,
@@ -37,9 +42,10 @@ export function isTotal(
   }
 }
 
+/** Treats every function as partial. */
 export const neverTotal: (name: string) => boolean = () => false;
 
-/** Functions of the program whose bodies can't fail. They don't call themselves, says the checker. */
+/** Returns a test of whether a function has a total body. The checker rules out recursion. */
 export function totalFunctions(program: Program): (name: string) => boolean {
   const isTotalFunction = (name: string): boolean => {
     const body = program.functions.find((each) => each.name === name)?.body;

@@ -1,10 +1,10 @@
 /**
- * Run-time values: plain immutable data with one total order, one canonical text and one size.
+ * Run-time values: immutable plain data with a total order, a canonical text and a size in bytes.
  *
- * A logical id is the member's number, counted from 0; its role is known from the column's type, and
- * `printValue` uses that to write `participant:1`. Tuples, lists and elements of `lex` lattices are arrays.
- * Sets and maps are kept sorted, so equal values have equal keys. The empty map is the empty set: `{}`
- * is the bottom of both.
+ * A logical id is a member's number, from 0. Its role follows from the column's type, which
+ * `printValue` uses to write `participant:1`. Tuples, lists and elements of `lex` lattices are
+ * arrays. Sets and maps are sorted, so equal values have equal keys. The empty map is the empty
+ * set: `{}` is the bottom of both.
  */
 import type { Type } from '../ir/type.ts';
 
@@ -16,7 +16,7 @@ export interface SetValue {
 
 export interface MapValue {
   readonly kind: 'map';
-  /** In the canonical order of the keys, which differ; never empty. */
+  /** Sorted by key, with distinct keys. Never empty. */
   readonly entries: readonly (readonly [Value, Value])[];
 }
 
@@ -31,7 +31,7 @@ export function isTuple(value: Value): value is readonly Value[] {
   return Array.isArray(value);
 }
 
-/** Booleans, numbers, strings, arrays (element by element, a prefix first), sets, maps: in that order. */
+/** The canonical order: booleans, numbers, strings, arrays (lexicographically), sets, then maps. */
 export function compareValues(a: Value, b: Value): number {
   if (a === b) return 0;
   const rank = rankOf(a) - rankOf(b);
@@ -43,7 +43,7 @@ export function compareValues(a: Value, b: Value): number {
   return !isTuple(b) && b.kind === 'map' ? compareSequences(a.entries, b.entries) : 0;
 }
 
-/** Column by column. */
+/** Compares facts lexicographically. */
 export function compareFacts(a: Fact, b: Fact): number {
   return compareSequences(a, b);
 }
@@ -52,7 +52,10 @@ export function equalValues(a: Value, b: Value): boolean {
   return a === b || (typeof a === 'object' && typeof b === 'object' && compareValues(a, b) === 0);
 }
 
-/** Text that two values share exactly when they are equal. Strings carry their length, so nothing is escaped. */
+/**
+ * Returns a text that two values share exactly if they are equal. Strings are length-prefixed, so
+ * nothing is escaped.
+ */
 export function keyOfValue(value: Value): string {
   if (typeof value === 'number') return String(value);
   if (typeof value === 'string') return `"${value.length}:${value}`;
@@ -62,6 +65,7 @@ export function keyOfValue(value: Value): string {
   return `{${value.entries.map(([k, v]) => `${keyOfValue(k)}:${keyOfValue(v)}`).join(',')}}`;
 }
 
+/** Returns a text that two facts share exactly if they are equal. */
 export function keyOfFact(fact: Fact): string {
   let key = '';
   for (let column = 0; column < fact.length; column++) {
@@ -76,7 +80,7 @@ export function makeSet(items: Iterable<Value>): SetValue {
   return sorted.length === 0 ? EMPTY_SET : { kind: 'set', items: sorted };
 }
 
-/** A later entry replaces an earlier one of the same key. */
+/** Builds a map. A later entry replaces an earlier one with the same key. */
 export function makeMap(entries: Iterable<readonly [Value, Value]>): SetValue | MapValue {
   const byKey = new Map<string, readonly [Value, Value]>();
   for (const entry of entries) byKey.set(keyOfValue(entry[0]), entry);
@@ -85,17 +89,17 @@ export function makeMap(entries: Iterable<readonly [Value, Value]>): SetValue | 
   return { kind: 'map', entries: sorted };
 }
 
-/** What `collect` makes: canonical order, without duplicates. */
+/** Returns the items in canonical order without duplicates, as `collect` does. */
 export function distinctSorted(items: Iterable<Value>): readonly Value[] {
   const sorted = [...items].sort(compareValues);
   return sorted.filter((item, at) => at === 0 || !equalValues(item, sorted[at - 1] as Value));
 }
 
 /**
- * Bytes of a value on the wire, as the cost model counts them: 8 for a number, 1 for a boolean, the UTF-8
- * length of a string plus 4, and 4 for the length of a collection.
+ * Returns a value's size in bytes as the cost model counts it: 8 for a number, 1 for a boolean, 4
+ * plus the UTF-8 length for a string, and 4 plus the elements for a collection.
  */
-export function sizeOfValue(value: Value): number {
+function sizeOfValue(value: Value): number {
   if (typeof value === 'number') return 8;
   if (typeof value === 'boolean') return 1;
   if (typeof value === 'string') return 4 + Buffer.byteLength(value, 'utf8');
@@ -104,13 +108,14 @@ export function sizeOfValue(value: Value): number {
   return 4 + value.entries.reduce((sum, [k, v]) => sum + sizeOfValue(k) + sizeOfValue(v), 0);
 }
 
+/** Returns the sum of the sizes of the columns, in bytes. */
 export function sizeOfFact(fact: Fact): number {
   let size = 0;
   for (const value of fact) size += sizeOfValue(value);
   return size;
 }
 
-/** As the program would write it; ids as `role:member` when the type says so. */
+/** Prints a value in the program's syntax. With a type, ids are printed as `role:member`. */
 export function printValue(value: Value, type?: Type): string {
   if (typeof value === 'string') return JSON.stringify(value);
   if (typeof value === 'number')
@@ -129,7 +134,10 @@ export function printValue(value: Value, type?: Type): string {
   return `{${value.entries.map(([k, v]) => `${printValue(k, keyType)}: ${printValue(v)}`).join(', ')}}`;
 }
 
-/** Element by element, a proper prefix first; entries of maps are pairs, so they compare as sequences too. */
+/**
+ * Compares lexicographically, with a proper prefix first. Map entries are pairs, so this covers
+ * maps too.
+ */
 function compareSequences(a: readonly Value[], b: readonly Value[]): number {
   const shared = Math.min(a.length, b.length);
   for (let at = 0; at < shared; at++) {

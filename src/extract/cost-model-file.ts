@@ -1,19 +1,22 @@
-/** Cost models as JSON text: read with every mistake reported at once, and written back. */
+/** Reads and writes cost models as JSON. The reader reports all errors at once. */
 
 import { z } from 'zod';
 import type { Diagnostic } from '../base/diagnostic.ts';
 import { describeJson, fieldName, parseJson, valueAt } from '../base/json-document.ts';
 import { err, ok, type Result } from '../base/result.ts';
 import { nearestName } from '../base/suggest.ts';
-import { type CostModel, mapWork, type Work } from './cost.ts';
+import { type CostModel, mapWork, type Work } from './cost-model.ts';
 import { costModelMessages } from './messages.ts';
 
-export const COST_MODEL_SCHEMA = 'compart/cost-model@1';
+const COST_MODEL_SCHEMA = 'compart/cost-model@1';
 
-/** Beyond it sums and quotients are no numbers any more: a thousand seconds, or a billion dollars an hour. */
-const mostCost = 1e9;
+/**
+ * The upper bound on any cost, which keeps sums and quotients finite. It amounts to 1,000 seconds
+ * of work or a billion dollars per hour.
+ */
+const costMax = 1e9;
 
-const cost = z.number().nonnegative().max(mostCost);
+const cost = z.number().nonnegative().max(costMax);
 
 const schema = z.strictObject({
   schema: z.literal(COST_MODEL_SCHEMA),
@@ -33,12 +36,12 @@ const schema = z.strictObject({
   } satisfies Record<keyof Work, typeof cost>),
   latency: z.strictObject({ hopMs: cost, jitterMs: cost, syncMs: cost }),
   dollarsPerMachineHour: cost,
-  // Left out, every gain counts.
+  // By default, every gain counts.
   tolerance: cost.default(0),
   provenance: z.record(z.string(), z.string()),
 });
 
-/** `file` is what messages call the text. */
+/** Parses a cost model. `file` names the text in diagnostics (CM0001 to CM0005). */
 export function readCostModel(
   text: string,
   file: string,
@@ -48,6 +51,7 @@ export function readCostModel(
   return err([costModelMessages.report('CM0001', undefined, { file, problem: data.error })]);
 }
 
+/** Validates parsed JSON as a cost model. */
 export function costModelOf(data: unknown, file: string): Result<CostModel, readonly Diagnostic[]> {
   const found = valueAt(data, ['schema']);
   if (found !== COST_MODEL_SCHEMA) {
@@ -59,11 +63,11 @@ export function costModelOf(data: unknown, file: string): Result<CostModel, read
     return err(parsed.error.issues.flatMap((issue) => problemsOf(issue, data, file)));
   }
   const { schema: _, ...model } = parsed.data;
-  if (timeless(model.work)) {
+  if (isAllZero(model.work)) {
     const parameters = {
       file,
       term: 'work',
-      found: 'nothing but zeros',
+      found: 'all zeros',
       expected: 'at least one cost above 0',
     };
     return err([costModelMessages.report('CM0005', undefined, parameters)]);
@@ -75,8 +79,8 @@ export function writeCostModel(model: CostModel): string {
   return `${JSON.stringify({ schema: COST_MODEL_SCHEMA, ...model }, null, 2)}\n`;
 }
 
-/** With free work every plan reaches any throughput, and no prediction is a number. */
-function timeless(work: Work): boolean {
+/** If all work is free, every plan has unbounded throughput. */
+function isAllZero(work: Work): boolean {
   return Object.values(work).every((value) => value === 0);
 }
 
@@ -104,11 +108,11 @@ function knownKeys(path: readonly PropertyKey[]): readonly string[] {
   return Object.keys(group === 'latency' ? schema.shape.latency.shape : schema.shape);
 }
 
-const range = `a number from 0 to ${mostCost}`;
+const range = `a number from 0 to ${costMax}`;
 
 function expectedOf(issue: z.core.$ZodIssue): string {
   if (issue.code === 'too_small' || issue.code === 'too_big') return range;
   if (issue.code !== 'invalid_type') return 'another value';
   if (issue.expected === 'number') return range;
-  return issue.expected === 'string' ? 'a text' : 'an object';
+  return issue.expected === 'string' ? 'a string' : 'an object';
 }

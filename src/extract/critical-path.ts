@@ -1,29 +1,32 @@
 /**
- * How long an unloaded command takes: hops of the network, flushes, and the work of the processes it
- * passes. The path is the one that was measured; a plan adds the hops between its own parts.
+ * Predicts the latency of one command in an unloaded system: network hops, flushes, quorum waits
+ * and the work of the processes on its critical path. The path is measured in the base program, and
+ * a plan adds the hops between its components.
  */
 
-import { compareNumbers, groupBy, sorted } from '../base/order.ts';
+import { groupBy } from '../base/collections.ts';
+import { compareNumbers, sorted } from '../base/order.ts';
+import { type Awaited, awaitedCounts } from '../ir/awaited-counts.ts';
 import type { Clause } from '../ir/clause.ts';
 import { parameterValues } from '../ir/constant.ts';
 import type { Channel, Program } from '../ir/program.ts';
 import { membersOf } from '../ir/size.ts';
 import type { CriticalPath } from '../plan/load-profile.ts';
-import { type Awaited, awaitedCounts } from '../rewrite/awaited.ts';
-import type { CostModel } from './cost.ts';
-import type { Measured } from './part-load.ts';
+import type { Measured } from './component-load.ts';
+import type { CostModel } from './cost-model.ts';
 
 export interface PathCost {
   readonly latencyMs: number;
   readonly hops: number;
 }
 
-/** The path of a command in the base program, with what a plan needs to find it again. */
+/** The critical path of the base program, with the clause ids that locate it in a plan. */
 export interface CommandPath extends CriticalPath {
-  /** By channel of the path after the first: the clause that sends most of its messages. */
+  /** For each channel after the first, the id of the clause that sends most of its messages. */
   readonly senders: readonly string[];
 }
 
+/** Returns the measured critical path with its senders, or null if the profile has no path. */
 export function commandPath({ program, profile }: Measured): CommandPath | null {
   const { path } = profile;
   if (path === null) return null;
@@ -40,43 +43,46 @@ export function commandPath({ program, profile }: Measured): CommandPath | null 
   return { ...path, senders };
 }
 
-export interface PathPlaces {
-  /** Microseconds of work per command of a role's process. */
+export interface PathLookups {
+  /** Returns the microseconds of work per command on a role's busiest process. */
   readonly timeOf: (role: string) => number;
-  /** The role that sends the channel at this place of the path; the first is the client's. */
-  readonly senderOf: (at: number) => string | null;
+  /**
+   * Returns the role that sends the path's channel at `index`, or null to assume the receiver of
+   * the previous channel. The channel at index 0 is the client's.
+   */
+  readonly senderOf: (index: number) => string | null;
 }
 
 /**
- * Channels that clients and other roles see keep their names, so `path` may be that of the program or of
- * the one that it was made from.
+ * Predicts the latency and hop count of `path`. Channels between different roles keep their names
+ * in a plan, so the path may come from `program` or from its base program.
  */
 export function pathCost(
   program: Program,
   path: CriticalPath,
   model: CostModel,
-  places: PathPlaces,
+  lookups: PathLookups,
 ): PathCost {
   const { hopMs, syncMs, jitterMs } = model.latency;
   const channels = new Map(program.channels.map((channel) => [channel.name, channel]));
   const siblings = siblingsOf(program);
-  const slowness = slownessIn(program);
-  const legs = path.channels.slice(0, -1).map((name, at) => {
+  const quorumDelay = quorumDelayIn(program);
+  const legs = path.channels.slice(0, -1).map((name, index) => {
     const channel = channels.get(name);
     const receiver = channel?.to ?? '';
-    const passed = wayBetween(siblings, receiver, places.senderOf(at + 1) ?? receiver);
-    return { passed, waitMs: channel === undefined ? 0 : jitterMs * slowness(channel) };
+    const visited = shortestPath(siblings, receiver, lookups.senderOf(index + 1) ?? receiver);
+    return { passed: visited, waitMs: channel === undefined ? 0 : jitterMs * quorumDelay(channel) };
   });
-  // A role that the path passes twice does part of its work each time.
+  // A role's work per command is counted once, even if the path visits the role twice.
   const roles = new Set(legs.flatMap((leg) => leg.passed));
-  const workMs = [...roles].reduce((sum, role) => sum + places.timeOf(role) / 1000, 0);
+  const workMs = [...roles].reduce((sum, role) => sum + lookups.timeOf(role) / 1000, 0);
   const extra = legs.reduce((sum, leg) => sum + leg.passed.length - 1, 0);
   const hops = path.channels.length + extra;
   const waitMs = legs.reduce((sum, leg) => sum + leg.waitMs, 0);
   return { hops, latencyMs: hops * hopMs + path.flushes * syncMs + waitMs + workMs };
 }
 
-/** By role: the parts of the same members that it sends to, in the order of the channels. */
+/** For each role, the components of the same member that it sends to, in channel order. */
 type Siblings = ReadonlyMap<string, ReadonlySet<string>>;
 
 function siblingsOf({ roles, channels }: Program): Siblings {
@@ -98,11 +104,14 @@ function siblingsOf({ roles, channels }: Program): Siblings {
   return siblings;
 }
 
-/** The roles from one to another over channels between parts of the same members, the shortest way. */
-function wayBetween(siblings: Siblings, from: string, to: string): readonly string[] {
+/**
+ * Returns a shortest path between two components of a member, found by breadth-first search, or
+ * `[from]` if there is none.
+ */
+function shortestPath(siblings: Siblings, from: string, to: string): readonly string[] {
   const before = new Map<string, string | null>([[from, null]]);
   for (const name of before.keys()) {
-    if (name === to) return wayTo(name, before);
+    if (name === to) return pathTo(name, before);
     for (const next of siblings.get(name) ?? []) {
       if (!before.has(next)) before.set(next, name);
     }
@@ -110,17 +119,19 @@ function wayBetween(siblings: Siblings, from: string, to: string): readonly stri
   return [from];
 }
 
-function wayTo(name: string, before: ReadonlyMap<string, string | null>): readonly string[] {
-  const way: string[] = [];
-  for (let at: string | null = name; at !== null; at = before.get(at) ?? null) way.push(at);
-  return way.reverse();
+function pathTo(name: string, before: ReadonlyMap<string, string | null>): readonly string[] {
+  const path: string[] = [];
+  for (let index: string | null = name; index !== null; index = before.get(index) ?? null)
+    path.push(index);
+  return path.reverse();
 }
 
 /**
- * How much later than the mean the answer comes that a process waits for, in means of the random part of a
- * hop: the k-th of n exponential times, H(n) - H(n - k), less the 1 that is in every hop.
+ * Returns each channel's extra wait for a quorum, in multiples of the mean jitter. The k-th of n
+ * exponential delays has mean H(n) - H(n - k), where H is the harmonic number. Every hop already
+ * includes one mean jitter, so 1 is subtracted.
  */
-function slownessIn(program: Program): (channel: Channel) => number {
+function quorumDelayIn(program: Program): (channel: Channel) => number {
   const roles = new Map(program.roles.map((role) => [role.name, role]));
   const parameters = parameterValues(program);
   const counts = new Map<string, readonly Awaited[]>();

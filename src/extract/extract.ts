@@ -1,87 +1,106 @@
-/** The plan for what was asked, and the front around it. */
+/**
+ * Extraction: selects the best plan in the searched space for an objective, and computes the Pareto
+ * front of machines against throughput (docs/theory.md#extraction).
+ */
 
 import { compareNumbers, sorted } from '../base/order.ts';
-import type { Turns } from '../base/turns.ts';
+import type { TimeSliced } from '../base/time-slice.ts';
 import type { Objective } from '../plan/document.ts';
-import { asWritten } from './as-written.ts';
-import { cheapestForest, type Forest, secondForest } from './choose.ts';
-import type { CostModel } from './cost.ts';
+import { baselineOf } from './baseline.ts';
+import { cheapestForest, type PlanForest, secondCheapestForest } from './cheapest-plan.ts';
+import type { Measured } from './component-load.ts';
+import type { CostModel } from './cost-model.ts';
 import { type CommandPath, commandPath } from './critical-path.ts';
-import { quickestInTurns } from './fastest-command.ts';
-import type { Measured } from './part-load.ts';
+import { searchByLatencyTimeSliced } from './latency.ts';
 import { originalForest, placeForest } from './place.ts';
-import type { SearchedSpace } from './plan-space.ts';
+import type { SearchedSpace } from './plan-table.ts';
 import { type PlanTable, planTable } from './plan-table.ts';
 import { predictPlacement } from './predict.ts';
-import { fastestWithin, frontInTurns, type Sweep, sweep } from './throughput.ts';
+import { fastestWithin, paretoFrontTimeSliced, type Sweep, sweep } from './throughput.ts';
 
 export interface ExtractRequest {
   readonly objective: Objective;
   readonly model: CostModel;
-  /** Null: three times the machines of the original. */
+  /** The machine cap. Null uses three times the original's machines. */
   readonly machinesMax: number | null;
-  /** Commands per second; null: as many as possible, or those of the original where cost is minimized. */
+  /**
+   * The required throughput in commands per second. If null, the `machines` and `dollars`
+   * objectives keep the original's throughput, and the others have no requirement.
+   */
   readonly target: number | null;
 }
 
 export interface Extracted {
   readonly table: PlanTable;
   readonly request: ExtractRequest;
+  /** The machine cap, with the default applied. */
   readonly machinesMax: number;
-  /** False where the fewest machines that reach a target are asked for, however many those are. */
+  /** False if the request is for the fewest machines that reach a target, without a cap. */
   readonly isCapped: boolean;
-  /** The original when nothing better was found. */
-  readonly forest: Forest;
-  /** By machines, up to twice the cap; each plan is faster than every one with fewer machines. */
-  readonly front: readonly Forest[];
-  /** Points of the front were left out because nobody waited for them. */
+  /** The chosen plan, or the original if no plan meets the request. */
+  readonly forest: PlanForest;
+  /** The Pareto front, by ascending machines up to twice the cap. */
+  readonly front: readonly PlanForest[];
+  /** True if an interruption left points out of the front. */
   readonly pointsLeftOut: boolean;
-  /** Somebody asked for what there is so far. */
+  /** True if the caller interrupted the extraction. */
   readonly interrupted: boolean;
-  /** The chain of messages of a command in the original. */
+  /** The critical path of a command in the base program. */
   readonly path: CommandPath | null;
-  /** False when no plan under the cap reaches the target. */
+  /** False if no plan under the cap reaches the target. */
   readonly reached: boolean;
-  /** The fewest machines that reach the target, where some plan does; null without a target. */
-  readonly machinesNeeded: number | null;
-  /** The next best plan under the cap, another one in at least one part; null when there is none. */
-  readonly runnerUp: Forest | null;
   /**
-   * Exact over the searched space: the dynamic program always is (`choose.ts` says why), the enumeration for
-   * latency when no limit cut it off.
+   * The fewest machines that reach the target. Null if there is no target or no plan reaches it.
+   */
+  readonly machinesNeeded: number | null;
+  /** The second-best plan under the cap, or null if there is none. */
+  readonly runnerUp: PlanForest | null;
+  /**
+   * True if the plan is optimal in the searched space. The dynamic program always is (see
+   * `cheapest-plan.ts`), and the latency search is unless it was cut off.
    */
   readonly optimal: boolean;
 }
 
 const FRONT_FACTOR = 2;
 const DEFAULT_CAP_FACTOR = 3;
-const PICOSECONDS = 1e12;
+const PICOSECONDS_PER_SECOND = 1e12;
 
-/** Ended early, it is the same plan with fewer points around it. `given`: the program as its author wrote it, before program rules changed it; its throughput is what is kept. */
+/**
+ * Extracts the best plan. An interruption thins out the Pareto front and cuts the latency search
+ * short.
+ *
+ * `measured` is the base program of the searched space. `given` is the original before any
+ * whole-program pass, which sets the default cap and the throughput to keep.
+ */
 export function* extractPlan(
   searched: SearchedSpace,
   measured: Measured,
   given: Measured,
   request: ExtractRequest,
-): Turns<Extracted> {
+): TimeSliced<Extracted> {
   const table = yield* planTable(searched, measured, request.model);
   const original = originalForest(table);
-  const written = yield* asWritten(given, request.model);
-  const machinesMax = request.machinesMax ?? DEFAULT_CAP_FACTOR * written.forest.machines;
-  const swept = sweep(table, FRONT_FACTOR * machinesMax);
-  const { points, complete } = yield* frontInTurns(swept, FRONT_FACTOR * machinesMax, machinesMax);
+  const baseline = yield* baselineOf(given, request.model);
+  const machinesMax = request.machinesMax ?? DEFAULT_CAP_FACTOR * baseline.forest.machines;
+  const periodSweep = sweep(table, FRONT_FACTOR * machinesMax);
+  const { points, complete } = yield* paretoFrontTimeSliced(
+    periodSweep,
+    FRONT_FACTOR * machinesMax,
+    machinesMax,
+  );
   const path = commandPath(measured);
-  const question = {
+  const problem = {
     table,
     request,
     machinesMax,
     path,
-    period: written.forest.period,
-    swept,
+    period: baseline.forest.period,
+    periodSweep,
     front: points,
   };
-  const { ranked, optimal, machinesNeeded } = yield* answer(question);
-  const isOver = yield;
+  const { ranked, optimal, machinesNeeded } = yield* rankPlans(problem);
+  const isInterrupted = yield;
   const [best, second] = ranked;
   return {
     table,
@@ -90,7 +109,7 @@ export function* extractPlan(
     isCapped: isCapped(request),
     front: best === undefined ? points : withPlan(points, best),
     pointsLeftOut: !complete,
-    interrupted: isOver,
+    interrupted: isInterrupted,
     path,
     forest: best ?? original,
     reached: best !== undefined,
@@ -100,61 +119,70 @@ export function* extractPlan(
   };
 }
 
-/** A front that was ended early, or has gaps, may lack a plan that belongs to it. */
-function withPlan(front: readonly Forest[], plan: Forest): readonly Forest[] {
-  const isBeaten = front.some(
+/**
+ * Adds the chosen plan to the front unless it is dominated. A sampled or interrupted front may lack
+ * it.
+ */
+function withPlan(front: readonly PlanForest[], plan: PlanForest): readonly PlanForest[] {
+  const isDominated = front.some(
     ({ machines, period }) => machines <= plan.machines && period <= plan.period,
   );
-  if (isBeaten) return front;
+  if (isDominated) return front;
   return sorted([...front, plan], (a, b) => compareNumbers(a.machines, b.machines));
 }
 
-/** `latency` obeys a cap whatever it is asked to reach; otherwise a target replaces the cap that nobody set. */
+/** A target lifts the default cap, except for the `latency` objective. */
 function isCapped({ objective, machinesMax, target }: ExtractRequest): boolean {
   return machinesMax !== null || target === null || objective === 'latency';
 }
 
-interface Question {
+interface Problem {
   readonly table: PlanTable;
   readonly request: ExtractRequest;
   readonly machinesMax: number;
   readonly path: CommandPath | null;
-  /** Time per command of the program as given, in picoseconds. */
+  /** The original's picoseconds per command. */
   readonly period: number;
-  readonly swept: Sweep;
-  readonly front: readonly Forest[];
+  readonly periodSweep: Sweep;
+  readonly front: readonly PlanForest[];
 }
 
-interface Answer {
-  /** Under the cap and up to the target, best first; empty when there is no such plan. */
-  readonly ranked: readonly Forest[];
+interface Ranking {
+  /** Plans that meet the cap and the target, best first. Empty if there are none. */
+  readonly ranked: readonly PlanForest[];
   readonly machinesNeeded: number | null;
   readonly optimal: boolean;
 }
 
-function* answer(question: Question): Turns<Answer> {
-  const { request, machinesMax, table } = question;
+function* rankPlans(problem: Problem): TimeSliced<Ranking> {
+  const { request, machinesMax, table } = problem;
   const { objective, target } = request;
-  if (objective === 'latency') return yield* quickest(question);
+  if (objective === 'latency') return yield* rankByLatency(problem);
   if (objective === 'throughput' && target === null) {
-    return { ranked: fastest(question), machinesNeeded: null, optimal: true };
+    return { ranked: rankByThroughput(problem), machinesNeeded: null, optimal: true };
   }
-  // A machine-hour has one price, so the fewest machines cost the fewest dollars.
-  const period = target === null ? question.period : PICOSECONDS / target;
+  // All machines have the same price, so the fewest machines also cost the fewest dollars.
+  const period = target === null ? problem.period : PICOSECONDS_PER_SECOND / target;
   const cap = isCapped(request) ? machinesMax : Number.POSITIVE_INFINITY;
   const machinesNeeded = target === null ? null : (cheapestForest(table, period)?.machines ?? null);
   return { ranked: cheapestAt(table, period, cap), machinesNeeded, optimal: true };
 }
 
 /**
- * Machines that were offered are used for any gain. Of those that nobody spoke of, no more are taken than it needs to come
- * within the tolerance of the model; the fastest plan is then the second.
+ * Under an explicit cap, any gain in throughput justifies more machines. Under the default cap, the
+ * best plan is the smallest one within the model's tolerance of the fastest, and the fastest plan
+ * becomes the runner-up.
  */
-function fastest({ table, request, machinesMax, swept }: Question): readonly Forest[] {
-  const best = fastestWithin(swept, machinesMax);
+function rankByThroughput({
+  table,
+  request,
+  machinesMax,
+  periodSweep,
+}: Problem): readonly PlanForest[] {
+  const best = fastestWithin(periodSweep, machinesMax);
   if (best === null) return [];
   const enough = cheapestForest(table, best.period * (1 + toleranceOf(request)));
-  const small = fastestWithin(swept, enough?.machines ?? machinesMax) ?? best;
+  const small = fastestWithin(periodSweep, enough?.machines ?? machinesMax) ?? best;
   const [first, second] = cheapestAt(table, small.period, machinesMax);
   const next = small.machines < best.machines ? best : second;
   return [first, next].filter((forest) => forest !== undefined);
@@ -164,21 +192,28 @@ function toleranceOf({ model, machinesMax }: ExtractRequest): number {
   return machinesMax === null ? model.tolerance : 0;
 }
 
-/** The cheapest plan at a time per command, and the second cheapest. */
-function cheapestAt(table: PlanTable, period: number, cap: number): readonly Forest[] {
-  return [cheapestForest(table, period), secondForest(table, period)]
+/** Returns the two cheapest plans for a period, as far as they fit under the cap. */
+function cheapestAt(table: PlanTable, period: number, cap: number): readonly PlanForest[] {
+  return [cheapestForest(table, period), secondCheapestForest(table, period)]
     .filter((forest) => forest !== null)
     .filter((forest) => forest.machines <= cap);
 }
 
-function* quickest({ table, request, machinesMax, path, front }: Question): Turns<Answer> {
+function* rankByLatency({
+  table,
+  request,
+  machinesMax,
+  path,
+  front,
+}: Problem): TimeSliced<Ranking> {
   const { base } = table.searched;
-  const period = request.target === null ? Number.POSITIVE_INFINITY : PICOSECONDS / request.target;
-  const latencyOf = (forest: Forest): number => {
+  const period =
+    request.target === null ? Number.POSITIVE_INFINITY : PICOSECONDS_PER_SECOND / request.target;
+  const latencyOf = (forest: PlanForest): number => {
     const { prediction } = predictPlacement(base, placeForest(table, forest), path, table.model);
     return prediction.latencyMs ?? 0;
   };
-  const { ranked, complete } = yield* quickestInTurns(table, {
+  const { ranked, complete } = yield* searchByLatencyTimeSliced(table, {
     cap: machinesMax,
     period,
     tolerance: toleranceOf(request),

@@ -1,36 +1,40 @@
 /**
- * Program rules that are taken only if the plan is better for it. No search decides it, since the whole program
- * differs: each has its own, and here their plans are compared.
+ * Decides on the whole-program passes that are marked `if-cheaper`. Such a pass changes the base
+ * program, so no single search contains both alternatives. The best plans of two searches are
+ * compared instead.
  */
 
 import type { Result } from '../base/result.ts';
-import type { DeclinedRewrite } from '../base/search-record.ts';
+import type { RejectedRewrite } from '../base/search-record.ts';
 import type { PlanDocument } from '../plan/document.ts';
-import type { ProgramStep } from '../rewrite/normalize.ts';
+import type { PassStep } from '../rewrite/normalize.ts';
 import type { Rule } from '../rewrite/rule.ts';
 import type { Saturated } from '../rewrite/saturate.ts';
-import type { CostModel } from './cost.ts';
+import type { CostModel } from './cost-model.ts';
 import type { ExtractRequest } from './extract.ts';
 
-interface Found {
+interface PlanOutcome {
   readonly document: Pick<PlanDocument, 'plan'>;
-  /** False when no plan under the cap reaches the target. */
+  /** False if no plan under the cap reaches the target. */
   readonly reached: boolean;
 }
 
-interface Searched extends Found {
+interface SearchOutcome extends PlanOutcome {
   readonly document: PlanDocument;
   readonly saturated: Saturated;
 }
 
-/** Searches once more without each such rule that the best plan so far was made with, and goes on with the better plan. */
+/**
+ * Repeats the search without each `if-cheaper` pass that the best plan so far uses, and greedily
+ * keeps the better plan. Dropped passes are listed as rejected rewrites.
+ */
 export async function onlyIfCheaper(
-  found: Searched,
+  found: SearchOutcome,
   request: ExtractRequest & { readonly rules: readonly Rule[]; readonly signal?: AbortSignal },
-  search: (rules: readonly Rule[]) => Promise<Result<Searched, unknown>>,
-): Promise<Searched> {
+  search: (rules: readonly Rule[]) => Promise<Result<SearchOutcome, unknown>>,
+): Promise<SearchOutcome> {
   let [best, rules] = [found, request.rules];
-  const leftOut: DeclinedRewrite[] = [];
+  const rejected: RejectedRewrite[] = [];
   for (const rule of request.rules) {
     if (rule.kind !== 'program' || rule.taken !== 'if-cheaper') continue;
     const steps = best.saturated.normalized.steps.filter((step) => step.rule === rule);
@@ -38,17 +42,17 @@ export async function onlyIfCheaper(
     const others = rules.filter((each) => each !== rule);
     const without = await search(others);
     if (without.kind === 'err' || !isBetter(without.value, best, request)) continue;
-    leftOut.push(...notCheaper(best, steps));
+    rejected.push(...rejectionsOf(best, steps));
     [best, rules] = [without.value, others];
   }
-  const declined = [...best.document.declined, ...leftOut];
+  const declined = [...best.document.declined, ...rejected];
   return { ...best, document: { ...best.document, declined } };
 }
 
-/** By the objective; of plans that are as good by it, the one with fewer machines. */
+/** Returns true if `one` is better than `other` for the request. Ties go to fewer machines. */
 export function isBetter(
-  one: Found,
-  other: Found,
+  one: PlanOutcome,
+  other: PlanOutcome,
   request: Pick<ExtractRequest, 'objective' | 'target' | 'machinesMax'> & {
     readonly model: Pick<CostModel, 'tolerance'>;
   },
@@ -56,21 +60,23 @@ export function isBetter(
   if (one.reached !== other.reached) return one.reached;
   const { objective, target, machinesMax, model } = request;
   const [plan, known] = [one.document.plan, other.document.plan];
-  const faster = plan.predicted.throughput / known.predicted.throughput;
-  const sooner = (known.predicted.latencyMs ?? 1) / (plan.predicted.latencyMs ?? 1);
+  const throughputRatio = plan.predicted.throughput / known.predicted.throughput;
+  const latencyRatio = (known.predicted.latencyMs ?? 1) / (plan.predicted.latencyMs ?? 1);
   const isFixed = objective === 'machines' || objective === 'dollars' || target !== null;
-  const gain = objective === 'latency' ? sooner : isFixed ? 1 : faster;
-  // Machines that nobody spoke of aren't spent on what the model can't tell.
-  const least = machinesMax === null ? 1 + model.tolerance : 1;
-  if (gain > least || gain * least < 1) return gain > 1;
+  const gain = objective === 'latency' ? latencyRatio : isFixed ? 1 : throughputRatio;
+  // Without an explicit cap, a gain within the model's tolerance counts as a tie.
+  const threshold = machinesMax === null ? 1 + model.tolerance : 1;
+  if (gain > threshold || gain * threshold < 1) return gain > 1;
   return plan.machines < known.machines;
 }
 
-/** Why the steps that led to this plan aren't taken. */
-function notCheaper(
-  { document }: Found,
-  steps: readonly ProgramStep[],
-): readonly DeclinedRewrite[] {
+/**
+ * Records the steps of a dropped pass as rejected, with the predictions of the plan that used them.
+ */
+function rejectionsOf(
+  { document }: PlanOutcome,
+  steps: readonly PassStep[],
+): readonly RejectedRewrite[] {
   const { machines, predicted } = document.plan;
   const figures = `${Math.round(predicted.throughput / 1000)} k/s @ ${machines}`;
   return steps.map(({ rule, at, summary }) => ({

@@ -1,25 +1,30 @@
 /**
- * The base program with every candidate forward observed: one simulated run of it counts how often each
- * would be sent, how many bytes it would carry and how its columns spread, whatever plan is chosen later.
- * What is observed goes to the clients, who ignore it, so the observed nodes take no more ticks than before.
+ * Instruments the base program to observe every candidate forward. One profiling run then gives the
+ * message rate, size and key distribution of each forward, whichever plan is chosen later.
+ *
+ * Observations are sent to the clients, which ignore them, so the observed processes take no extra
+ * ticks.
  */
 
 import { defined } from '../base/assert.ts';
-import { canonicalJson } from '../base/order.ts';
+import { canonicalJson } from '../base/digest.ts';
 import { volatile } from '../ir/build.ts';
 import { atomOf, type Clause, type HeadArgument } from '../ir/clause.ts';
 import { type Expression, int, variable } from '../ir/expression.ts';
-import { keyColumn } from '../ir/key.ts';
+import { keyColumn } from '../ir/partition-key.ts';
 import type { Channel, Program, Relation, Role } from '../ir/program.ts';
 import { roleNamed } from '../ir/schema.ts';
 import { typeOf } from '../ir/typing.ts';
-import type { Introduced } from '../rewrite/part.ts';
+import type { Introduced } from '../rewrite/component-view.ts';
 import type { Match } from '../rewrite/rule.ts';
 import type { ConstructionInfo, ForwardInfo } from '../rewrite/space.ts';
 
 /**
- * Forwards in the order in which they were made: a later one may read an earlier one, or the relation that
- * keeps its facts. A program without clients has no workload to run, and comes back as it is.
+ * Adds observers for the forwards, constructions and function keys. A program without clients has
+ * no workload and is returned unchanged.
+ *
+ * `forwards` must be in order of creation, because a later one may read an earlier one or the
+ * relation that persists its facts.
  */
 export function instrument(
   base: Program,
@@ -31,8 +36,8 @@ export function instrument(
   const client = base.roles.find((role) => role.external)?.name;
   if (client === undefined) return base;
   const observations = [
-    ...forwards.map((info) => observe(info, introduced, client)),
-    ...constructions.map((info) => observeClauses(info, base, introduced, client)),
+    ...forwards.map((info) => observeForward(info, introduced, client)),
+    ...constructions.map((info) => observeConstruction(info, base, introduced, client)),
     ...keys.map((info) => observeKey(info, base, introduced, client)),
   ];
   const roles = base.roles.map((role): Role => {
@@ -47,29 +52,34 @@ export function instrument(
   return { ...base, roles, channels: [...base.channels, ...channels] };
 }
 
-/** What one construction reads another one may have introduced. */
+/**
+ * Removes duplicates, which arise when one construction reads a relation that another introduced.
+ */
 function distinct(relations: readonly Relation[]): readonly Relation[] {
   return [...new Map(relations.map((relation) => [relation.name, relation])).values()];
 }
 
-/** Under this name a run's profile tells how the columns of a forward spread; no program can use it. */
+/**
+ * Returns the channel name under which a forward is profiled. It contains a space, so it cannot
+ * clash with a program's names.
+ */
 export function observedChannel(forward: string): string {
   return `observed ${forward}`;
 }
 
-/** A function of a channel's columns by which some plan spreads what a role receives. */
+/** A function of a channel's columns that some plan uses as a partitioning key. */
 export interface KeyInfo {
   readonly role: string;
   readonly channel: string;
   readonly of: Expression;
 }
 
-/** How the values of a function spread is counted under this name, in the last column. */
+/** Returns the channel name under which a function key is profiled. The key is the last column. */
 export function observedKey(channel: string, of: Expression): string {
   return observedChannel(`${channel} by ${canonicalJson(of)}`);
 }
 
-/** The functions that are keys of channels in some plan of the space, each once. */
+/** Returns the distinct functions that any plan in the space uses as a channel's key. */
 export function functionKeys(
   applications: Iterable<{ readonly match: Match }>,
 ): readonly KeyInfo[] {
@@ -95,8 +105,10 @@ interface Observation {
   readonly channels: readonly Channel[];
 }
 
-/** The forward as a relation, for later ones to read, and a message of each of its facts. */
-function observe(info: ForwardInfo, introduced: Introduced, client: string): Observation {
+/**
+ * Derives the forward as a relation, which later forwards can read, and sends each of its facts.
+ */
+function observeForward(info: ForwardInfo, introduced: Introduced, client: string): Observation {
   const { forward, role, clause } = info;
   const { name } = forward;
   const forwarded = defined(introduced.channels.get(name), 'every forward is a channel');
@@ -107,7 +119,9 @@ function observe(info: ForwardInfo, introduced: Introduced, client: string): Obs
   const atom = { relation: name, args: forward.columns.map(variable), at: null };
   const body = [{ kind: 'atom', atom }] as const;
   const kept = introduced.relations.get(`${name}Kept`);
-  const read = clause.body.flatMap(namedIn).flatMap((each) => introduced.relations.get(each) ?? []);
+  const read = clause.body
+    .flatMap(relationsReadBy)
+    .flatMap((each) => introduced.relations.get(each) ?? []);
   const written = 'clause';
   return {
     role,
@@ -131,13 +145,16 @@ function observe(info: ForwardInfo, introduced: Introduced, client: string): Obs
         body,
         written,
       },
-      ...(kept === undefined ? [] : keeping(kept.name, args, body)),
+      ...(kept === undefined ? [] : persistClauses(kept.name, args, body)),
     ],
-    channels: [observed(forwarded, client)],
+    channels: [toObservedChannel(forwarded, client)],
   };
 }
 
-/** With all columns beside the function, so that two messages of one tick stay two. */
+/**
+ * Sends the key of each received message. All columns are included, so that two messages with the
+ * same key in one tick stay distinct.
+ */
 function observeKey(
   { role, channel, of }: KeyInfo,
   base: Program,
@@ -146,12 +163,12 @@ function observeKey(
 ): Observation {
   const declared =
     introduced.channels.get(channel) ?? base.channels.find((each) => each.name === channel);
-  const received = defined(declared, 'keys are of channels');
+  const received = defined(declared, 'every key belongs to a declared channel');
   const name = observedKey(channel, of);
   const type = defined(
     typeOf(of, {
       program: base,
-      role: defined(roleNamed(base, role), 'parts are of roles'),
+      role: defined(roleNamed(base, role), 'every component belongs to a role'),
       types: new Map(received.columns.map((column, index) => [`#${index}`, column.type])),
     }),
     'functions in keys are typed',
@@ -174,23 +191,26 @@ function observeKey(
   return { role, relations: [], clauses: [clause], channels: [sent] };
 }
 
-function observed(channel: Channel, client: string): Channel {
+function toObservedChannel(channel: Channel, client: string): Channel {
   return { ...channel, name: observedChannel(channel.name), to: client };
 }
 
 /**
- * What a construction adds, as if both parts were one place without delay: its channels are relations. What it
- * derives of the program's own relations, or for the next tick, goes to relations that nobody reads: the program
- * does what it did before. Nothing is held back then, so what would be has no load.
+ * Observes the clauses that a construction adds, as if both components ran on one process without
+ * delay: the construction's channels become relations.
+ *
+ * Facts for the program's own relations or for the next tick go to shadow relations that nothing
+ * reads, so the program behaves as before. As a result no message is held back, and the work of
+ * holding one is not counted.
  */
-function observeClauses(
+function observeConstruction(
   { role, clauses }: ConstructionInfo,
   base: Program,
   introduced: Introduced,
   client: string,
 ): Observation {
   const relations = new Map<string, Relation>();
-  const made: Clause[] = [];
+  const observers: Clause[] = [];
   const channels = new Map<string, Channel>();
   const owner = roleNamed(base, role);
   const declare = (name: string, like: string): void => {
@@ -198,20 +218,23 @@ function observeClauses(
       introduced.relations.get(like) ??
       introduced.channels.get(like) ??
       owner?.relations.find((each) => each.name === like);
-    const { columns } = defined(found, 'constructions say what they introduce');
+    const { columns } = defined(found, 'a construction declares what it introduces');
     relations.set(name, volatile(name, columns));
   };
   for (const clause of clauses) {
     const { id, kind, head } = clause;
-    for (const name of [...clause.body, ...head.args].flatMap(namedIn)) {
+    for (const name of [...clause.body, ...head.args].flatMap(relationsReadBy)) {
       if (introduced.relations.has(name) || introduced.channels.has(name)) declare(name, name);
     }
-    if (kind === 'next' && carries(clause)) continue;
+    if (kind === 'next' && readsOwnHead(clause)) continue;
     if (kind === 'send') {
-      const channel = defined(introduced.channels.get(head.relation), 'it sends to itself alone');
+      const channel = defined(
+        introduced.channels.get(head.relation),
+        'a construction sends only on introduced channels',
+      );
       declare(head.relation, head.relation);
-      channels.set(channel.name, observed(channel, client));
-      made.push(
+      channels.set(channel.name, toObservedChannel(channel, client));
+      observers.push(
         { ...clause, id: `${id}Holds`, kind: 'now', head: { ...head, destination: null } },
         {
           ...clause,
@@ -223,29 +246,33 @@ function observeClauses(
     const isOwn = kind === 'now' && introduced.relations.has(head.relation);
     const shadow = isOwn ? head.relation : `observed ${id}`;
     declare(shadow, head.relation);
-    made.push({ ...clause, kind: 'now', head: { ...head, relation: shadow } });
+    observers.push({ ...clause, kind: 'now', head: { ...head, relation: shadow } });
   }
   return {
     role,
     relations: [...relations.values()],
-    clauses: made,
+    clauses: observers,
     channels: [...channels.values()],
   };
 }
 
-function namedIn(part: Clause['body'][number] | HeadArgument): readonly string[] {
-  if (part.kind === 'aggregate') return part.fallback === null ? [] : [part.fallback.over.relation];
-  if (part.kind === 'plain' || part.kind === 'index') return [];
-  const atom = atomOf(part);
+function relationsReadBy(element: Clause['body'][number] | HeadArgument): readonly string[] {
+  if (element.kind === 'aggregate')
+    return element.fallback === null ? [] : [element.fallback.over.relation];
+  if (element.kind === 'plain' || element.kind === 'index') return [];
+  const atom = atomOf(element);
   return atom === null ? [] : [atom.relation];
 }
 
-function carries({ head, body }: Clause): boolean {
+function readsOwnHead({ head, body }: Clause): boolean {
   return body.some((literal) => atomOf(literal)?.relation === head.relation);
 }
 
-/** `kept :- forward` and `kept :+ kept`, with the ids that the moved part's clauses have. */
-function keeping(
+/**
+ * Returns the clauses `kept :- forward` and `kept :+ kept`, with the ids that they have in the
+ * moved component.
+ */
+function persistClauses(
   name: string,
   args: readonly HeadArgument[],
   arriving: Clause['body'],

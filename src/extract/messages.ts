@@ -1,4 +1,4 @@
-/** Diagnostics of cost-model files: CM00xx. */
+/** Diagnostics for cost models (CM00xx). */
 
 import { defineMessages, type Messages } from '../base/diagnostic.ts';
 
@@ -25,13 +25,13 @@ export const costModelMessages: Messages<Table> = defineMessages<Table>()({
     }),
   },
   CM0002: {
-    title: 'a document of another schema where a cost model is expected',
+    title: 'a cost model with the wrong schema',
     render: ({ file, found, expected }) => ({
       message: `${file} has ${found === 'missing' ? 'no schema' : `the schema ${found}`}, expected "${expected}"`,
     }),
   },
   CM0003: {
-    title: 'a cost model without a term that it must have',
+    title: 'a cost model that lacks a required term',
     render: ({ file, term, isCost }) => ({
       message: `${file} lacks \`${term}\``,
       help: [
@@ -42,14 +42,14 @@ export const costModelMessages: Messages<Table> = defineMessages<Table>()({
     }),
   },
   CM0004: {
-    title: 'a cost model with a term that nobody knows',
+    title: 'a cost model with an unknown term',
     render: ({ file, term, near }) => ({
-      message: `${file} has \`${term}\`, which is no term of a cost model`,
+      message: `${file} has the unknown term \`${term}\``,
       help: near === null ? [] : [`did you mean \`${near}\`?`],
     }),
   },
   CM0005: {
-    title: 'a term of a cost model with a value that it cannot have',
+    title: 'a cost model term with an invalid value',
     render: ({ file, term, found, expected }) => ({
       message: `${file}: \`${term}\` is ${found}, expected ${expected}`,
     }),
@@ -57,7 +57,7 @@ export const costModelMessages: Messages<Table> = defineMessages<Table>()({
   CM0006: {
     title: 'a cost model in which a program costs nothing',
     render: ({ program, model }) => ({
-      message: `nothing that \`${program}\` does costs anything under the cost model \`${model}\`, so no plan is cheaper`,
+      message: `\`${program}\` has zero cost under the cost model \`${model}\`, so no plan is cheaper`,
       help: ['give a cost to `wake`, `send` or `fact`, which every program has'],
     }),
   },

@@ -1,23 +1,29 @@
 /**
- * A chosen plan as the placement that `plan/lower.ts` makes a program of, and the rewrites that lead to it
- * from the program as written, each with the placement after it.
+ * Converts a chosen plan into a placement, which `plan/lower.ts` turns into a program. Also lists
+ * the rewrites that lead to the plan, and the intermediate plan after each.
  */
 
 import { defined } from '../base/assert.ts';
+import { canonicalJson } from '../base/digest.ts';
 import { memoized } from '../base/memoized.ts';
-import { canonicalJson } from '../base/order.ts';
 import type { ClassId, NodeId } from '../egraph/ids.ts';
 import type { Clause } from '../ir/clause.ts';
 import type { Program, Relation } from '../ir/program.ts';
 import { roleNamed } from '../ir/schema.ts';
-import type { PlacedForward, PlacedPart, Placement } from '../plan/placement.ts';
-import { clauseTerm, type Forward, rigidNames, termClause } from '../rewrite/language.ts';
-import { type Forest, forestOf, leavesOfTree, type PlacedLeaf, type Tree } from './choose.ts';
+import type { PlacedComponent, PlacedForward, Placement } from '../plan/placement.ts';
+import { clauseTerm, type Forward, staticNames, termClause } from '../rewrite/language.ts';
+import {
+  forestOf,
+  leavesOfTree,
+  type PlacedLeaf,
+  type PlanForest,
+  type PlanTree,
+} from './cheapest-plan.ts';
 import type { Leaf, PlanTable, RoleTable } from './plan-table.ts';
 
 /** One rewrite of the chosen plan. */
 export interface ChosenStep {
-  /** Its e-node in the space. */
+  /** The rewrite's e-node in the search space. */
   readonly node: NodeId;
   readonly rule: string;
   /** The role of the base program. */
@@ -26,18 +32,19 @@ export interface ChosenStep {
 
 export interface Placed {
   readonly placement: Placement;
-  /** By part of the placement: picoseconds per command of its busiest process. */
+  /** Picoseconds per command on the busiest process of each component, in placement order. */
   readonly periods: readonly number[];
 }
 
-export function placeForest(table: PlanTable, forest: Forest): Placed {
-  const parts: PlacedPart[] = [];
+/** Flattens a plan into its components, forwards and introduced relations. */
+export function placeForest(table: PlanTable, forest: PlanForest): Placed {
+  const components: PlacedComponent[] = [];
   const periods: number[] = [];
   const forwards: PlacedForward[] = [];
   const kept = new Map<string, Relation>();
-  const visit = (tree: Tree, home: boolean, by: string | null): void => {
+  const visit = (tree: PlanTree, home: boolean, by: string | null): void => {
     if (tree.kind === 'leaf') {
-      parts.push(partOf(table, tree, { home, by }));
+      components.push(placedComponent(table, tree, { home, by }));
       periods.push(tree.period);
       for (const relation of keptIn(table, tree.leaf)) kept.set(relation.name, relation);
       return;
@@ -47,86 +54,89 @@ export function placeForest(table: PlanTable, forest: Forest): Placed {
     visit(tree.move, false, tree.cut.rule);
   };
   for (const tree of forest.trees) visit(tree, true, null);
-  return { placement: { parts, forwards, kept: [...kept.values()] }, periods };
+  return { placement: { components, forwards, kept: [...kept.values()] }, periods };
 }
 
-/** The rewrites from the outermost in, role by role. */
-export function stepsOf(table: PlanTable, forest: Forest): readonly ChosenStep[] {
-  return forest.trees.flatMap((tree, at) => {
-    const { role } = defined(table.roles[at], 'a forest has a tree for each role');
+/** Returns the plan's rewrites role by role, in pre-order. */
+export function stepsOf(table: PlanTable, forest: PlanForest): readonly ChosenStep[] {
+  return forest.trees.flatMap((tree, index) => {
+    const { role } = defined(table.roles[index], 'a forest has a tree for each role');
     return treeSteps(tree).map(({ node, rule }) => ({ node, rule, role }));
   });
 }
 
-/** What the program is after the first `count` steps: everything below a later one is still in one piece. */
-export function afterSteps(table: PlanTable, forest: Forest, count: number): Forest {
-  let left = count;
-  const cut = (tree: Tree, at: number): Tree => {
-    const isStep = tree.kind === 'cut' || tree.leaf.spread !== null;
+/** Returns the intermediate plan after the first `count` steps of `stepsOf`. */
+export function forestAfterSteps(table: PlanTable, forest: PlanForest, count: number): PlanForest {
+  let remaining = count;
+  const cut = (tree: PlanTree, index: number): PlanTree => {
+    const isStep = tree.kind === 'cut' || tree.leaf.partitioning !== null;
     if (!isStep) return tree;
-    if (left === 0) return whole(table, at, tree);
-    left -= 1;
+    if (remaining === 0) return undoSteps(table, index, tree);
+    remaining -= 1;
     if (tree.kind === 'leaf') return tree;
-    const stay = cut(tree.stay, at);
-    return { ...tree, stay, move: cut(tree.move, at) };
+    const stay = cut(tree.stay, index);
+    return { ...tree, stay, move: cut(tree.move, index) };
   };
-  return forestOf(forest.trees.map((tree, at) => cut(tree, at)));
+  return forestOf(forest.trees.map((tree, index) => cut(tree, index)));
 }
 
-/** The program as written. */
-export function originalForest(table: PlanTable): Forest {
+/** Returns the plan without any rewrite. */
+export function originalForest(table: PlanTable): PlanForest {
   return forestOf(table.roles.map((role) => unsplit(role, role.root)));
 }
 
-function treeSteps(tree: Tree): readonly { readonly node: NodeId; readonly rule: string }[] {
-  if (tree.kind === 'leaf') return tree.leaf.spread === null ? [] : [tree.leaf.spread];
+function treeSteps(tree: PlanTree): readonly { readonly node: NodeId; readonly rule: string }[] {
+  if (tree.kind === 'leaf') return tree.leaf.partitioning === null ? [] : [tree.leaf.partitioning];
   return [tree.cut, ...treeSteps(tree.stay), ...treeSteps(tree.move)];
 }
 
-function whole(table: PlanTable, at: number, tree: Tree): Tree {
+function undoSteps(table: PlanTable, index: number, tree: PlanTree): PlanTree {
   if (tree.kind === 'leaf') {
-    const leaf = { ...tree.leaf, spread: null, shareOf: () => 1 };
+    const leaf = { ...tree.leaf, partitioning: null, shareOf: () => 1 };
     return { kind: 'leaf', leaf, processes: 1, period: leaf.picoseconds };
   }
-  return unsplit(defined(table.roles[at], 'a tree a role'), tree.plan);
+  return unsplit(defined(table.roles[index], 'a forest has a tree for each role'), tree.plan);
 }
 
-/** Every plan class has its component on one process: `alone` is the first of its plans. */
+/** Returns the plan that runs a class's whole component on one process. Every class has one. */
 function unsplit({ classes }: RoleTable, plan: ClassId): PlacedLeaf {
   const nodes = classes.find((each) => each.id === plan)?.nodes ?? [];
-  const found = nodes.find((node): node is Leaf => node.kind === 'leaf' && node.spread === null);
+  const found = nodes.find(
+    (node): node is Leaf => node.kind === 'leaf' && node.partitioning === null,
+  );
   const leaf = defined(found, 'every plan class has its component on one process');
   return { kind: 'leaf', leaf, processes: 1, period: leaf.picoseconds };
 }
 
-function partOf(
+function placedComponent(
   table: PlanTable,
   tree: PlacedLeaf,
   { home, by }: { readonly home: boolean; readonly by: string | null },
-): PlacedPart {
-  const { view, spread } = tree.leaf;
+): PlacedComponent {
+  const { view, partitioning } = tree.leaf;
   const written = clausesAsWritten(table.searched.base);
   return {
-    role: view.part.role,
+    role: view.component.role,
     home,
-    by: by ?? spread?.rule ?? 'original',
-    clauses: view.part.clauses.map(written),
-    relayed: view.part.relayed,
-    policy: spread?.policy ?? null,
+    by: by ?? partitioning?.rule ?? 'original',
+    clauses: view.component.clauses.map(written),
+    relayed: view.component.relayed,
+    policy: partitioning?.policy ?? null,
     instances: tree.processes,
   };
 }
 
 /**
- * The clause of the program for what the e-graph made of it: literals in another order, and computed arguments as conditions,
- * would show as changes that no rewrite made.
+ * Returns a function that maps a clause in e-graph normal form back to its source form. Otherwise,
+ * reordered literals and computed arguments turned into conditions would look like changes that no
+ * rewrite made.
  */
 const clausesAsWritten = memoized((base: Program): ((clause: Clause) => Clause) => {
-  const rigid = rigidNames(base);
+  const statics = staticNames(base);
   const written = new Map(
     base.roles.flatMap(({ clauses }) =>
       clauses.map((clause) => {
-        const key = canonicalJson(termClause(clauseTerm(clause, rigid)));
+        const key = canonicalJson(termClause(clauseTerm(clause, statics)));
         return [clause.id, { clause, key }] as const;
       }),
     ),
@@ -137,7 +147,7 @@ const clausesAsWritten = memoized((base: Program): ((clause: Clause) => Clause) 
   });
 });
 
-function placedForward(tree: Tree, forward: Forward): PlacedForward {
+function placedForward(tree: PlanTree, forward: Forward): PlacedForward {
   const views = leavesOfTree(tree).map((each) => each.leaf.view);
   const channels = views.flatMap((view) => view.channels);
   const channel = channels.find((each) => each.name === forward.name);
@@ -148,9 +158,9 @@ function placedForward(tree: Tree, forward: Forward): PlacedForward {
   };
 }
 
-/** Relations that keep forwarded facts: those of the part that its role doesn't declare. */
+/** Returns the relations that persist forwarded facts, which the base role does not declare. */
 function keptIn(table: PlanTable, leaf: Leaf): readonly Relation[] {
-  const role = roleNamed(table.searched.base, leaf.view.part.role);
+  const role = roleNamed(table.searched.base, leaf.view.component.role);
   const declared = new Set(role?.relations.map((relation) => relation.name));
   return leaf.view.role.relations.filter((relation) => !declared.has(relation.name));
 }

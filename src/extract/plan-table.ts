@@ -1,49 +1,78 @@
 /**
- * Everything that a choice of plan depends on, computed once: the plan classes that can be reached from the
- * roles, children first, and for each part its processor time per command and the machines it takes.
+ * The plan table, which precomputes everything that extraction needs: the plan classes reachable
+ * from each role, children first, and each component's processor time and machine count.
  *
- * Times are whole picoseconds, so that sums don't depend on their order and ties are ties.
+ * Times are whole picoseconds, so that sums do not depend on their order and ties are exact.
  */
 
+import { canonicalJson } from '../base/digest.ts';
 import { stronglyConnected } from '../base/graph.ts';
-import { canonicalJson } from '../base/order.ts';
-import type { Turns } from '../base/turns.ts';
+import type { TimeSliced } from '../base/time-slice.ts';
 import type { ClassId, NodeId } from '../egraph/ids.ts';
-import type { Channel } from '../ir/program.ts';
-import { membersOf, partsOf } from '../ir/size.ts';
+import type { Channel, Program } from '../ir/program.ts';
+import { membersOf, partitionsOf } from '../ir/size.ts';
+import type { ComponentView } from '../rewrite/component-view.ts';
 import type { Forward, Policy } from '../rewrite/language.ts';
-import type { PartView } from '../rewrite/part.ts';
-import { type CostModel, timeOf } from './cost.ts';
-import { type Measured, type PartLoad, partLoad } from './part-load.ts';
-import type { SearchedSpace } from './plan-space.ts';
-import { busiestShare, heaviestShare } from './spread.ts';
+import type { PlanNode } from '../rewrite/space.ts';
+import { type ComponentLoad, componentLoad, type Measured } from './component-load.ts';
+import { type CostModel, timeOf } from './cost-model.ts';
+import { busiestShare, heaviestShare } from './skew.ts';
 
-/** What of a part's view a plan is made of. Its program is left behind: each has a list of all roles, and parts are many. */
-export interface LeafView extends Pick<PartView, 'part' | 'role'> {
+/**
+ * The view of `SearchSpace` that extraction uses. A plan class holds the implementations of one
+ * component: on one process, partitioned by a policy, or cut into two components.
+ */
+export interface PlanSpace {
+  readonly planNodes: (plan: ClassId) => readonly PlanNode[];
+  readonly viewOf: (component: ClassId) => ComponentView;
+}
+
+/** A role of the base program and the class of its plans. */
+export interface PlanRoot {
+  readonly role: string;
+  readonly plan: ClassId;
+}
+
+export interface SearchedSpace {
+  readonly base: Program;
+  readonly space: PlanSpace;
+  readonly roots: readonly PlanRoot[];
+}
+
+/**
+ * The fields of a `ComponentView` that a plan needs. The view's program is dropped to save memory,
+ * since each one lists all roles and there are many components.
+ */
+export interface LeafView extends Pick<ComponentView, 'component' | 'role'> {
   readonly channels: readonly Channel[];
 }
 
-/** A part on processes of its own: the leaf of a plan. */
+/** A leaf of a plan: a component that runs on its own processes. */
 export interface Leaf {
   readonly kind: 'leaf';
   readonly view: LeafView;
-  /** Null: on one process of each member (or on as many as the program says). */
-  readonly spread: { readonly node: NodeId; readonly rule: string; readonly policy: Policy } | null;
-  readonly load: PartLoad;
-  /** Processor time per command, of all processes of the busiest member together. */
+  /** The partitioning rewrite. If null, the component keeps the process count of its role. */
+  readonly partitioning: {
+    readonly node: NodeId;
+    readonly rule: string;
+    readonly policy: Policy;
+  } | null;
+  readonly load: ComponentLoad;
+  /** Processor time per command, summed over the component's processes of the busiest member. */
   readonly picoseconds: number;
-  /** Machines for each process of a member. */
+  /** The machines that it takes to give every member one process of this leaf. */
   readonly machines: number;
-  /** How much of the work the busiest of so many processes has. */
+  /** Returns the busiest process's share of the work, from 0 to 1. */
   readonly shareOf: (processes: number) => number;
-  /** How much of the traffic carries the most frequent keys, in millionths; 0 when it isn't spread. */
+  /** The share of messages with the most frequent key, in millionths. 0 if not partitioned. */
   readonly heaviest: number;
-  /** Columns of all keys together. */
+  /** The total number of columns in the policy's keys. */
   readonly keyColumns: number;
-  /** The same for the same clauses and policy, whatever the numbers of the e-graph are. */
+  /** A canonical name for the clauses and the policy, independent of e-graph ids. */
   readonly key: string;
 }
 
+/** A decoupling rewrite, which splits a component into a staying and a moved one. */
 export interface Cut {
   readonly kind: 'cut';
   readonly node: NodeId;
@@ -61,7 +90,7 @@ export interface PlanClass {
 export interface RoleTable {
   readonly role: string;
   readonly root: ClassId;
-  /** Children before parents, but for cycles. */
+  /** The reachable classes, with children before parents except in cycles. */
   readonly classes: readonly PlanClass[];
   readonly cyclic: boolean;
 }
@@ -72,19 +101,19 @@ export interface PlanTable {
   readonly roles: readonly RoleTable[];
 }
 
-/** A turn is a plan class. */
+/** Builds the plan table, with one plan class per time slice. */
 export function* planTable(
   searched: SearchedSpace,
   measured: Measured,
   model: CostModel,
-): Turns<PlanTable> {
+): TimeSliced<PlanTable> {
   const context: Context = { searched, measured, model, leaves: new Map() };
   const roles: RoleTable[] = [];
   for (const { role, plan } of searched.roots) roles.push(yield* roleTable(role, plan, context));
   return { searched, model, roles };
 }
 
-function* roleTable(role: string, plan: ClassId, context: Context): Turns<RoleTable> {
+function* roleTable(role: string, plan: ClassId, context: Context): TimeSliced<RoleTable> {
   const nodes = new Map<ClassId, readonly (Leaf | Cut)[]>();
   const pending = [plan];
   for (let id = pending.pop(); id !== undefined; id = pending.pop()) {
@@ -94,19 +123,19 @@ function* roleTable(role: string, plan: ClassId, context: Context): Turns<RoleTa
     nodes.set(id, found);
     pending.push(...found.flatMap(childrenOf));
   }
-  const knots = stronglyConnected([...nodes.keys()], (id) =>
+  const sccs = stronglyConnected([...nodes.keys()], (id) =>
     (nodes.get(id) ?? []).flatMap(childrenOf),
   );
-  const order = knots.flatMap((knot) => knot.nodes);
+  const order = sccs.flatMap((scc) => scc.nodes);
   return {
     role,
     root: plan,
     classes: order.map((id) => ({ id, nodes: nodes.get(id) ?? [] })),
-    cyclic: knots.some((knot) => knot.cyclic),
+    cyclic: sccs.some((scc) => scc.cyclic),
   };
 }
 
-/** Processor time per command of the busiest of `processes` of each member. */
+/** Returns the busiest process's picoseconds per command, with `processes` processes per member. */
 export function periodOf(leaf: Leaf, processes: number): number {
   return leaf.picoseconds * leaf.shareOf(processes);
 }
@@ -121,7 +150,7 @@ interface Context {
   readonly searched: SearchedSpace;
   readonly measured: Measured;
   readonly model: CostModel;
-  /** By component: several plan nodes are about one. */
+  /** Unpartitioned leaves by component id. Several plan nodes share one component. */
   readonly leaves: Map<string, Leaf>;
 }
 
@@ -135,34 +164,37 @@ function nodesOf(plan: ClassId, context: Context): readonly (Leaf | Cut)[] {
       const { node, rule, forwards, stay, move } = found;
       return { kind: 'cut', node, rule, forwards, stay, move };
     }
-    const whole = wholeLeaf(found.component, context);
-    if (found.kind === 'alone') return whole;
+    const unpartitioned = unpartitionedLeaf(found.component, context);
+    if (found.kind === 'alone') return unpartitioned;
     const { node, rule, policy } = found;
-    const base = membersOf(context.searched.base, whole.view.part.role);
-    const key = `${whole.key} ${canonicalJson(policy)}`;
-    const heaviest = Math.round(heaviestShare(whole.load, policy) * 1e6);
+    const base = membersOf(context.searched.base, unpartitioned.view.component.role);
+    const key = `${unpartitioned.key} ${canonicalJson(policy)}`;
+    const heaviest = Math.round(heaviestShare(unpartitioned.load, policy) * 1e6);
     const keyColumns = Object.values(policy).reduce((sum, columns) => sum + columns.length, 0);
-    const spread = { node, rule, policy };
-    const shareOf = busiestShare(whole.load, policy);
-    return { ...whole, spread, shareOf, machines: base, heaviest, keyColumns, key };
+    const partitioning = { node, rule, policy };
+    const shareOf = busiestShare(unpartitioned.load, policy);
+    return { ...unpartitioned, partitioning, shareOf, machines: base, heaviest, keyColumns, key };
   });
 }
 
-/** The component on one process; a role that the program itself spreads keeps its processes. */
-function wholeLeaf(component: ClassId, context: Context): Leaf {
+/**
+ * Returns the component's leaf without partitioning. An already partitioned role keeps its
+ * processes.
+ */
+function unpartitionedLeaf(component: ClassId, context: Context): Leaf {
   const known = context.leaves.get(String(component));
   if (known !== undefined) return known;
   const { searched, measured, model, leaves } = context;
   const view = searched.space.viewOf(component);
-  const { role, clauses, relayed } = view.part;
-  const load = partLoad(view, measured);
+  const { role, clauses, relayed } = view.component;
+  const load = componentLoad(view, measured);
   const leaf: Leaf = {
     kind: 'leaf',
-    view: { part: view.part, role: view.role, channels: view.program.channels },
-    spread: null,
+    view: { component: view.component, role: view.role, channels: view.program.channels },
+    partitioning: null,
     load,
     picoseconds: Math.round(timeOf(load.work, model.work) * 1e6),
-    machines: membersOf(searched.base, role) * partsOf(searched.base, role),
+    machines: membersOf(searched.base, role) * partitionsOf(searched.base, role),
     shareOf: () => 1,
     heaviest: 0,
     keyColumns: 0,

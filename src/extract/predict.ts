@@ -1,6 +1,6 @@
 /**
- * What a program will do on the machines of a cost model: of any program whose load was counted, and of a
- * placement before it is lowered and run.
+ * Predicts throughput, latency and price under a cost model, for a profiled program or for a
+ * placement that has not been run. Throughput is the rate at which the busiest process saturates.
  */
 
 import { defined } from '../base/assert.ts';
@@ -11,42 +11,46 @@ import { machinesOf } from '../ir/size.ts';
 import type { Prediction } from '../plan/document.ts';
 import type { CriticalPath } from '../plan/load-profile.ts';
 import { lowerPlacement } from '../plan/lower.ts';
-import type { PartView } from '../rewrite/part.ts';
-import { type CostModel, timeOf } from './cost.ts';
+import type { ComponentView } from '../rewrite/component-view.ts';
+import { componentLoad, type Measured } from './component-load.ts';
+import { type CostModel, timeOf } from './cost-model.ts';
 import { type CommandPath, pathCost } from './critical-path.ts';
 import { costModelMessages } from './messages.ts';
-import { type Measured, partLoad } from './part-load.ts';
 import type { Placed } from './place.ts';
 
 export interface RolePrediction {
   readonly role: string;
-  /** Processor time per command of its busiest process. */
+  /** Processor time per command on the role's busiest process. */
   readonly microseconds: number;
-  /** Share of that process's time at the predicted throughput, 0 to 1. */
+  /** That process's utilization at the predicted throughput, from 0 to 1. */
   readonly utilization: number;
 }
 
+/** The prediction for a deployment, with its breakdown by role. */
 export interface Forecast {
   readonly prediction: Prediction;
   readonly machines: number;
   readonly roles: readonly RolePrediction[];
 }
 
-/** From a run of the program itself. */
+/** Predicts a program's performance from its own profile. */
 export function predict(measured: Measured, model: CostModel): Forecast {
   const { program, profile } = measured;
   const times = program.roles
     .filter((role) => !role.external)
     .map((role) => {
-      const part = { role: role.name, relayed: [], observed: [], clauses: role.clauses };
-      const view: PartView = { part, program, role };
-      return { role: role.name, microseconds: timeOf(partLoad(view, measured).work, model.work) };
+      const component = { role: role.name, relayed: [], observed: [], clauses: role.clauses };
+      const view: ComponentView = { component, program, role };
+      return {
+        role: role.name,
+        microseconds: timeOf(componentLoad(view, measured).work, model.work),
+      };
     });
-  // The path is the program's own: nothing stands between two of its channels.
+  // The path was measured in this program, so it needs no extra hops.
   return forecast({ program, times, path: profile.path, model, senderOf: () => null });
 }
 
-/** The same; the error: by this model nothing that the program does has a cost. */
+/** Like `predict`, but returns CM0006 if the program has zero cost under the model. */
 export function checkedPrediction(
   measured: Measured,
   model: CostModel,
@@ -57,7 +61,10 @@ export function checkedPrediction(
   return err([costModelMessages.report('CM0006', undefined, parameters)]);
 }
 
-/** From the loads that the plan was chosen by; `path` is that of the base program. */
+/**
+ * Predicts a placement's performance from the loads that it was chosen by. `path` is the base
+ * program's critical path.
+ */
 export function predictPlacement(
   base: Program,
   placed: Placed,
@@ -65,30 +72,34 @@ export function predictPlacement(
   model: CostModel,
 ): Forecast {
   const { program, roles } = lowerPlacement(base, placed.placement);
-  const times = roles.map((role, at) => {
-    const picoseconds = defined(placed.periods[at], 'a placement has a time for each part');
+  const times = roles.map((role, index) => {
+    const picoseconds = defined(
+      placed.periods[index],
+      'a placement has a period for each component',
+    );
     return { role, microseconds: picoseconds / 1e6 };
   });
   const holders = new Map<string, string>();
-  for (const [at, { clauses }] of placed.placement.parts.entries()) {
-    const role = defined(roles[at], 'a role for each part');
+  for (const [index, { clauses }] of placed.placement.components.entries()) {
+    const role = defined(roles[index], 'every component has a role');
     for (const { id } of clauses) if (!holders.has(id)) holders.set(id, role);
   }
-  const senderOf = (at: number): string | null => holders.get(path?.senders[at - 1] ?? '') ?? null;
+  const senderOf = (index: number): string | null =>
+    holders.get(path?.senders[index - 1] ?? '') ?? null;
   return forecast({ program, times, path, model, senderOf });
 }
 
 type RoleTime = Omit<RolePrediction, 'utilization'>;
 
-interface Question {
+interface ForecastInput {
   readonly program: Program;
   readonly times: readonly RoleTime[];
   readonly path: CriticalPath | null;
   readonly model: CostModel;
-  readonly senderOf: (at: number) => string | null;
+  readonly senderOf: (index: number) => string | null;
 }
 
-function forecast({ program, times, path, model, senderOf }: Question): Forecast {
+function forecast({ program, times, path, model, senderOf }: ForecastInput): Forecast {
   const machines = machinesOf(program);
   const busiest = times.reduce<RoleTime | null>(
     (most, each) => (most === null || each.microseconds > most.microseconds ? each : most),
@@ -96,8 +107,8 @@ function forecast({ program, times, path, model, senderOf }: Question): Forecast
   );
   const microseconds = busiest?.microseconds ?? 0;
   const timeOfRole = new Map(times.map((each) => [each.role, each.microseconds]));
-  const places = { timeOf: (role: string) => timeOfRole.get(role) ?? 0, senderOf };
-  const latency = path === null ? null : pathCost(program, path, model, places);
+  const lookups = { timeOf: (role: string) => timeOfRole.get(role) ?? 0, senderOf };
+  const latency = path === null ? null : pathCost(program, path, model, lookups);
   return {
     prediction: {
       throughput: microseconds === 0 ? 0 : 1e6 / microseconds,

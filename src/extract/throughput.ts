@@ -1,46 +1,46 @@
 /**
- * The fastest plan under a machine cap, and the Pareto front of machines against throughput.
+ * Finds the fastest plan under a machine cap, and the Pareto front of machines against throughput.
  *
- * What a plan costs changes only where some part needs one process more, so the times per command at which
- * that happens are all that matter: between two of them nothing changes. Over them the machines needed fall
- * as the time grows, so bisection finds the exact optimum.
+ * The cheapest plan changes only at periods where some component needs another process. The machine
+ * count does not increase with the period, so binary search over these breakpoints finds the exact
+ * optimum.
  */
 
 import { compareNumbers, sorted } from '../base/order.ts';
-import { atOnce, type Turns } from '../base/turns.ts';
-import { cheapestForest, type Forest, processesMax } from './choose.ts';
+import { runToCompletion, type TimeSliced } from '../base/time-slice.ts';
+import { cheapestForest, type PlanForest, processesMax } from './cheapest-plan.ts';
 import { leavesOf, type PlanTable, periodOf } from './plan-table.ts';
 
-/** Answers for each time per command are kept: the front asks for the same ones again. */
+/** The cheapest plan at each breakpoint, computed lazily and cached. */
 export interface Sweep {
-  /** Times per command, in picoseconds, at which some part needs another number of processes; ascending. */
+  /** The breakpoints in picoseconds per command, ascending. */
   readonly periods: readonly number[];
-  /** The cheapest plan at `periods[at]`; null when there is none. */
-  readonly at: (index: number) => Forest | null;
+  /** Returns the cheapest plan at `periods[index]`, or null if there is none. */
+  readonly at: (index: number) => PlanForest | null;
 }
 
-/** `machinesMax` bounds the processes of a part that are worth looking at. */
+/** Collects the breakpoints of all process counts that fit in `machinesMax` machines. */
 export function sweep(table: PlanTable, machinesMax: number): Sweep {
   const found = new Set<number>();
   for (const leaf of leavesOf(table)) {
     const affordable = Math.floor(machinesMax / leaf.machines);
-    const most = leaf.spread === null ? 1 : Math.min(affordable, processesMax);
+    const most = leaf.partitioning === null ? 1 : Math.min(affordable, processesMax);
     for (let processes = 1; processes <= most; processes++) found.add(periodOf(leaf, processes));
   }
   const periods = sorted(found, compareNumbers);
-  const known = new Map<number, Forest | null>();
-  const at = (index: number): Forest | null => {
-    const answer = known.get(index);
-    if (answer !== undefined) return answer;
+  const cache = new Map<number, PlanForest | null>();
+  const at = (index: number): PlanForest | null => {
+    const cached = cache.get(index);
+    if (cached !== undefined) return cached;
     const forest = cheapestForest(table, periods[index] ?? 0);
-    known.set(index, forest);
+    cache.set(index, forest);
     return forest;
   };
   return { periods, at };
 }
 
-/** The plan with the highest throughput, and of those the cheapest; null when none fits under the cap. */
-export function fastestWithin(sweep: Sweep, machinesMax: number): Forest | null {
+/** Returns the cheapest of the plans with the highest throughput, or null if none fits the cap. */
+export function fastestWithin(sweep: Sweep, machinesMax: number): PlanForest | null {
   const fits = (at: number): boolean => {
     const forest = sweep.at(at);
     return forest !== null && forest.machines <= machinesMax;
@@ -55,38 +55,48 @@ export function fastestWithin(sweep: Sweep, machinesMax: number): Forest | null 
   return sweep.at(to);
 }
 
-/** Points of a front that are computed: each costs about twenty plans. */
-export const frontPointsMax = 48;
+/**
+ * A longer Pareto front is sampled at about this many points. Each takes about twenty plan
+ * searches.
+ */
+const frontPointsMax = 48;
 
 /**
- * By machines, up to the cap; each plan is faster than every plan with fewer machines. Where that would be
- * more points than the limit, caps are left out evenly on a logarithmic scale, below what the fastest plan takes:
- * however many machines there are, it uses no more.
+ * Returns the Pareto front by ascending machines, up to the cap. A front that spans more than
+ * `frontPointsMax` machine counts is sampled on a logarithmic scale, downwards from the fastest
+ * plan.
  */
-export function paretoFront(sweep: Sweep, machinesMax: number): readonly Forest[] {
-  return atOnce(frontInTurns(sweep, machinesMax, machinesMax)).points;
+export function paretoFront(sweep: Sweep, machinesMax: number): readonly PlanForest[] {
+  return runToCompletion(paretoFrontTimeSliced(sweep, machinesMax, machinesMax)).points;
 }
 
-export interface Front {
-  readonly points: readonly Forest[];
-  /** False when points are left out because nobody waits for them. */
+export interface ParetoFront {
+  readonly points: readonly PlanForest[];
+  /** False if an interruption left points out. */
   readonly complete: boolean;
 }
 
-/** A turn is a point. Ended early, those left are the best under `cap` and the one of fewest machines. */
-export function* frontInTurns(sweep: Sweep, machinesMax: number, cap: number): Turns<Front> {
+/**
+ * The time-sliced form of `paretoFront`, with one point per slice. After an interruption, it adds
+ * only the fastest plan under `cap` and the smallest plan.
+ */
+export function* paretoFrontTimeSliced(
+  sweep: Sweep,
+  machinesMax: number,
+  cap: number,
+): TimeSliced<ParetoFront> {
   const fastest = fastestWithin(sweep, machinesMax);
   if (fastest === null) return { points: [], complete: true };
   const most = fastest.machines;
   const fewest = sweep.at(sweep.periods.length - 1)?.machines ?? most;
   const isFine = most - fewest <= frontPointsMax;
   const factor = (fewest / most) ** (1 / frontPointsMax);
-  const front: Forest[] = [fastest];
+  const front: PlanForest[] = [fastest];
   let complete = true;
   for (let last = most; ; ) {
     const fine = isFine ? last - 1 : Math.max(Math.floor(last * factor), fewest);
-    const isOver = yield;
-    const next = !isOver ? fine : last > cap ? cap : fewest;
+    const isInterrupted = yield;
+    const next = !isInterrupted ? fine : last > cap ? cap : fewest;
     if (next < Math.min(fine, last - 1)) complete = false;
     const forest = fastestWithin(sweep, Math.min(next, last - 1));
     if (forest === null) return { points: front.reverse(), complete };

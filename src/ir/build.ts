@@ -1,4 +1,7 @@
-/** Short ways to write the clauses that a construction adds; ids are those that loads are counted under. */
+/**
+ * Constructors for the clauses, literals and expressions that rewrites generate. Load profiles are
+ * keyed by clause id, so the ids chosen here matter to the cost model.
+ */
 
 import type { Atom, Clause, ClauseKind, HeadArgument, Literal } from './clause.ts';
 import { type BinaryOperator, type Expression, int, ME, variable, WILDCARD } from './expression.ts';
@@ -7,7 +10,7 @@ import type { Column } from './type.ts';
 
 type Args = readonly (Expression | HeadArgument)[];
 
-/** `relation(args) :- body`; the id tells apart clauses of one relation. */
+/** Builds `relation(args) :- body`. Pass an `id` if the relation has several clauses. */
 export function now(
   relation: string,
   args: Args,
@@ -17,7 +20,7 @@ export function now(
   return clause('now', id, relation, args, body);
 }
 
-/** `relation(args) :+ body`. */
+/** Builds `relation(args) :+ body`. */
 export function next(
   relation: string,
   args: Args,
@@ -27,36 +30,40 @@ export function next(
   return clause('next', id, relation, args, body);
 }
 
-/** `channel@destination(args) :~ body`. */
+/** Builds `channel@destination(args) :~ body`. */
 export function send(
   channel: string,
   destination: Expression,
   args: Args,
   body: readonly Literal[],
 ): Clause {
-  const told = tell(channel, args, body);
-  return { ...told, head: { ...told.head, destination } };
+  const local = sendToSelf(channel, args, body);
+  return { ...local, head: { ...local.head, destination } };
 }
 
-/** `role name of member { clauses }`. */
-export function partOf(member: string, name: string, clauses: readonly Clause[]): Role {
-  const nothing = { relations: [], statics: [], timers: [], initial: [] };
-  return { name, external: false, size: null, of: member, parts: null, ...nothing, clauses };
+/** Builds `role name of member { clauses }`, a component without declarations. */
+export function componentRole(member: string, name: string, clauses: readonly Clause[]): Role {
+  const noDeclarations = { relations: [], statics: [], timers: [], initial: [] };
+  return { name, external: false, size: null, of: member, parts: null, ...noDeclarations, clauses };
 }
 
-/** A relation in memory, of which nothing is declared. */
+/** Builds a non-durable relation without functional dependencies. */
 export function volatile(name: string, columns: readonly Column[]): Relation {
   return { name, columns, dependencies: [], durable: false };
 }
 
-/** `channel@me(args) :~ body`: to the other part of the same member. */
-export function tell(channel: string, args: Args, body: readonly Literal[]): Clause {
+/** Builds `channel@me(args) :~ body`, a message to another component of the same member. */
+export function sendToSelf(channel: string, args: Args, body: readonly Literal[]): Clause {
   return clause('send', channel, channel, args, body);
 }
 
-/** `relation(args) :+ relation(args), !until`. */
-export function kept(relation: string, args: readonly Expression[], until: Literal): Clause {
-  return next(relation, args, [holds(relation, args), until], `${relation}Stays`);
+/** Builds `relation(args) :+ relation(args), guard`: facts persist as long as `guard` holds. */
+export function persistWhile(
+  relation: string,
+  args: readonly Expression[],
+  guard: Literal,
+): Clause {
+  return next(relation, args, [holds(relation, args), guard], `${relation}Stays`);
 }
 
 function clause(
@@ -86,7 +93,8 @@ export function variables(names: readonly string[]): readonly Expression[] {
   return names.map(variable);
 }
 
-export function any(columns: readonly unknown[]): readonly Expression[] {
+/** Builds one wildcard per column. */
+export function wildcardsFor(columns: readonly unknown[]): readonly Expression[] {
   return columns.map(() => WILDCARD);
 }
 
@@ -94,14 +102,17 @@ export function atom(relation: string, args: readonly Expression[]): Atom {
   return { relation, args, at: null };
 }
 
+/** Builds the literal `relation(args)`. */
 export function holds(relation: string, args: readonly Expression[]): Literal {
   return { kind: 'atom', atom: atom(relation, args) };
 }
 
+/** Builds the literal `!relation(args)`. */
 export function lacks(relation: string, args: readonly Expression[]): Literal {
   return { kind: 'negated', atom: atom(relation, args) };
 }
 
+/** Builds a condition literal. */
 export function is(expression: Expression): Literal {
   return { kind: 'condition', expression };
 }
@@ -114,17 +125,22 @@ export function call(name: string, ...args: readonly Expression[]): Expression {
   return { kind: 'call', function: name, args };
 }
 
-/** How many facts; of columns that a relation doesn't have, there is one fact or none. */
+/**
+ * Builds `count<columns>`, or `count<1>` if there are no columns. If `over` is not null, the
+ * aggregate gets `default 0 over` that atom.
+ */
 export function count(columns: readonly Expression[], over: Atom | null): HeadArgument {
   const of = columns.length === 0 ? [int(1)] : columns;
   const fallback = over === null ? null : { value: int(0), over };
   return { kind: 'aggregate', aggregate: 'count', of, fallback };
 }
 
-export function least(of: readonly Expression[]): HeadArgument {
+/** Builds the aggregate `min<of>`. */
+export function minAggregate(of: readonly Expression[]): HeadArgument {
   return { kind: 'aggregate', aggregate: 'min', of, fallback: null };
 }
 
-export function greatest(of: readonly Expression[]): HeadArgument {
+/** Builds the aggregate `max<of>`. */
+export function maxAggregate(of: readonly Expression[]): HeadArgument {
   return { kind: 'aggregate', aggregate: 'max', of, fallback: null };
 }

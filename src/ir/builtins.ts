@@ -1,19 +1,21 @@
 /**
- * The one list of built-in functions: read by the checker (types), the analyses (dependencies,
- * monotonicity), the kernels of `exec` (one implementation each), the solver's encoder (uninterpreted,
- * known by their dependencies) and the reference in docs/language.md.
+ * The registry of built-in functions. The type checker uses their signatures, the analyses and the
+ * SMT encoder use their functional dependencies and monotonicity, `exec` implements them, and
+ * docs/language.md lists them.
  */
 
 import { assertNever } from '../base/assert.ts';
 import type { Dependency } from './program.ts';
-import { BOOL, INT, type Lattice, STRING, type Type } from './type.ts';
+import { BOOL, INT, latticeType, STRING, type Type } from './type.ts';
 
-/** Types of arguments and results; `T`, `K` and `V` stand for any type, the same one throughout. */
+/**
+ * The type of a parameter or result. `T`, `K` and `V` are type variables, scoped to one signature.
+ */
 export type Shape =
   | 'int'
   | 'bool'
   | 'string'
-  /** A logical id, of a member of any role. */
+  /** The logical id of a member of any role. */
   | 'id'
   | 'T'
   | 'K'
@@ -26,20 +28,20 @@ export interface Signature {
   readonly parameters: readonly { readonly name: string; readonly shape: Shape }[];
   readonly result: Shape;
   /**
-   * The parameters in which the result grows, in the order of the lattice that their column has
-   * (integers upwards, sets and maps by inclusion, `false` before `true`); other ones must not change.
+   * The parameters in which the function is monotone while the others stay fixed. Integers are
+   * ordered by value, sets and maps by inclusion, and `false` comes before `true`.
    */
   readonly growsIn: readonly string[];
 }
 
 export interface Builtin {
-  /** More than one where the name means the same for several types; told apart by the arguments. */
+  /** The overloads, which are resolved by the types of the arguments. */
   readonly signatures: readonly Signature[];
-  /** Beside "all arguments determine the result", which holds of every function. */
+  /** Functional dependencies other than the trivial one from all arguments to the result. */
   readonly dependencies: readonly Dependency[];
-  /** What it costs: `crypto` functions have a term of their own in the cost model. */
+  /** The cost class. `crypto` functions have their own term in the cost model. */
   readonly cost: 'plain' | 'crypto';
-  /** One sentence for the reference, in terms of the parameter names. */
+  /** The description in docs/language.md. */
   readonly doc: string;
 }
 
@@ -68,13 +70,13 @@ export const builtins: Readonly<Record<BuiltinName, Builtin>> = {
     signatures: [signature({ value: 'T' }, 'int')],
     dependencies: [],
     cost: 'crypto',
-    doc: 'A digest of `value`, an integer from 0 to 2^48 - 1, the same in every run; different values may share one.',
+    doc: 'A deterministic digest of `value`, as an integer from 0 to 2^48 - 1. Different values may collide.',
   },
   sign: {
     signatures: [signature({ signer: 'K', value: 'T' }, 'string')],
     dependencies: [{ from: ['result'], to: ['signer', 'value'] }],
     cost: 'crypto',
-    doc: 'The signature of `signer` (usually `me`) under `value`; signatures of different signers or values differ.',
+    doc: 'The signature of `value` by `signer` (usually `me`). Different signers or values give different signatures.',
   },
   verify: {
     signatures: [signature({ signer: 'K', value: 'T', signature: 'string' }, 'bool')],
@@ -110,7 +112,7 @@ export const builtins: Readonly<Record<BuiltinName, Builtin>> = {
     ],
     dependencies: [],
     cost: 'plain',
-    doc: 'The value of key `at` of a map, or the element at place `at` (from 0) of a list; `otherwise` where there is none.',
+    doc: 'The value of key `at` in a map, or the element at index `at` (from 0) of a list. Returns `otherwise` if there is none.',
   },
   first: {
     signatures: [signature({ of: { list: 'T' }, otherwise: 'T' }, 'T')],
@@ -128,7 +130,7 @@ export const builtins: Readonly<Record<BuiltinName, Builtin>> = {
     signatures: [signature({ a: { set: 'T' }, b: { set: 'T' } }, { set: 'T' }, ['a', 'b'])],
     dependencies: [],
     cost: 'plain',
-    doc: 'The set of the elements of `a` and of `b`.',
+    doc: 'The union of the sets `a` and `b`.',
   },
   concat: {
     signatures: [
@@ -137,13 +139,13 @@ export const builtins: Readonly<Record<BuiltinName, Builtin>> = {
     ],
     dependencies: [],
     cost: 'plain',
-    doc: 'The text or list `a` followed by `b`.',
+    doc: 'The string or list `a` followed by `b`.',
   },
   str: {
     signatures: [signature({ value: 'T' }, 'string')],
     dependencies: [{ from: ['result'], to: ['value'] }],
     cost: 'plain',
-    doc: '`value` as text; different values of one type have different texts, and a string is its own.',
+    doc: '`value` as a string. Different values of one type give different strings, and a string is returned unchanged.',
   },
   abs: {
     signatures: [signature({ value: 'int' }, 'int')],
@@ -167,7 +169,7 @@ export const builtins: Readonly<Record<BuiltinName, Builtin>> = {
     signatures: [signature({ member: 'id' }, 'int')],
     dependencies: [{ from: ['result'], to: ['member'] }],
     cost: 'plain',
-    doc: 'The number of a member among those of its role, counted from 0.',
+    doc: 'The index of a member within its role, counted from 0.',
   },
 };
 
@@ -175,26 +177,29 @@ export function isBuiltin(name: string): name is BuiltinName {
   return Object.hasOwn(builtins, name);
 }
 
-/** The program text of a shape. */
-export function printShape(shape: Shape): string {
+/** Prints a shape in the syntax of types. */
+function printShape(shape: Shape): string {
   if (typeof shape === 'string') return shape;
   if ('list' in shape) return `list<${printShape(shape.list)}>`;
   if ('set' in shape) return `set<${printShape(shape.set)}>`;
   return `map<${shape.map.map(printShape).join(', ')}>`;
 }
 
-/** `contains(of: set<T>, item: T): bool`. */
+/** Prints a signature, for example `contains(of: set<T>, item: T): bool`. */
 export function printSignature(name: string, signature: Signature): string {
   const parameters = signature.parameters.map((p) => `${p.name}: ${printShape(p.shape)}`);
   return `${name}(${parameters.join(', ')}): ${printShape(signature.result)}`;
 }
 
-/** May stand as a literal of its own; a value such as `get(m, k)` is compared instead, though it may be a truth value. */
+/**
+ * Returns true if a call can be a body literal by itself. A function with a generic result, such as
+ * `get`, cannot, even where that result is a boolean.
+ */
 export function isCondition(name: BuiltinName): boolean {
   return builtins[name].signatures.some(({ result }) => result === 'bool');
 }
 
-/** The result of a call whose arguments have these types; null when no signature takes them. */
+/** Returns the result type of a call with these argument types, or null if no signature matches. */
 export function builtinResult(name: string, args: readonly Type[]): Type | null {
   if (!isBuiltin(name)) return null;
   for (const { parameters, result } of builtins[name].signatures) {
@@ -210,7 +215,9 @@ export function builtinResult(name: string, args: readonly Type[]): Type | null 
   return null;
 }
 
-/** Binds the type variables of a shape; the first binding of each stands. */
+/**
+ * Matches a type against a shape and binds type variables. The first binding of a variable wins.
+ */
 function accepts(shape: Shape, type: Type, bound: Map<string, Type>): boolean {
   if (typeof shape === 'string') {
     if (shape === 'T' || shape === 'K' || shape === 'V') {
@@ -230,11 +237,7 @@ function accepts(shape: Shape, type: Type, bound: Map<string, Type>): boolean {
   );
 }
 
-function latticeType(lattice: Lattice): Type {
-  return { kind: 'lattice', lattice };
-}
-
-/** The type of the values of a column: those of a `max<int>` column are integers. */
+/** Returns the kind of the underlying values of a type, for example `int` for `max<int>`. */
 function carrierKind(type: Type): string {
   if (type.kind !== 'lattice') return type.kind;
   if (type.lattice.kind === 'max' || type.lattice.kind === 'min')

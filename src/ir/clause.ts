@@ -1,18 +1,28 @@
-/** Clauses: the rules of a program. One head, one body, one of three times (docs/theory.md#correctness). */
+/**
+ * Clauses, the Datalog rules of a program. As in Dedalus (Alvaro et al., "Dedalus: Datalog in Time
+ * and Space", 2010), a clause is deductive, inductive or asynchronous. See
+ * docs/theory.md#correctness.
+ */
 
 import { type Expression, variablesOf } from './expression.ts';
 
-/** `:-` in the same tick, `:+` in the next tick of the same node, `:~` as a message. */
+/**
+ * When the head holds: `now` (`:-`) in the same tick, `next` (`:+`) in the next tick of the same
+ * node, and `send` (`:~`) whenever the message arrives.
+ */
 export type ClauseKind = 'now' | 'next' | 'send';
 
 export type AggregateName = 'count' | 'sum' | 'min' | 'max' | 'collect' | 'choose';
 
 /**
- * An argument of a head.
- * An aggregate groups by all plain arguments of its head. `min` and `max` of several expressions are
- * lexicographic and fill as many columns; every other aggregate fills one.
- * `index<e, ..>` is the rank, from 0, of (e, ..) in the canonical order of the distinct values of this
- * tick; it fills one column and every other argument of the head must be a function of its expressions.
+ * An argument of a clause head.
+ *
+ * An aggregate groups by all plain arguments of the head. `min` and `max` over several expressions
+ * compare lexicographically and fill one column per expression. Other aggregates fill one column.
+ *
+ * `index<e, ..>` is the 0-based rank of `(e, ..)` among the distinct values of this tick, in
+ * canonical order. It fills one column, and every other head argument must be a function of its
+ * expressions.
  */
 export type HeadArgument =
   | { readonly kind: 'plain'; readonly value: Expression }
@@ -20,7 +30,10 @@ export type HeadArgument =
       readonly kind: 'aggregate';
       readonly aggregate: AggregateName;
       readonly of: readonly Expression[];
-      /** `default 0 over d(g)`: the groups are those of `over`, and an empty one has this value. */
+      /**
+       * `default 0 over d(g)`: the facts of `over` define the groups, and an empty group gets
+       * `value`.
+       */
       readonly fallback: { readonly value: Expression; readonly over: Atom } | null;
     }
   | { readonly kind: 'index'; readonly of: readonly Expression[] };
@@ -28,28 +41,36 @@ export type HeadArgument =
 export interface Head {
   readonly relation: string;
   readonly args: readonly HeadArgument[];
-  /** The logical id that a `send` clause addresses (`ask@p(..)`); null for the other kinds. */
+  /** The logical id that a `send` clause addresses (`p` in `ask@p(..)`). Null for other clauses. */
   readonly destination: Expression | null;
 }
 
 export interface Atom {
   readonly relation: string;
   readonly args: readonly Expression[];
-  /** In an invariant only: the variable bound to the node that holds the fact (`commit@p(x, s)`). */
+  /**
+   * The node that holds the fact (`p` in `commit@p(x, s)`). Null except in invariants and lemmas.
+   */
   readonly at: Expression | null;
-  /** In a lemma of one tick only: a fact that any node has held, or a message that was sent, by now (`ever p1b(a, n)`). */
+  /**
+   * `ever p1b(a, n)`: matches any fact held or message sent so far. Only in lemmas with scope
+   * `now`.
+   */
   readonly ever?: true;
-  /** In a lemma only, of what is absent: it was never on disk (`!stable log@a(s)`). */
+  /** `!stable log@a(s)`: the fact was never on disk. Only in negated atoms of lemmas. */
   readonly stable?: true;
 }
 
 /**
- * - `atom`: facts of a relation, channel, timer or role (`acceptor(a)` lists the members);
- * - `negated`: no such fact, after everything that derives it has settled within the tick;
- * - `stable`: facts of a durable relation that are on disk (docs/theory.md#durability);
- * - `expired`: `after MS since r(..)`, true in one tick, an arbitrary later one, for each fact of `r`;
- * - `condition`: a boolean expression;
- * - `bind`: `x = e` gives a new variable its value.
+ * A literal in a clause body.
+ *
+ * - `atom` matches facts of a relation, channel, timer or role (`acceptor(a)` lists the members).
+ * - `negated` holds if no fact matches, once the relation is complete for the tick.
+ * - `stable` matches the facts of a durable relation that are on disk (docs/theory.md#durability).
+ * - `expired` is `after MS since r(..)`. It holds once for each fact of `r`, in an arbitrary later
+ *   tick.
+ * - `condition` is a boolean expression.
+ * - `bind` is `x = e`, which defines a new variable.
  */
 export type Literal =
   | { readonly kind: 'atom'; readonly atom: Atom }
@@ -60,38 +81,40 @@ export type Literal =
   | { readonly kind: 'bind'; readonly variable: string; readonly value: Expression };
 
 export interface Clause {
-  /** Unique in the program and stable under reordering of other roles: `leader.4`. */
+  /** An id such as `leader.4`. It is unique in the program and does not depend on other roles. */
   readonly id: string;
   readonly kind: ClauseKind;
   readonly head: Head;
   readonly body: readonly Literal[];
   /**
-   * How the clause was written: a `next` clause made by `persist r` (every fact stays), or by
-   * `persist r(..) until g(..)` (every fact stays until it is garbage; that forgetting is invisible is an
-   * obligation, docs/theory.md#garbage-collection); else `clause`.
+   * The surface syntax that the clause came from. `persist` is `persist r`, which keeps every fact.
+   * `persist-until` is `persist r(..) until g(..)`, which declares garbage collection: deleting the
+   * facts must not be observable (docs/theory.md#garbage-collection). Everything else is `clause`.
    */
   readonly written: 'clause' | 'persist' | 'persist-until';
 }
 
-/** The atoms of a literal: at most one. */
+/** Returns the atom of a literal, or null for a condition or a binding. */
 export function atomOf(literal: Literal): Atom | null {
   return literal.kind === 'condition' || literal.kind === 'bind' ? null : literal.atom;
 }
 
-/** Where a clause reads a relation or channel, and not its absence, its disk or its age. */
+/** Returns the plain positive atoms of `relation` in the body: not negated, `stable` or `after`. */
 export function presentAtoms({ body }: Clause, relation: string): readonly Atom[] {
   return body.flatMap((literal) =>
     literal.kind === 'atom' && literal.atom.relation === relation ? [literal.atom] : [],
   );
 }
 
-/** Of what a head says or folds, and of its address. */
+/**
+ * Returns the variables in the head's arguments, aggregates and destination, possibly with repeats.
+ */
 export function headVariables({ head: { args, destination } }: Clause): readonly string[] {
   const values = args.flatMap((arg) => (arg.kind === 'plain' ? [arg.value] : arg.of));
   return [...values, ...(destination === null ? [] : [destination])].flatMap(variablesOf);
 }
 
-/** Each variable of a body once, in the order in which they come. */
+/** Returns the distinct variables of the literals, in order of first occurrence. */
 export function variablesIn(literals: readonly Literal[]): readonly string[] {
   const all = literals.flatMap((literal) => {
     if (literal.kind === 'condition') return variablesOf(literal.expression);
@@ -99,4 +122,24 @@ export function variablesIn(literals: readonly Literal[]): readonly string[] {
     return literal.atom.args.flatMap(variablesOf);
   });
   return [...new Set(all)];
+}
+
+/** Returns the positive, negated, stable and expiring atoms of a clause's body. */
+export function atomsOf(clause: Clause): readonly Atom[] {
+  return clause.body.map(atomOf).filter((atom) => atom !== null);
+}
+
+/** Returns the names that a clause's body reads, once per atom. */
+export function readsOf(clause: Clause): readonly string[] {
+  return atomsOf(clause).map((atom) => atom.relation);
+}
+
+/** Returns true for `min` and `max`, which compare their expressions lexicographically. */
+export function isMinOrMax(argument: HeadArgument): boolean {
+  return argument.kind === 'aggregate' && ['min', 'max'].includes(argument.aggregate);
+}
+
+/** Returns the number of columns that a head argument fills. */
+export function widthOf(argument: HeadArgument): number {
+  return argument.kind === 'aggregate' && isMinOrMax(argument) ? argument.of.length : 1;
 }

@@ -1,21 +1,21 @@
-/** Values of constant expressions: sizes of roles, delays, definitions of parameters. */
+/** Evaluates constant expressions, such as role sizes, delays and parameter definitions. */
 
-import { assertNever } from '../base/assert.ts';
+import { assertNever, invariant } from '../base/assert.ts';
 import { err, ok, type Result } from '../base/result.ts';
 import type { BinaryOperator, Expression } from './expression.ts';
 import type { Program } from './program.ts';
 
 export type Constant = number | boolean;
 
-/** Why an expression has no constant value, as a phrase that completes "the value is unknown: ..". */
+/** The reason why an expression has no constant value, as a phrase such as "it divides by zero". */
 export type ConstantError = string;
 
-/** The values of the parameters by name; of a checked program, complete. */
+/** Returns the value of each parameter, by name. */
 export function parameterValues(program: Program): ReadonlyMap<string, number> {
   return new Map(program.parameters.map((parameter) => [parameter.name, parameter.value]));
 }
 
-/** The integer that a constant expression stands for under the given parameters. */
+/** Evaluates a constant expression that must be an integer. Division rounds down. */
 export function evaluateInteger(
   expression: Expression,
   parameters: ReadonlyMap<string, number>,
@@ -25,8 +25,8 @@ export function evaluateInteger(
   return typeof value.value === 'number' ? ok(value.value) : err('it is not an integer');
 }
 
-/** Integers and booleans only; anything that depends on facts or functions has no constant value. */
-export function evaluateConstant(
+/** Evaluates an integer or boolean expression. Variables and function calls are errors. */
+function evaluateConstant(
   expression: Expression,
   parameters: ReadonlyMap<string, number>,
 ): Result<Constant, ConstantError> {
@@ -42,9 +42,13 @@ export function evaluateConstant(
       const operand = evaluateConstant(expression.operand, parameters);
       if (operand.kind === 'err') return operand;
       if (expression.operator === '!') {
-        return typeof operand.value === 'boolean' ? ok(!operand.value) : err('`!` of an integer');
+        return typeof operand.value === 'boolean'
+          ? ok(!operand.value)
+          : err('it applies `!` to an integer');
       }
-      return typeof operand.value === 'number' ? ok(0 - operand.value) : err('`-` of a boolean');
+      return typeof operand.value === 'number'
+        ? ok(0 - operand.value)
+        : err('it applies `-` to a boolean');
     }
     case 'binary': {
       const left = evaluateConstant(expression.left, parameters);
@@ -87,7 +91,7 @@ function combine(
     if (operator === '||') return ok(left || right);
   }
   if (typeof left === 'boolean' || typeof right === 'boolean') {
-    return err(`\`${operator}\` of a boolean and an integer, or of booleans`);
+    return err(`it applies \`${operator}\` to a boolean`);
   }
   return combineIntegers(operator, left, right);
 }
@@ -99,17 +103,17 @@ function combineIntegers(
 ): Result<Constant, ConstantError> {
   switch (operator) {
     case '+':
-      return exact(left + right);
+      return safeInteger(left + right);
     case '-':
-      return exact(left - right);
+      return safeInteger(left - right);
     case '*':
-      return exact(left * right);
+      return safeInteger(left * right);
     case '/':
-      return right === 0 ? err('it divides by zero') : exact(Math.floor(left / right));
+      return right === 0 ? err('it divides by zero') : safeInteger(Math.floor(left / right));
     case '%':
       return right === 0
         ? err('it divides by zero')
-        : exact(left - right * Math.floor(left / right));
+        : safeInteger(left - right * Math.floor(left / right));
     case '<':
       return ok(left < right);
     case '<=':
@@ -119,10 +123,16 @@ function combineIntegers(
     case '>=':
       return ok(left >= right);
     default:
-      return err(`\`${operator}\` of integers`);
+      return err(`it applies \`${operator}\` to integers`);
   }
 }
 
-function exact(value: number): Result<Constant, ConstantError> {
+function safeInteger(value: number): Result<Constant, ConstantError> {
   return Number.isSafeInteger(value) ? ok(value + 0) : err('it is too large');
+}
+/** The value of an expression that the checker requires to be constant, such as the size of a role. */
+export function constantIn(program: Program, expression: Expression): number {
+  const value = evaluateInteger(expression, parameterValues(program));
+  invariant(value.kind === 'ok', 'the checker allows constant integers only here');
+  return value.value;
 }

@@ -1,4 +1,7 @@
-/** Expressions: what may stand in an argument of an atom, on a side of a comparison, or in a function's body. */
+/**
+ * Expressions, which appear in atom arguments, conditions and function bodies, and their
+ * traversals.
+ */
 
 export type BinaryOperator =
   | '+'
@@ -17,14 +20,14 @@ export type BinaryOperator =
 
 export type Expression =
   | { readonly kind: 'variable'; readonly name: string }
-  /** `_`: a column that isn't needed; each one stands for itself. Only as an argument of a body atom. */
+  /** `_`, which matches any value. It appears only in the arguments of body atoms. */
   | { readonly kind: 'wildcard' }
   | { readonly kind: 'int'; readonly value: number }
   | { readonly kind: 'bool'; readonly value: boolean }
   | { readonly kind: 'string'; readonly value: string }
   /** A parameter of the program (`param f = 1`). */
   | { readonly kind: 'parameter'; readonly name: string }
-  /** The own logical id. Parts of one member share it. */
+  /** The logical id of the current member, which all its components and partitions share. */
   | { readonly kind: 'me' }
   | {
       readonly kind: 'binary';
@@ -41,9 +44,9 @@ export type Expression =
     }
   | { readonly kind: 'call'; readonly function: string; readonly args: readonly Expression[] }
   | { readonly kind: 'tuple'; readonly items: readonly Expression[] }
-  /** `e.0`: a component of a tuple (or of an element of a `lex` lattice), counted from 0. */
+  /** `e.0`: a 0-based component of a tuple or of a `lex` lattice element. */
   | { readonly kind: 'component'; readonly of: Expression; readonly index: number }
-  /** `{a, b}`: an element of a `set` lattice; `{}` is its bottom. */
+  /** `{a, b}`: an element of a `set` lattice. `{}` is the bottom element. */
   | { readonly kind: 'set'; readonly items: readonly Expression[] }
   /** `{k: v}`: an element of a `map` lattice. */
   | {
@@ -62,7 +65,7 @@ export function int(value: number): Expression {
   return { kind: 'int', value };
 }
 
-/** The direct subexpressions, in source order. */
+/** Returns the direct subexpressions, in source order. */
 export function subexpressions(expression: Expression): readonly Expression[] {
   switch (expression.kind) {
     case 'binary':
@@ -91,41 +94,48 @@ export function subexpressions(expression: Expression): readonly Expression[] {
   }
 }
 
-/** The same expression with every direct subexpression replaced. */
+/** Applies `transform` to each direct subexpression. */
 export function mapSubexpressions(
   expression: Expression,
-  change: (sub: Expression) => Expression,
+  transform: (sub: Expression) => Expression,
 ): Expression {
   switch (expression.kind) {
     case 'binary':
-      return { ...expression, left: change(expression.left), right: change(expression.right) };
+      return {
+        ...expression,
+        left: transform(expression.left),
+        right: transform(expression.right),
+      };
     case 'unary':
-      return { ...expression, operand: change(expression.operand) };
+      return { ...expression, operand: transform(expression.operand) };
     case 'if':
       return {
         ...expression,
-        condition: change(expression.condition),
-        then: change(expression.then),
-        otherwise: change(expression.otherwise),
+        condition: transform(expression.condition),
+        then: transform(expression.then),
+        otherwise: transform(expression.otherwise),
       };
     case 'call':
-      return { ...expression, args: expression.args.map(change) };
+      return { ...expression, args: expression.args.map(transform) };
     case 'tuple':
     case 'set':
-      return { ...expression, items: expression.items.map(change) };
+      return { ...expression, items: expression.items.map(transform) };
     case 'component':
-      return { ...expression, of: change(expression.of) };
+      return { ...expression, of: transform(expression.of) };
     case 'map':
       return {
         ...expression,
-        entries: expression.entries.map((e) => ({ key: change(e.key), value: change(e.value) })),
+        entries: expression.entries.map((e) => ({
+          key: transform(e.key),
+          value: transform(e.value),
+        })),
       };
     default:
       return expression;
   }
 }
 
-/** The names of the variables of an expression, each once, in order of first occurrence. */
+/** Returns the distinct variables of an expression, in order of first occurrence. */
 export function variablesOf(expression: Expression): readonly string[] {
   const seen = new Set<string>();
   const visit = (e: Expression): void => {
@@ -136,7 +146,7 @@ export function variablesOf(expression: Expression): readonly string[] {
   return [...seen];
 }
 
-/** The expression with variables replaced; variables that the map doesn't name stay. */
+/** Replaces variables simultaneously. Variables that are not in `replacement` are unchanged. */
 export function substitute(
   expression: Expression,
   replacement: ReadonlyMap<string, Expression>,

@@ -1,41 +1,43 @@
 /**
- * The one registry of operators: what the clauses of a program are made of. What is said here is said nowhere else: the
- * checker asks which are blocking, the analyses and the solver's lemmas which are monotone, how folds move, and which
- * bring or remember facts, cost models charge by class, and the reference prints the sentences.
+ * The registry of the relational operators that clauses consist of, and their properties. The
+ * stratification check uses `blocking`, the analyses and the solver's lemmas use monotonicity and
+ * statefulness, and cost models use the cost class.
  */
 
 import { assertNever } from '../base/assert.ts';
 import type { AggregateName, Clause, Head, Literal } from './clause.ts';
 
 export interface Operator {
-  /** Inputs; null where there is no upper bound. */
+  /** The number of inputs. A `max` of null means unbounded. */
   readonly arity: { readonly min: number; readonly max: number | null };
   /**
-   * More input gives more output: `yes`; `no`; or `first`, in its first input only (an antijoin grows with
-   * what it keeps, and shrinks with what it removes); `lattice`: where the lattice's order says so.
+   * Whether more input yields more output. `first` means monotone in the first input only, like an
+   * antijoin. `lattice` means monotone in the lattice order.
    */
   readonly monotone: 'yes' | 'no' | 'first' | 'lattice';
-  /** Remembers facts from one tick to the next. */
+  /** True if the operator carries facts from one tick to the next. */
   readonly stateful: boolean;
-  /** Needs its whole input of the tick before it has an output: ends a stratum. */
+  /** True if the operator needs its complete input for the tick, so that it ends a stratum. */
   readonly blocking: boolean;
-  /** Has facts in a tick because something happens in that tick, as a message does: not because they still hold. */
+  /** True if the operator's facts are events that hold in one tick only, like arriving messages. */
   readonly event: boolean;
-  /** The term of a cost model that it falls under. */
+  /** The term of the cost model that the operator is charged to. */
   readonly cost: CostClass;
   readonly doc: string;
 }
 
 /**
- * - `free`: no work of its own (names, columns);
- * - `fact`: per input fact;
- * - `probe`: a look-up in an index per input fact;
- * - `group`: an update of a group per input fact;
- * - `sort`: as `group`, and n log n in the size of the tick's batch;
- * - `state`: a write to memory that outlives the tick;
- * - `disk`: a write that is flushed;
- * - `timer`: an alarm per fact;
- * - `message`: a message per fact, with its bytes.
+ * The kind of work that an operator does.
+ *
+ * - `free`: none.
+ * - `fact`: constant work per input fact.
+ * - `probe`: an index lookup per input fact.
+ * - `group`: a group update per input fact.
+ * - `sort`: like `group`, plus n log n in the number of facts in the tick.
+ * - `state`: a write to memory that outlives the tick.
+ * - `disk`: a flushed disk write.
+ * - `timer`: a timer per fact.
+ * - `message`: a message per fact, plus its bytes.
  */
 export type CostClass =
   | 'free'
@@ -107,7 +109,7 @@ export const operators: Readonly<Record<OperatorName, Operator>> = {
     blocking: false,
     event: true,
     cost: 'timer',
-    doc: 'Each fact of a relation once, at some tick after its delay: an input like a message.',
+    doc: 'Each fact of a relation once, in some tick after its delay. It is an input, like a message.',
   },
   join: {
     arity: { min: 2, max: null },
@@ -116,7 +118,7 @@ export const operators: Readonly<Record<OperatorName, Operator>> = {
     blocking: false,
     event: false,
     cost: 'probe',
-    doc: 'Facts that agree on the variables they share.',
+    doc: 'The combinations of facts that agree on their shared variables.',
   },
   antijoin: {
     arity: binary,
@@ -125,7 +127,7 @@ export const operators: Readonly<Record<OperatorName, Operator>> = {
     blocking: true,
     event: false,
     cost: 'probe',
-    doc: 'What has no matching fact in a relation that is complete for this tick.',
+    doc: 'The facts without a match in a relation that is complete for this tick.',
   },
   filter: {
     arity: unary,
@@ -134,7 +136,7 @@ export const operators: Readonly<Record<OperatorName, Operator>> = {
     blocking: false,
     event: false,
     cost: 'fact',
-    doc: 'What satisfies a condition.',
+    doc: 'The facts that satisfy a condition.',
   },
   bind: {
     arity: unary,
@@ -152,7 +154,7 @@ export const operators: Readonly<Record<OperatorName, Operator>> = {
     blocking: false,
     event: false,
     cost: 'fact',
-    doc: 'The arguments of the head, each fact once.',
+    doc: 'The arguments of the head, without duplicates.',
   },
   count: aggregate('The number of distinct values in each group.', 'group'),
   sum: aggregate(
@@ -160,15 +162,18 @@ export const operators: Readonly<Record<OperatorName, Operator>> = {
     'group',
   ),
   min: aggregate(
-    'The least value in each group; of several expressions the first decides.',
+    'The least value in each group. Several expressions are compared lexicographically.',
     'group',
   ),
   max: aggregate(
-    'The greatest value in each group; of several expressions the first decides.',
+    'The greatest value in each group. Several expressions are compared lexicographically.',
     'group',
   ),
   collect: aggregate('The distinct values in each group as a sorted list.', 'sort'),
-  choose: aggregate('One value of each group: the least, so that all runs choose alike.', 'group'),
+  choose: aggregate(
+    'One value of each group. It is always the least, so that runs are deterministic.',
+    'group',
+  ),
   default: {
     arity: binary,
     monotone: 'no',
@@ -176,7 +181,7 @@ export const operators: Readonly<Record<OperatorName, Operator>> = {
     blocking: true,
     event: false,
     cost: 'probe',
-    doc: 'A value for the groups that a relation lists and that have no facts.',
+    doc: 'A default value for each empty group among those that a relation lists.',
   },
   index: {
     arity: unary,
@@ -194,7 +199,7 @@ export const operators: Readonly<Record<OperatorName, Operator>> = {
     blocking: false,
     event: false,
     cost: 'free',
-    doc: 'The facts of all clauses with one head.',
+    doc: 'The facts of all clauses with the same head relation.',
   },
   merge: {
     arity: many,
@@ -203,7 +208,7 @@ export const operators: Readonly<Record<OperatorName, Operator>> = {
     blocking: false,
     event: false,
     cost: 'group',
-    doc: 'One fact for all that agree outside of their lattice columns, with the least upper bound there.',
+    doc: 'One fact for all that agree on their other columns, with the least upper bound in each lattice column.',
   },
   next: {
     arity: unary,
@@ -221,7 +226,7 @@ export const operators: Readonly<Record<OperatorName, Operator>> = {
     blocking: false,
     event: false,
     cost: 'state',
-    doc: 'Facts that go on holding.',
+    doc: 'Facts that keep holding in later ticks.',
   },
   flush: {
     arity: unary,
@@ -230,7 +235,7 @@ export const operators: Readonly<Record<OperatorName, Operator>> = {
     blocking: false,
     event: false,
     cost: 'disk',
-    doc: 'Facts of a durable relation on their way to disk.',
+    doc: 'Facts of a durable relation that are being written to disk.',
   },
   send: {
     arity: unary,
@@ -239,7 +244,7 @@ export const operators: Readonly<Record<OperatorName, Operator>> = {
     blocking: false,
     event: false,
     cost: 'message',
-    doc: 'Messages to a logical id; they arrive at any later time.',
+    doc: 'Messages to a logical id, which arrive at any later time.',
   },
   route: {
     arity: unary,
@@ -248,36 +253,42 @@ export const operators: Readonly<Record<OperatorName, Operator>> = {
     blocking: false,
     event: false,
     cost: 'fact',
-    doc: 'The part of the addressed member that a message goes to.',
+    doc: 'The partition of the addressed member that receives a message.',
   },
 };
 
-/** What folds a group of facts into one value, or numbers them. */
+/** The operators that reduce or rank a group of facts: the aggregates and `index`. */
 export type FoldName = AggregateName | 'index';
 
 /**
- * How the first result of a fold moves when its group gains facts: `up`, `down`, or `mixed` if it may do either. That
- * holds if the folded values themselves stay, or move (`values`) only the way that the result does.
+ * The monotonicity of a fold. `grows` is the direction in which its first result changes when the
+ * group gains facts, or `mixed` if it can be either.
  */
 export interface Fold {
   readonly grows: 'up' | 'down' | 'mixed';
-  /** A count needs its values as they are: {1, 2} may become {2}. The greatest may be of values that rise. */
+  /**
+   * Whether `grows` requires the folded values to `stay` fixed, or also holds if they `move` in the
+   * direction of the result. `max` allows values to rise. `count` does not: {1, 2} could become
+   * {2}.
+   */
   readonly values: 'stay' | 'move';
-  /** Only of values that are not negative. */
-  readonly natural: boolean;
+  /** True if `grows` holds only for non-negative values. */
+  readonly needsNonNegative: boolean;
 }
 
 export const folds: Readonly<Record<FoldName, Fold>> = {
-  count: { grows: 'up', values: 'stay', natural: false },
-  sum: { grows: 'up', values: 'stay', natural: true },
-  min: { grows: 'down', values: 'move', natural: false },
-  max: { grows: 'up', values: 'move', natural: false },
-  collect: { grows: 'mixed', values: 'stay', natural: false },
-  choose: { grows: 'mixed', values: 'stay', natural: false },
-  index: { grows: 'mixed', values: 'stay', natural: false },
+  count: { grows: 'up', values: 'stay', needsNonNegative: false },
+  sum: { grows: 'up', values: 'stay', needsNonNegative: true },
+  min: { grows: 'down', values: 'move', needsNonNegative: false },
+  max: { grows: 'up', values: 'move', needsNonNegative: false },
+  collect: { grows: 'mixed', values: 'stay', needsNonNegative: false },
+  choose: { grows: 'mixed', values: 'stay', needsNonNegative: false },
+  index: { grows: 'mixed', values: 'stay', needsNonNegative: false },
 };
 
-/** The operators that a clause is made of, from its body to its head; joins count one for each pair. */
+/**
+ * Lists the operators of a clause from body to head. A body with n positive atoms has n - 1 joins.
+ */
 export function operatorsOf(clause: Clause): readonly OperatorName[] {
   const found: OperatorName[] = [];
   let sources = 0;
@@ -294,7 +305,7 @@ export function operatorsOf(clause: Clause): readonly OperatorName[] {
   return found;
 }
 
-/** Operators that a literal of a body stands for. */
+/** The operators that body literals correspond to. */
 export type BodyOperator = 'scan' | 'antijoin' | 'stable' | 'expired' | 'filter' | 'bind';
 
 export function literalOperator(literal: Literal): BodyOperator {
@@ -314,7 +325,9 @@ export function literalOperator(literal: Literal): BodyOperator {
   }
 }
 
-/** Aggregates and ranks, with `default` behind each that has one. */
+/**
+ * Lists the aggregates and ranks of a head. `default` follows each aggregate that has a default.
+ */
 export function headOperators(head: Head): readonly OperatorName[] {
   return head.args.flatMap((argument): readonly OperatorName[] => {
     if (argument.kind === 'plain') return [];

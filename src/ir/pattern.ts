@@ -1,15 +1,22 @@
-/** Arguments of body atoms: which variables they bind, which they only use, and tuples that they take apart. */
+/**
+ * Patterns in the arguments of body atoms: the variables that they bind, and the desugaring of
+ * tuple patterns.
+ */
 
+import { unusedName } from '../base/unused-name.ts';
 import type { Atom, Clause, Head, Literal } from './clause.ts';
 import { type Expression, subexpressions, variable, variablesOf } from './expression.ts';
 
-/** Variables that a fact gives values to: arguments, and items of tuples that are arguments. */
+/**
+ * Returns the variables that an argument binds: the argument itself, or the variables of a tuple
+ * pattern.
+ */
 export function boundBy(arg: Expression): readonly string[] {
   if (arg.kind === 'variable') return [arg.name];
   return arg.kind === 'tuple' ? arg.items.flatMap(boundBy) : [];
 }
 
-/** Expressions that must have a value before they can be compared with a column. */
+/** Returns the non-constant expressions of an argument that must be evaluated before matching. */
 export function computedIn(arg: Expression): readonly Expression[] {
   if (arg.kind === 'variable' || arg.kind === 'wildcard') return [];
   if (arg.kind === 'tuple') return arg.items.flatMap(computedIn);
@@ -27,14 +34,17 @@ function positiveAtom(literal: Literal): Atom | null {
   return isPositive ? literal.atom : null;
 }
 
-/** A tuple that an atom takes apart; one whose variables all have values elsewhere is a value too. */
+/** Returns true if the literal is a positive atom with a tuple argument. */
 export function hasPattern(literal: Literal): boolean {
   return positiveAtom(literal)?.args.some((arg) => arg.kind === 'tuple') ?? false;
 }
 
 /**
- * The body of a clause with its tuples taken apart: `run((c, id, _), s)` becomes `run(x, s), c = x.0, id = x.1`. `columns`
- * names those of a relation, for the new variables.
+ * Returns the body of a clause with its tuple patterns desugared. For example, `run((c, id, _), s)`
+ * becomes `run(x, s), c = x.0, id = x.1`.
+ *
+ * New variables are named after the relation's columns, as given by `columns`, and avoid the names
+ * in `parameters`.
  */
 export function expandBody(
   clause: Clause,
@@ -42,7 +52,8 @@ export function expandBody(
   parameters: ReadonlySet<string>,
 ): readonly Literal[] {
   const taken = new Set([...parameters, ...allNames(clause)]);
-  // Variables that a plain argument binds, wherever it stands: a component is only compared with them.
+  // If a variable is bound elsewhere in the body, a tuple pattern compares with it instead of
+  // binding it.
   const bound = new Set(
     clause.body.flatMap((literal) =>
       (positiveAtom(literal)?.args ?? []).flatMap((arg) =>
@@ -58,15 +69,15 @@ export function expandBody(
     const names = columns(atom.relation);
     const args = atom.args.map((arg, index): Expression => {
       if (arg.kind !== 'tuple') return arg;
-      const whole = variable(fresh(names[index] ?? 'whole', taken));
-      takeApart(arg, whole, bound, added);
+      const whole = variable(reserveName(names[index] ?? 'whole', taken));
+      destructure(arg, whole, bound, added);
       return whole;
     });
     return [{ ...literal, atom: { ...atom, args } } as Literal, ...added];
   });
 }
 
-function takeApart(
+function destructure(
   pattern: Extract<Expression, { readonly kind: 'tuple' }>,
   whole: Expression,
   bound: Set<string>,
@@ -75,7 +86,7 @@ function takeApart(
   for (const [index, item] of pattern.items.entries()) {
     const value: Expression = { kind: 'component', of: whole, index };
     if (item.kind === 'wildcard') continue;
-    if (item.kind === 'tuple') takeApart(item, value, bound, added);
+    if (item.kind === 'tuple') destructure(item, value, bound, added);
     else if (item.kind === 'variable' && !bound.has(item.name)) {
       bound.add(item.name);
       added.push({ kind: 'bind', variable: item.name, value });
@@ -86,9 +97,8 @@ function takeApart(
   }
 }
 
-function fresh(wanted: string, taken: Set<string>): string {
-  let name = wanted;
-  for (let count = 2; taken.has(name); count++) name = `${wanted}${count}`;
+function reserveName(wanted: string, taken: Set<string>): string {
+  const name = unusedName(wanted, taken);
   taken.add(name);
   return name;
 }
@@ -110,7 +120,7 @@ function allNames(clause: Clause): ReadonlySet<string> {
   return names;
 }
 
-/** Every expression of a head, with those of the groups of its defaults. */
+/** Returns all expressions of a head, including its destination and its `default … over` parts. */
 export function headExpressions(head: Head): readonly Expression[] {
   const args = head.args.flatMap((argument): readonly Expression[] => {
     if (argument.kind === 'plain') return [argument.value];

@@ -1,6 +1,9 @@
 /**
- * A checked dataflow program: roles that hold relations and clauses, and channels between roles.
- * It is plain data; spans live in a side table of `syntax`, so a program made by a rewrite has none.
+ * The intermediate representation (IR) of a checked program: roles, which hold relations and
+ * clauses, and channels between roles.
+ *
+ * A program is immutable plain data. Source spans are kept in a side table in `syntax`, so programs
+ * produced by rewrites have none.
  */
 
 import type { Atom, Clause, Literal } from './clause.ts';
@@ -17,7 +20,10 @@ export interface Program {
   readonly roles: readonly Role[];
   readonly channels: readonly Channel[];
   readonly invariants: readonly Invariant[];
-  /** What proofs of invariants rest on: written like these, and for the program as it stands only. */
+  /**
+   * Auxiliary invariants that proofs of the invariants use. They apply to this program only, not to
+   * its plans.
+   */
   readonly lemmas: readonly Invariant[];
   readonly history: HistorySpecification | null;
   readonly workload: Workload | null;
@@ -26,11 +32,13 @@ export interface Program {
 export interface Parameter {
   readonly name: string;
   readonly definition: Expression;
-  /** The definition's value, or what `--set` put in its place. */
+  /** The value of the definition, or the override from `--set`. */
   readonly value: number;
 }
 
-/** Functional dependency: facts that agree on `from` agree on `to` (column names). */
+/**
+ * A functional dependency: facts that agree on the columns `from` also agree on the columns `to`.
+ */
 export interface Dependency {
   readonly from: readonly string[];
   readonly to: readonly string[];
@@ -39,9 +47,12 @@ export interface Dependency {
 export interface Relation {
   readonly name: string;
   readonly columns: readonly Column[];
-  /** A declared key, as a dependency of all columns on it, and the declared `fd`s. */
+  /** The declared `fd`s and keys. A key is a dependency that determines all columns. */
   readonly dependencies: readonly Dependency[];
-  /** Written to disk; read back after a restart; `stable r` is its view after the flush. */
+  /**
+   * True if the facts are written to disk and restored after a restart. `stable r` reads the
+   * flushed ones.
+   */
   readonly durable: boolean;
 }
 
@@ -56,7 +67,9 @@ export interface InitialFact {
   readonly args: readonly Expression[];
 }
 
-/** A relation whose facts never change, known at every node (`static r(..) { (..), .. }`). */
+/**
+ * A relation with fixed facts, available at every node of its role (`static r(..) { (..), .. }`).
+ */
 export interface StaticRelation {
   readonly name: string;
   readonly columns: readonly Column[];
@@ -64,15 +77,24 @@ export interface StaticRelation {
   readonly facts: readonly (readonly Expression[])[];
 }
 
+/** A group of nodes that run the same clauses. Each logical node is a member of the role. */
 export interface Role {
   readonly name: string;
-  /** Clients: no clauses; the workload and the history speak for them. */
+  /**
+   * True for clients. They have no clauses; the workload and the history describe their behaviour.
+   */
   readonly external: boolean;
-  /** The number of logical members; null for a role that is single. */
+  /** The number of members, or null for a singleton role. */
   readonly size: Expression | null;
-  /** `role x of y`: a part of every member of `y`; `me` and addresses are those of `y`. Null otherwise. */
+  /**
+   * `role x of y` makes `x` a component of each member of `y`, with the same `me` and address. Null
+   * for a role that has its own members.
+   */
   readonly of: string | null;
-  /** Processes of each member among which its facts are spread by the channels' `by`; 1 if not said. */
+  /**
+   * The number of partitions per member, or null if unpartitioned. Channels select one by their
+   * `route`.
+   */
   readonly parts: Expression | null;
   readonly relations: readonly Relation[];
   readonly statics: readonly StaticRelation[];
@@ -86,9 +108,9 @@ export interface ChannelFlags {
   readonly lossy: boolean;
   /** A message may arrive more than once. */
   readonly duplicating: boolean;
-  /** Messages of one sender to one receiver arrive in the order in which they were sent. */
+  /** Messages from one sender to one receiver arrive in FIFO order. */
   readonly ordered: boolean;
-  /** Repeated facts count when histories are compared; otherwise the first arrival of each does. */
+  /** Repeated facts count when histories are compared. Otherwise only the first arrival counts. */
   readonly bag: boolean;
 }
 
@@ -100,8 +122,9 @@ export interface Channel {
   readonly to: string;
   readonly flags: ChannelFlags;
   /**
-   * `by (e, ..)` over the columns: which part of the addressed member gets the fact. Empty when the
-   * receiving role has one part. One integer goes to part `e mod parts`; anything else is hashed.
+   * `by (e, ..)`: expressions over the columns that select the receiving partition. Empty if the
+   * receiving role is not partitioned. A single integer selects partition `e mod parts`; other keys
+   * are hashed.
    */
   readonly route: readonly Expression[];
 }
@@ -110,9 +133,14 @@ export interface FunctionDeclaration {
   readonly name: string;
   readonly parameters: readonly Column[];
   readonly result: Type;
-  /** Null: bound by `--functions`, and known to the solver by `dependencies` only. */
+  /**
+   * Null for an `extern` function. `--functions` implements it, and the solver uses only
+   * `dependencies`.
+   */
   readonly body: Expression | null;
-  /** Over the parameter names and `result`; `result -> x` says that the function is injective in x. */
+  /**
+   * Dependencies over the parameter names and `result`. `result -> x` declares injectivity in `x`.
+   */
   readonly dependencies: readonly Dependency[];
 }
 
@@ -125,27 +153,30 @@ export interface LatticeDeclaration {
 }
 
 /**
- * `invariant n: body => conclusion`. `ever` ranges over all facts that any node ever held or sent;
- * `now` over the facts of one node in one tick.
+ * `invariant n: body => conclusion`. With scope `ever`, atoms range over all facts that any node
+ * ever held or sent. With scope `now`, they range over the facts of one node in one tick.
  */
 export interface Invariant {
   readonly name: string;
   readonly scope: 'ever' | 'now';
   readonly body: readonly Literal[];
-  /** Conditions and atoms (some fact exists); all must hold. */
+  /** A conjunction of conditions and atoms. An atom holds if some fact matches it. */
   readonly conclusion: readonly Literal[];
-  /** In a lemma only. */
+  /** Present only in lemmas. */
   readonly counted?: Counted;
 }
 
-/** `where n = count<a>: body`: for how many values of `a` there are such facts, of all that were ever held or sent. */
+/**
+ * `where n = count<a>: body` binds `n` to the number of distinct values of `a` that satisfy `body`,
+ * over all facts that were ever held or sent.
+ */
 export interface Counted {
   readonly variable: string;
   readonly of: readonly Expression[];
   readonly body: readonly Literal[];
 }
 
-/** Which client messages are operations of a linearizable register, for the history checker. */
+/** Maps client messages to the reads and writes of a register, for the linearizability checker. */
 export interface HistorySpecification {
   readonly name: string;
   readonly operations: readonly HistoryOperation[];
@@ -155,30 +186,37 @@ export interface HistoryOperation {
   readonly kind: 'read' | 'write';
   readonly call: Atom;
   readonly reply: Atom;
-  /** Variable of the call (or, for a read, of the reply) that holds the key, and the value. */
+  /** `key` and `value` name variables of the call or, for a read, of the reply. */
   readonly key: string;
   readonly value: string;
 }
 
+/** The client behaviour that simulations, profiles and benchmarks use. */
 export interface Workload {
-  /** What clients send, each kind with its share. */
+  /** The kinds of commands that clients issue, each with a relative weight. */
   readonly commands: readonly WorkloadCommand[];
-  /** Number of distinct values that `key` takes. */
+  /** The number of distinct values that `key` takes. */
   readonly keys: number;
   readonly clients: number;
-  /** After this long without a reply the client sends the same fact again, to the next member; null: never. */
+  /**
+   * Milliseconds without a reply before a client resends its command to the next member. Null
+   * disables retries.
+   */
   readonly retryMs: number | null;
 }
 
 /**
- * `issue req(me, id, bytes(16)) to leader until reply(me, id, _) weight 1`.
- * Arguments: `me` the client, `id` a fresh integer, `bytes(n)` a fresh payload of n bytes, `key` one of
- * the keys, `below(n)` an integer in 0..n-1, or a constant.
+ * A kind of command: `issue req(me, id, bytes(16)) to leader until reply(me, id, _) weight 1`.
+ *
+ * Each argument is `me` (the client), `id` (a fresh integer), `bytes(n)` (a fresh payload of n
+ * bytes), `key` (one of the keys), `below(n)` (an integer from 0 to n - 1) or a constant.
  */
 export interface WorkloadCommand {
   readonly send: Atom;
   readonly to: string;
-  /** `me` and `id` as in `send`, `_` elsewhere: the fact that ends the command. */
+  /**
+   * The reply that completes the command. `me` and `id` are as in `send`; other arguments are `_`.
+   */
   readonly until: Atom;
   readonly weight: number;
 }

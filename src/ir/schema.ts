@@ -1,10 +1,11 @@
-/** What the names in a role's clauses stand for. */
+/** Name lookup in a program: roles, channels, and the relations that a role's clauses can read. */
 
+import { groupBy } from '../base/collections.ts';
 import { memoized } from '../base/memoized.ts';
-import { groupBy } from '../base/order.ts';
 import type { Channel, Dependency, Program, Role } from './program.ts';
 import { type Column, printType } from './type.ts';
 
+/** The schema of something that a body atom can read. `members` is the member list of a role. */
 export interface Visible {
   readonly kind: 'relation' | 'channel' | 'timer' | 'members' | 'static';
   readonly name: string;
@@ -12,12 +13,12 @@ export interface Visible {
   readonly dependencies: readonly Dependency[];
 }
 
-/** The role that a part belongs to; the role itself when it isn't `of` another one. */
+/** Returns the role that `role` is a component of, or `role` itself if it is not a component. */
 export function baseRole({ roles }: Program, role: string): string {
   return rolesByName(roles).get(role)?.of ?? role;
 }
 
-// A program of ten thousand roles is asked about each of them, so what is looked up by name is kept by name.
+// These indexes keep lookups constant-time in programs with thousands of roles.
 const rolesByName = memoized(
   (roles: readonly Role[]) => new Map(roles.map((role) => [role.name, role])),
 );
@@ -29,22 +30,20 @@ const channelsFrom = memoized((channels: readonly Channel[]) =>
   groupBy(channels, ({ from }) => from),
 );
 
-/** The role of a name. */
 export function roleNamed({ roles }: Pick<Program, 'roles'>, name: string): Role | undefined {
   return rolesByName(roles).get(name);
 }
 
-/** The channel of a name. */
 export function channelNamed({ channels }: Program, name: string): Channel | undefined {
   return channelsByName(channels).get(name);
 }
 
-/** Channels that the role reads. */
+/** Returns the channels that the role receives. */
 export function inboundChannels({ channels }: Program, role: string): readonly Channel[] {
   return channelsTo(channels).get(role) ?? [];
 }
 
-/** Channels that the role may send: those of its base role, and those declared from the role itself. */
+/** Returns the channels that the role may send on: its own and those of its base role. */
 export function outboundChannels(program: Program, role: string): readonly Channel[] {
   const { channels } = program;
   const base = baseRole(program, role);
@@ -53,38 +52,44 @@ export function outboundChannels(program: Program, role: string): readonly Chann
   return channels.filter(({ from }) => from === role || from === base);
 }
 
-/** A channel by which clients know of the role's members: it leads to or from them, or carries their ids. */
-export function shownBy(program: Program, role: string): Channel | undefined {
+/**
+ * Returns a channel that exposes the role's members to clients, or undefined if there is none. Such
+ * a channel has an external role at one end, and has `role` at an end or in a column type.
+ */
+export function channelExposing(program: Program, role: string): Channel | undefined {
   return program.channels.find(({ from, to, columns }) => {
     const ends = [from, to].map((end) => baseRole(program, end));
     const named = columns.flatMap(({ type }) => printType(type).split(/\W+/));
-    const isOuter = ends.some((end) => roleNamed(program, end)?.external === true);
-    return isOuter && [...ends, ...named].includes(role);
+    const touchesClient = ends.some((end) => roleNamed(program, end)?.external === true);
+    return touchesClient && [...ends, ...named].includes(role);
   });
 }
 
-/** Names by what they stand for; those of roles are the same for every role, and come last. */
+/** The names in scope in a role. Role names have the lowest priority and are listed last. */
 export interface VisibleNames {
   readonly get: (name: string) => Visible | undefined;
   readonly keys: () => readonly string[];
-  /** Without those of roles. */
+  /** Lists everything in scope except the roles. */
   readonly own: () => Iterable<Visible>;
 }
 
-const remembered = new WeakMap<Role, { program: Program; names: VisibleNames }>();
+const scopeCache = new WeakMap<Role, { program: Program; names: VisibleNames }>();
 
-/** Every name that may stand in a body of the role: relations, inbound channels, timers, statics, roles. */
+/**
+ * Returns the names that a role's clauses can read: relations, static relations, timers, inbound
+ * channels and roles.
+ */
 export function visibleIn(program: Program, role: Role): VisibleNames {
-  // Asked for every clause of a role, and programs never change.
-  const known = remembered.get(role);
-  if (known?.program === program) return known.names;
+  // Cached, because this is called for every clause and programs are immutable.
+  const cached = scopeCache.get(role);
+  if (cached?.program === program) return cached.names;
   const own = ownNames(program, role);
   const names: VisibleNames = {
-    get: (name) => own.get(name) ?? members(program.roles).get(name),
-    keys: () => [...new Set([...own.keys(), ...members(program.roles).keys()])],
+    get: (name) => own.get(name) ?? memberLists(program.roles).get(name),
+    keys: () => [...new Set([...own.keys(), ...memberLists(program.roles).keys()])],
     own: () => own.values(),
   };
-  remembered.set(role, { program, names });
+  scopeCache.set(role, { program, names });
   return names;
 }
 
@@ -104,18 +109,24 @@ function ownNames(program: Program, role: Role): ReadonlyMap<string, Visible> {
   return names;
 }
 
-/** A table of all roles for each of them would grow with the square of the program. */
-const members = memoized((roles: readonly Role[]): ReadonlyMap<string, Visible> => {
-  const made = new Map<string, Visible>();
+/**
+ * The member lists of all roles. All scopes share this map; a copy per role would take quadratic
+ * space.
+ */
+const memberLists = memoized((roles: readonly Role[]): ReadonlyMap<string, Visible> => {
+  const byName = new Map<string, Visible>();
   for (const { name, of } of roles) {
-    if (made.has(name)) continue;
+    if (byName.has(name)) continue;
     const columns = [{ name: 'member', type: { kind: 'id', role: of ?? name } as const }];
-    made.set(name, { kind: 'members', name, columns, dependencies: [] });
+    byName.set(name, { kind: 'members', name, columns, dependencies: [] });
   }
-  return made;
+  return byName;
 });
 
-/** True for names whose facts never change, so that reading them isn't a reference (docs/theory.md#correctness). */
-export function isRigid(kind: Visible['kind']): boolean {
+/**
+ * Returns true if the facts never change. Every node has a copy of them, so reading them does not
+ * tie a clause to a component (docs/theory.md#correctness).
+ */
+export function isStatic(kind: Visible['kind']): boolean {
   return kind === 'static' || kind === 'members';
 }

@@ -1,4 +1,4 @@
-/** How many members and processes the roles of a checked program have. */
+/** Counts the members, partitions and machines of a checked program. */
 
 import { invariant } from '../base/assert.ts';
 import { evaluateInteger, parameterValues } from './constant.ts';
@@ -6,24 +6,24 @@ import type { Expression } from './expression.ts';
 import type { Program } from './program.ts';
 import { baseRole, roleNamed } from './schema.ts';
 
-/** Logical members of a role; of a part, those of the role that it is a part of. */
+/** Returns the number of members of a role. A component has as many as its base role. */
 export function membersOf(program: Program, role: string): number {
   const base = baseRole(program, role);
   const size = roleNamed(program, base)?.size ?? null;
   return size === null ? 1 : constant(program, size);
 }
 
-/** Processes of each member, as the program says. */
-export function partsOf(program: Program, role: string): number {
+/** Returns the number of partitions per member of a role. */
+export function partitionsOf(program: Program, role: string): number {
   const parts = roleNamed(program, role)?.parts ?? null;
   return parts === null ? 1 : constant(program, parts);
 }
 
-/** Clients not counted. */
+/** Returns the total number of processes, excluding clients. */
 export function machinesOf(program: Program): number {
   return program.roles
     .filter((role) => !role.external)
-    .reduce((sum, { name }) => sum + membersOf(program, name) * partsOf(program, name), 0);
+    .reduce((sum, { name }) => sum + membersOf(program, name) * partitionsOf(program, name), 0);
 }
 
 function constant(program: Program, expression: Expression): number {

@@ -1,24 +1,28 @@
 /**
- * Column types. Values are plain data: integers, booleans, strings, logical ids, tuples, lists, and the
- * elements of lattices. Nothing here knows a value's representation; `exec/value.ts` does.
+ * Column types: integers, booleans, strings, logical ids, opaque types, tuples, lists and lattices.
+ * The runtime representation of values is defined in `exec/value.ts`.
  */
 
 export type Type =
   | { readonly kind: 'int' }
   | { readonly kind: 'bool' }
   | { readonly kind: 'string' }
-  /** A logical id of a member of `role`. Never a physical address (docs/theory.md#addresses). */
+  /** The logical id of a member of `role`, never a physical address (docs/theory.md#addresses). */
   | { readonly kind: 'id'; readonly role: string }
-  /** Declared by `type Name`: equality and order are all that is known. */
+  /** A type declared by `type Name`. Its values support only equality and ordering. */
   | { readonly kind: 'opaque'; readonly name: string }
   | { readonly kind: 'tuple'; readonly items: readonly Type[] }
-  /** What `collect` makes: sorted in the canonical value order, without duplicates. */
+  /**
+   * The result of `collect`: a list without duplicates, sorted in the canonical order of values.
+   */
   | { readonly kind: 'list'; readonly item: Type }
   | { readonly kind: 'lattice'; readonly lattice: Lattice };
 
 /**
- * A lattice-typed column: facts that agree on all other columns are merged into one.
- * Written `max<int>`, `min<int>`, `or`, `set<T>`, `map<K, L>`, `lex<T, L>`, or the name of a declared lattice.
+ * The type of a lattice column. Facts that agree on all other columns are merged into one.
+ *
+ * The syntax is `max<int>`, `min<int>`, `or`, `set<T>`, `map<K, L>`, `lex<T, L>` or the name of a
+ * declared lattice.
  */
 export type Lattice =
   | { readonly kind: 'max'; readonly of: Type }
@@ -26,9 +30,9 @@ export type Lattice =
   | { readonly kind: 'or' }
   | { readonly kind: 'set'; readonly of: Type }
   | { readonly kind: 'map'; readonly key: Type; readonly value: Lattice }
-  /** The larger first component wins; equal ones merge the second. */
+  /** A lexicographic pair. The larger version wins, and equal versions merge their values. */
   | { readonly kind: 'lex'; readonly version: Type; readonly value: Lattice }
-  /** `lattice Name(a: T, b: T) = expression` in the program. */
+  /** A lattice declared by `lattice Name(a: T, b: T) = expression`. */
   | { readonly kind: 'declared'; readonly name: string };
 
 export interface Column {
@@ -40,7 +44,7 @@ export const INT: Type = { kind: 'int' };
 export const BOOL: Type = { kind: 'bool' };
 export const STRING: Type = { kind: 'string' };
 
-/** The program text of a type. */
+/** Prints a type in source syntax. */
 export function printType(type: Type): string {
   switch (type.kind) {
     case 'int':
@@ -60,8 +64,7 @@ export function printType(type: Type): string {
   }
 }
 
-/** The program text of a lattice type. */
-export function printLattice(lattice: Lattice): string {
+function printLattice(lattice: Lattice): string {
   switch (lattice.kind) {
     case 'max':
     case 'min':
@@ -76,4 +79,8 @@ export function printLattice(lattice: Lattice): string {
     case 'declared':
       return lattice.name;
   }
+}
+
+export function latticeType(lattice: Lattice): Type {
+  return { kind: 'lattice', lattice };
 }

@@ -1,14 +1,17 @@
-/** Types of the variables of a checked clause. Errors are the checker's business; here they are bugs. */
+/**
+ * Infers the types of variables and expressions in a checked program. Type errors are reported
+ * earlier, by `syntax/check`.
+ */
 
-import { assertNever } from '../base/assert.ts';
+import { assertNever, defined } from '../base/assert.ts';
 import { builtinResult } from './builtins.ts';
 import type { Clause, Literal } from './clause.ts';
 import type { Expression } from './expression.ts';
 import type { Program, Role } from './program.ts';
 import { type VisibleNames, visibleIn } from './schema.ts';
-import { BOOL, INT, STRING, type Type } from './type.ts';
+import { BOOL, INT, type Lattice, latticeType, STRING, type Type } from './type.ts';
 
-/** Every variable that the body binds, with its type, in order of first binding. */
+/** Returns the type of each variable that the body binds, in order of first binding. */
 export function variableTypes(
   program: Program,
   role: Role,
@@ -17,7 +20,7 @@ export function variableTypes(
   const visible = visibleIn(program, role);
   const types = new Map<string, Type>();
   for (const literal of body) bindAtom(literal, visible, types);
-  // Binds may use each other in any order; each round settles at least one more.
+  // Bindings may refer to each other in any order. Each round resolves at least one more.
   for (let round = 0; round < body.length; round += 1) {
     for (const literal of body) {
       if (literal.kind !== 'bind' || types.has(literal.variable)) continue;
@@ -45,7 +48,9 @@ export interface Environment {
   readonly types: ReadonlyMap<string, Type>;
 }
 
-/** The type of an expression, or null when it uses a variable that has none yet. */
+/**
+ * Returns the type of an expression, or null if it cannot be inferred, as for an untyped variable.
+ */
 export function typeOf(expression: Expression, environment: Environment): Type | null {
   const { program, role, types } = environment;
   const of = (sub: Expression): Type | null => typeOf(sub, environment);
@@ -98,4 +103,19 @@ export function typeOf(expression: Expression, environment: Environment): Type |
     default:
       return assertNever(expression);
   }
+}
+
+/**
+ * Returns the type of the elements of a lattice. A `lex` element is a pair of version and value.
+ */
+export function elementOf(
+  lattice: Extract<Lattice, { readonly kind: 'max' | 'min' | 'lex' | 'declared' }>,
+  program: Program,
+): Type {
+  if (lattice.kind === 'lex') {
+    return { kind: 'tuple', items: [lattice.version, latticeType(lattice.value)] };
+  }
+  if (lattice.kind !== 'declared') return lattice.of;
+  const found = program.lattices.find((each) => each.name === lattice.name);
+  return defined(found, `the checker ensures that \`${lattice.name}\` is declared`).element;
 }

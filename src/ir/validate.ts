@@ -1,17 +1,22 @@
 /**
- * What holds of every program between phases, whoever made it. A checked program satisfies it, and every
- * rewrite must keep it: a violation is a bug of ours, never of the user.
+ * Checks the structural invariants of the IR. The checker establishes them and every rewrite must
+ * preserve them, so a violation is a compiler bug rather than a user error.
  */
 
 import { invariant } from '../base/assert.ts';
+import { sum } from '../base/collections.ts';
 import type { Clause, Head, Literal } from './clause.ts';
+import { widthOf } from './clause.ts';
 import { evaluateInteger, parameterValues } from './constant.ts';
 import { type Expression, subexpressions, variablesOf } from './expression.ts';
+import { boundBy } from './pattern.ts';
 import type { Channel, Program, Role } from './program.ts';
 import { baseRole, roleNamed, type VisibleNames, visibleIn } from './schema.ts';
-import { brokenCycles, tickDependences } from './strata.ts';
+import { tickDependences, unstratifiableCycles } from './stratification.ts';
 
-/** Throws at the first violation; the message names the place. */
+/**
+ * Throws an `InvariantError` at the first violation. Its message states the invariant that failed.
+ */
 export function validateProgram(program: Program): void {
   uniqueNames('role', program.roles);
   uniqueNames('channel', program.channels);
@@ -39,22 +44,25 @@ function validateRole(program: Program, role: Role, channels: ReadonlyMap<string
     const value = evaluateInteger(size, values);
     invariant(
       value.kind === 'ok' && value.value >= 1,
-      `role \`${role.name}\` has members and parts`,
+      `role \`${role.name}\` has at least one member and one partition`,
     );
   }
   const owner = role.of === null ? undefined : roleNamed(program, role.of);
   invariant(
     role.of === null || owner?.of === null,
-    `role \`${role.name}\` is of a role with members`,
+    `role \`${role.name}\` is a component of a base role`,
   );
   uniqueNames(`in \`${role.name}\` the relation`, role.relations);
-  invariant(!role.external || role.clauses.length === 0, `\`${role.name}\` is external`);
+  invariant(
+    !role.external || role.clauses.length === 0,
+    `external role \`${role.name}\` has no clauses`,
+  );
   const visible = visibleIn(program, role);
   for (const clause of role.clauses) validateClause(program, role, clause, visible, channels);
-  const [broken] = brokenCycles(tickDependences(role));
+  const [cycle] = unstratifiableCycles(tickDependences(role));
   invariant(
-    broken === undefined,
-    `no cycle of \`${role.name}\` within a tick needs \`${broken?.dependence.from}\` complete`,
+    cycle === undefined,
+    `\`${role.name}\` has no unstratifiable cycle through \`${cycle?.dependence.from}\``,
   );
 }
 
@@ -67,43 +75,37 @@ function validateClause(
 ): void {
   const { id, head, body } = clause;
   invariant(body.length > 0, `clause ${id} has a body`);
-  const width = head.args.reduce((sum, argument) => sum + widthOf(argument), 0);
+  const width = sum(head.args.map(widthOf));
   if (clause.kind === 'send') {
     const channel = channels.get(head.relation);
-    invariant(channel !== undefined, `clause ${id} sends a channel`);
+    invariant(channel !== undefined, `clause ${id} sends on a declared channel`);
     const isSender = channel.from === role.name || channel.from === baseRole(program, role.name);
-    invariant(isSender, `clause ${id} sends a channel of its role`);
-    invariant(head.destination !== null, `clause ${id} addresses its message`);
+    invariant(isSender, `clause ${id} sends on a channel from its role`);
+    invariant(head.destination !== null, `clause ${id} has a destination`);
     invariant(width === channel.columns.length, `clause ${id} fills every column of its channel`);
   } else {
     const relation = visible.get(head.relation);
     invariant(relation?.kind === 'relation', `clause ${id} derives a relation of its role`);
-    invariant(head.destination === null, `clause ${id} sends nothing`);
+    invariant(head.destination === null, `clause ${id} has no destination`);
     invariant(width === relation.columns.length, `clause ${id} fills every column of its head`);
   }
   for (const literal of body) validateLiteral(literal, id, visible);
   validateVariables(program, clause);
 }
 
-function widthOf(argument: Head['args'][number]): number {
-  const isExtreme =
-    argument.kind === 'aggregate' && (argument.aggregate === 'min' || argument.aggregate === 'max');
-  return isExtreme ? argument.of.length : 1;
-}
-
 function validateLiteral(literal: Literal, id: string, visible: VisibleNames): void {
   if (literal.kind === 'condition' || literal.kind === 'bind') return;
   const { relation, args, at } = literal.atom;
   const found = visible.get(relation);
-  invariant(found !== undefined, `clause ${id} reads \`${relation}\` where it is known`);
+  invariant(found !== undefined, `\`${relation}\` is in scope in clause ${id}`);
   invariant(
     args.length === found.columns.length,
     `clause ${id} reads all columns of \`${relation}\``,
   );
-  invariant(at === null, `clause ${id} reads \`${relation}\` where it runs`);
+  invariant(at === null, `clause ${id} reads \`${relation}\` without \`@\``);
 }
 
-/** Range restriction, and no variable that a parameter would hide when the text is read again. */
+/** Checks range restriction, and that no variable would be read as a parameter after printing. */
 function validateVariables(program: Program, clause: Clause): void {
   const bound = new Set<string>();
   for (const literal of clause.body) {
@@ -120,24 +122,19 @@ function validateVariables(program: Program, clause: Clause): void {
   for (const parameter of program.parameters) {
     invariant(
       !bound.has(parameter.name),
-      `clause ${clause.id} names no variable after parameter \`${parameter.name}\``,
+      `clause ${clause.id} has no variable named like parameter \`${parameter.name}\``,
     );
   }
-  const used = [...headExpressions(clause.head), ...clause.body.flatMap(needed)];
+  const used = [...headValues(clause.head), ...clause.body.flatMap(expressionsUsedBy)];
   for (const name of used.flatMap(variablesOf)) {
     invariant(bound.has(name), `\`${name}\` has a value in clause ${clause.id}`);
   }
-  for (const expression of headExpressions(clause.head)) {
-    invariant(!hasWildcard(expression), `the head of clause ${clause.id} has values only`);
+  for (const expression of headValues(clause.head)) {
+    invariant(!hasWildcard(expression), `the head of clause ${clause.id} has no wildcard`);
   }
 }
 
-function boundBy(arg: Expression): readonly string[] {
-  if (arg.kind === 'variable') return [arg.name];
-  return arg.kind === 'tuple' ? arg.items.flatMap(boundBy) : [];
-}
-
-function needed(literal: Literal): readonly Expression[] {
+function expressionsUsedBy(literal: Literal): readonly Expression[] {
   switch (literal.kind) {
     case 'negated':
       return literal.atom.args;
@@ -150,7 +147,7 @@ function needed(literal: Literal): readonly Expression[] {
   }
 }
 
-function headExpressions(head: Head): readonly Expression[] {
+function headValues(head: Head): readonly Expression[] {
   const args = head.args.flatMap((argument) =>
     argument.kind === 'plain' ? [argument.value] : argument.of,
   );
@@ -169,6 +166,6 @@ function validateChannel(program: Program, channel: Channel): void {
   const isRouted = route.length > 0;
   invariant(
     isRouted === (receiver.parts !== null),
-    `\`${name}\` has a route iff \`${to}\` has parts`,
+    `\`${name}\` has a route if and only if \`${to}\` is partitioned`,
   );
 }

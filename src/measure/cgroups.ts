@@ -1,58 +1,59 @@
 /**
- * A processor share of its own for each process of the capped mode: one control group each, by `cpu.max` (version 2) or
- * `cpu.cfs_quota_us` (version 1). Machines mix both; the hierarchy that has the processor controller is taken.
+ * CPU limits for capped mode. Each process gets its own Linux control group, limited through
+ * `cpu.max` (cgroup v2) or `cpu.cfs_quota_us` (v1). A machine may mount both versions, so the
+ * hierarchy that has the CPU controller is used.
  */
 import { existsSync, mkdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { err, ok, type Result } from '../base/result.ts';
 
-/** Short, so that a process that used up its share doesn't hold the others up for long. */
+/** The quota period is short, so that a throttled process does not block its peers for long. */
 const periodUs = 20_000;
 
 interface Hierarchy {
   readonly version: 1 | 2;
-  /** The group of this process, or the root. */
+  /** The directory under which groups are created: this process's group (v1) or the root (v2). */
   readonly folder: string;
 }
 
 export interface CappedGroups {
-  /** From now on the process has this share of one core, 0 to 1. */
-  readonly put: (pid: number, share: number) => void;
-  /** Groups of processes that are gone; others stay, and are the system's. */
+  /** Limits a process to a fraction of one core, from 0 to 1. */
+  readonly limit: (pid: number, share: number) => void;
+  /** Removes the groups whose processes have exited. Any others are left in place. */
   readonly remove: () => void;
 }
 
-/** The error is a sentence: what about this machine makes it impossible. */
+/** Creates the parent group `name`. The error explains why this machine cannot limit CPU time. */
 export function openGroups(name: string): Result<CappedGroups, string> {
-  const found = hierarchyOf(readFileSync('/proc/self/mountinfo', 'utf8'), ownGroups());
+  const found = findCpuHierarchy(readFileSync('/proc/self/mountinfo', 'utf8'), ownGroups());
   if (found === null) {
-    return err('no control group hierarchy with the processor controller is mounted');
+    return err('no control group hierarchy with the CPU controller is mounted');
   }
   const top = join(found.folder, name);
   try {
     mkdirSync(top, { recursive: true });
     if (found.version === 2) {
-      enable(found.folder);
-      enable(top);
+      enableCpuController(found.folder);
+      enableCpuController(top);
     }
     if (!existsSync(join(top, found.version === 2 ? 'cpu.max' : 'cpu.cfs_quota_us'))) {
       rmdirSync(top);
-      return err(`${found.folder} has no processor controller`);
+      return err(`${found.folder} has no CPU controller`);
     }
   } catch (thrown) {
     const reason = thrown instanceof Error ? thrown.message : String(thrown);
-    return err(`control groups under ${found.folder} can't be made: ${reason}`);
+    return err(`cannot create control groups under ${found.folder}: ${reason}`);
   }
   return ok(groupsIn(found, top));
 }
 
 function groupsIn({ version }: Hierarchy, top: string): CappedGroups {
-  const made: string[] = [];
+  const created: string[] = [];
   return {
-    put: (pid, share) => {
-      const folder = join(top, `${made.length}`);
+    limit: (pid, share) => {
+      const folder = join(top, `${created.length}`);
       mkdirSync(folder);
-      made.push(folder);
+      created.push(folder);
       const quotaUs = Math.max(1000, Math.round(share * periodUs));
       if (version === 2) writeFileSync(join(folder, 'cpu.max'), `${quotaUs} ${periodUs}`);
       else {
@@ -62,19 +63,19 @@ function groupsIn({ version }: Hierarchy, top: string): CappedGroups {
       writeFileSync(join(folder, 'cgroup.procs'), `${pid}`);
     },
     remove: () => {
-      for (const folder of [...made.splice(0), top]) {
+      for (const folder of [...created.splice(0), top]) {
         try {
           rmdirSync(folder);
         } catch {
-          // A process is still there; an empty group costs nothing.
+          // The group still has a process. Leaving it behind is harmless.
         }
       }
     },
   };
 }
 
-/** A group's children may be given shares. */
-function enable(folder: string): void {
+/** Enables the CPU controller for the children of a cgroup v2 group. */
+function enableCpuController(folder: string): void {
   writeFileSync(join(folder, 'cgroup.subtree_control'), '+cpu');
 }
 
@@ -83,10 +84,11 @@ function ownGroups(): string {
 }
 
 /**
- * From `/proc/self/mountinfo` and `/proc/self/cgroup`. Version 1 with a `cpu` hierarchy comes first: where it is mounted,
- * version 2 hasn't got the controller. Null when there is neither.
+ * Finds the hierarchy with the CPU controller, given the contents of `/proc/self/mountinfo` and
+ * `/proc/self/cgroup`. A v1 `cpu` hierarchy takes precedence, because v2 lacks the controller
+ * wherever that one is mounted. Returns null if there is neither.
  */
-export function hierarchyOf(mounts: string, groups: string): Hierarchy | null {
+export function findCpuHierarchy(mounts: string, groups: string): Hierarchy | null {
   const mounted = mounts.split('\n').flatMap((line) => {
     const [before = '', after = ''] = line.split(' - ');
     const folder = before.split(' ')[4];
@@ -97,15 +99,15 @@ export function hierarchyOf(mounts: string, groups: string): Hierarchy | null {
     const [, controllers = '', path = ''] = /^\d+:([^:]*):(.*)$/.exec(line) ?? [];
     return { controllers: controllers.split(','), path };
   });
-  const one = mounted.find(
+  const v1 = mounted.find(
     ({ type, options }) => type === 'cgroup' && options.split(',').includes('cpu'),
   );
-  if (one !== undefined) {
+  if (v1 !== undefined) {
     const path = own.find(({ controllers }) => controllers.includes('cpu'))?.path ?? '/';
-    return { version: 1, folder: join(one.folder, path) };
+    return { version: 1, folder: join(v1.folder, path) };
   }
-  const two = mounted.find(({ type }) => type === 'cgroup2');
-  if (two === undefined) return null;
-  // Processes and shares of children exclude each other in a group, except at the root.
-  return { version: 2, folder: two.folder };
+  const v2 = mounted.find(({ type }) => type === 'cgroup2');
+  if (v2 === undefined) return null;
+  // In v2 only the root group may both contain processes and give controllers to its children.
+  return { version: 2, folder: v2.folder };
 }

@@ -1,10 +1,12 @@
 /**
- * Judges what clients recorded: answers to nothing, commands that were never answered, acknowledged writes that later
- * reads don't know of, and, where the program has a key-value interface, linearizability.
+ * Checks the client history of a benchmark run. A program with a key-value interface is checked for
+ * linearizability and lost writes. For any other program, every request must be answered, and its
+ * replies must be unique and consistent.
  */
 import { closeSync, openSync, readSync } from 'node:fs';
 import { StringDecoder } from 'node:string_decoder';
-import { compareNumbers, groupBy, sorted } from '../base/order.ts';
+import { groupBy } from '../base/collections.ts';
+import { compareNumbers, sorted } from '../base/order.ts';
 import {
   type ClientEvent,
   type ClientOperation,
@@ -12,23 +14,29 @@ import {
   parseClientHistory,
 } from '../verify/history/client-history.ts';
 import { checkLinearizable } from '../verify/history/linearizability.ts';
-import type { LoadTotals } from './load-reading.ts';
+import type { LoadTotals } from './load-protocol.ts';
 
 export interface HistoryVerdict {
-  /** Commands that were answered. */
+  /** The number of answered commands. */
   readonly commands: number;
-  /** Acknowledged, and not there any more when it was looked for; or never answered, where nothing was lost on the way. */
+  /**
+   * For a key-value program, the acknowledged writes that a later read missed. Otherwise, the
+   * requests that were never answered (a benchmark injects no message loss).
+   */
   readonly lost: number;
-  /** Answers that one member gave to one request more often than it was asked, or that contradict each other. */
+  /** Replies beyond one per member and attempt, plus replies that contradict an earlier one. */
   readonly duplicated: number;
   readonly verdict: 'linearizable' | 'violated' | 'unknown';
-  /** What a command is an operation of: one store for all, or nothing but itself. */
+  /** The object that linearizability refers to: one shared store, or each request on its own. */
   readonly object: 'key-value' | 'request';
-  /** One sentence when something is wrong. */
+  /** A description of what is wrong, or null. */
   readonly problem: string | null;
 }
 
-/** `isKeyValue`: the program says what its reads and writes are. */
+/**
+ * Checks the JSON-lines history in `file`. `isKeyValue` is true if the program declares its reads
+ * and writes in a `history` block; otherwise only `totals` is used.
+ */
 export function checkHistory(
   file: string,
   totals: LoadTotals,
@@ -40,7 +48,7 @@ export function checkHistory(
   if (!isKeyValue) {
     const isBad = contradictory > 0 || duplicated > 0;
     const problem = isBad
-      ? `${duplicated} answers came twice, ${contradictory} contradict an earlier one`
+      ? `${duplicated} replies were duplicates, and ${contradictory} contradict an earlier reply`
       : null;
     const verdict = isBad ? 'violated' : unanswered > 0 ? 'unknown' : 'linearizable';
     return { ...shared, lost: unanswered, verdict, object: 'request', problem };
@@ -49,26 +57,28 @@ export function checkHistory(
   const events = readHistory(file);
   const operations = typeof events === 'string' ? null : operationsOf(events);
   if (operations === null || operations.kind === 'err') {
-    const problem = typeof events === 'string' ? events : 'the history has an answer to nothing';
+    const problem =
+      typeof events === 'string' ? events : 'the history has a reply without a request';
     return { ...shared, lost: 0, verdict: 'unknown', object, problem };
   }
   const lost = lostWrites(operations.value);
   const found = checkLinearizable(operations.value);
   const problem =
     found.kind === 'violated'
-      ? `key ${found.key}: the ${found.stuck.f} of ${found.stuck.value} by process ${found.stuck.process} fits nowhere`
+      ? `key ${found.key}: the ${found.stuck.f} of ${found.stuck.value} by process ${found.stuck.process} cannot be linearized`
       : contradictory > 0
-        ? `${contradictory} answers contradict an earlier one to the same request`
+        ? `${contradictory} replies contradict an earlier reply to the same request`
         : null;
   const verdict = contradictory > 0 ? 'violated' : found.kind;
   return { ...shared, lost, verdict, object, problem };
 }
 
 /**
- * Acknowledged writes that a later read can't have seen: it gave what an older write, over before this one began, had
- * left, or nothing. Values are written once.
+ * Counts the acknowledged writes that a later read missed. A read misses a write if it returns no
+ * value, or the value of a write that completed before that write began. Each value must be written
+ * at most once.
  */
-export function lostWrites(operations: readonly ClientOperation[]): number {
+function lostWrites(operations: readonly ClientOperation[]): number {
   const lost = new Set<ClientOperation>();
   for (const group of groupBy(operations, ({ key }) => key).values()) {
     const writes = group.filter(({ f }) => f === 'write');
@@ -77,7 +87,7 @@ export function lostWrites(operations: readonly ClientOperation[]): number {
       writes.filter(({ returned }) => returned !== null),
       (a, b) => compareNumbers(a.returned ?? 0, b.returned ?? 0),
     );
-    const newest = newestOf(done);
+    const newest = latestInvokedByPrefix(done);
     for (const read of group) {
       if (read.f !== 'read') continue;
       const before = countBefore(done, read.invoked);
@@ -91,8 +101,8 @@ export function lostWrites(operations: readonly ClientOperation[]): number {
   return lost.size;
 }
 
-/** By number of writes that are over: the one of them that began last. */
-function newestOf(done: readonly ClientOperation[]): readonly ClientOperation[] {
+/** For each prefix of `done`, returns the write that was invoked last. */
+function latestInvokedByPrefix(done: readonly ClientOperation[]): readonly ClientOperation[] {
   const newest: ClientOperation[] = [];
   for (const write of done) {
     const last = newest.at(-1);
@@ -101,7 +111,7 @@ function newestOf(done: readonly ClientOperation[]): readonly ClientOperation[] 
   return newest;
 }
 
-/** How many of them were over by then. */
+/** Counts the operations that returned before `position`. `done` is sorted by return position. */
 function countBefore(done: readonly ClientOperation[], position: number): number {
   let low = 0;
   let high = done.length;
@@ -115,7 +125,10 @@ function countBefore(done: readonly ClientOperation[], position: number): number
 
 const chunkBytes = 4 << 20;
 
-/** In pieces: a long history is longer than a text can be. The error is a sentence. */
+/**
+ * Reads a history in chunks, because a long one exceeds the maximum length of a string. Returns an
+ * error message if the file is malformed.
+ */
 export function readHistory(file: string): readonly ClientEvent[] | string {
   const events: ClientEvent[] = [];
   const decoder = new StringDecoder('utf8');

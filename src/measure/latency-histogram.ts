@@ -1,6 +1,9 @@
-/** Latencies of a window, with three significant digits from a microsecond to minutes (HDR histogram). */
+/**
+ * Collects the latencies of a window in an HDR histogram, with a resolution of 1 µs and three
+ * significant digits.
+ */
 import { build, type Histogram } from 'hdr-histogram-js';
-import type { LatencyFigures } from './load-reading.ts';
+import type { LatencyStats } from './load-protocol.ts';
 
 export class LatencyHistogram {
   readonly #histogram: Histogram = build({
@@ -16,12 +19,12 @@ export class LatencyHistogram {
     this.#histogram.recordValue(Math.max(1, Math.round(ms * 1000)));
   }
 
-  /** Null when nothing was recorded; then it is empty again. */
-  take(): LatencyFigures | null {
+  /** Returns the statistics and resets the histogram. Returns null if nothing was recorded. */
+  take(): LatencyStats | null {
     const histogram = this.#histogram;
     if (histogram.totalCount === 0) return null;
     const at = (percentile: number): number => histogram.getValueAtPercentile(percentile) / 1000;
-    const figures = {
+    const stats = {
       p50: at(50),
       p90: at(90),
       p99: at(99),
@@ -30,6 +33,6 @@ export class LatencyHistogram {
       mean: histogram.mean / 1000,
     };
     histogram.reset();
-    return figures;
+    return stats;
   }
 }

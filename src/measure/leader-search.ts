@@ -1,32 +1,36 @@
 /**
- * Which member clients ask: where a protocol has a leader, others pass commands on to it, and clients of a busy system
- * have found it. The one is taken at whose asking the other members of its role send least.
+ * Finds the member that clients should send to. In a leader-based protocol the other members
+ * forward commands to the leader, and the clients of a busy system would already have found it.
  */
 import { baseRole } from '../ir/schema.ts';
-import type { NodeView } from '../runtime/slots.ts';
-import { type Contender, readNodes } from './contender.ts';
+import type { NodeView } from '../runtime/supervisor/state.ts';
+import { readNodes, type SystemUnderTest } from './system-under-test.ts';
 
 const trialCommands = 12;
 
-export async function aimAtLeader(contender: Contender): Promise<void> {
-  const { program, supervisor, load } = contender;
+/**
+ * Sends a few trial commands to each member, then targets the member whose trial caused the fewest
+ * messages from the other members of its role.
+ */
+export async function targetLeader(system: SystemUnderTest): Promise<void> {
+  const { program, supervisor, load } = system;
   const to = program.workload?.commands[0]?.to;
   if (to === undefined) return;
   const members = supervisor.topology.members(to);
   if (members < 2) return;
   const base = baseRole(program, to);
-  const isOther = ({ place }: NodeView, member: number): boolean =>
-    baseRole(program, place.role) === base && place.member !== member;
+  const isOther = ({ identity }: NodeView, member: number): boolean =>
+    baseRole(program, identity.role) === base && identity.member !== member;
   let best = { member: 0, sent: Number.POSITIVE_INFINITY };
   for (let member = 0; member < members; member++) {
-    load.aim(member);
-    const before = sentBy((await readNodes(contender)).filter((node) => isOther(node, member)));
+    load.setTarget(member);
+    const before = sentBy((await readNodes(system)).filter((node) => isOther(node, member)));
     load.start({ kind: 'closed', clients: 1, commands: trialCommands });
-    if (!(await load.quiet())) return;
-    const after = sentBy((await readNodes(contender)).filter((node) => isOther(node, member)));
+    if (!(await load.drain())) return;
+    const after = sentBy((await readNodes(system)).filter((node) => isOther(node, member)));
     if (after - before < best.sent) best = { member, sent: after - before };
   }
-  load.aim(best.member);
+  load.setTarget(best.member);
 }
 
 function sentBy(nodes: readonly NodeView[]): number {

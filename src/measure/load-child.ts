@@ -1,103 +1,113 @@
-/** A load generator as who uses it sees it: a process that is told what to send and asked what it saw. */
+/** The parent's handle on a load generator process (`load-process.ts`). */
 import { type ChildProcess, fork } from 'node:child_process';
-import type { FromLoad, Load, Patience, StartLoad, ToLoad } from './load-control.ts';
 import { LOAD_ENTRY, LOAD_ROLE } from './load-process.ts';
-import type { LoadReading } from './load-reading.ts';
+import type {
+  FromLoad,
+  Load,
+  LoadReading,
+  RetryPolicy,
+  StartLoad,
+  ToLoad,
+} from './load-protocol.ts';
 
 export interface LoadChildOptions extends Omit<StartLoad, 'kind'> {
-  /** The module of the process, if not `load-process.ts` as it lies beside this file. */
+  /** Overrides the entry module of the process, which is `load-process.ts` by default. */
   readonly entry?: string;
   readonly execArgv?: readonly string[];
 }
 
-type Awaited = Exclude<FromLoad['kind'], 'progress' | 'failed'>;
+type ReplyKind = Exclude<FromLoad['kind'], 'progress' | 'failed'>;
 
+/** Forks a load generator and wraps its IPC protocol in methods. */
 export class LoadChild {
   readonly #process: ChildProcess;
-  readonly #waiting = new Map<Awaited, (message: FromLoad) => void>();
+  readonly #waiting = new Map<ReplyKind, (message: FromLoad) => void>();
   #failure: string | null = null;
-  #onGone: (() => void)[] = [];
+  #exitListeners: (() => void)[] = [];
   answered = 0;
   retried = 0;
 
-  constructor({ entry, execArgv, ...order }: LoadChildOptions) {
+  constructor({ entry, execArgv, ...settings }: LoadChildOptions) {
     this.#process = fork(entry ?? LOAD_ENTRY, [LOAD_ROLE], {
       stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
       serialization: 'advanced',
       execArgv: [...(execArgv ?? process.execArgv)],
     });
-    this.#process.on('message', (message) => this.#hear(message as FromLoad));
-    this.#process.on('error', (error) => this.#gone(error.message));
-    this.#process.on('exit', (code, signal) => this.#gone(signal ?? `status ${code}`));
-    this.#tell({ kind: 'start', ...order });
+    this.#process.on('message', (message) => this.#receive(message as FromLoad));
+    this.#process.on('error', (error) => this.#handleExit(error.message));
+    this.#process.on('exit', (code, signal) => this.#handleExit(signal ?? `status ${code}`));
+    this.#send({ kind: 'start', ...settings });
   }
 
   get pid(): number | null {
     return this.#process.pid ?? null;
   }
 
-  /** Why it ended, when it did so by itself. */
+  /** The reason why the process failed or exited, or null while it is running. */
   get failure(): string | null {
     return this.#failure;
   }
 
-  /** False when it ended before. */
+  /** Waits until the generator is connected. Returns false if it exits first. */
   async ready(): Promise<boolean> {
-    return (await this.#heard('ready')) !== null;
+    return (await this.#waitFor('ready')) !== null;
   }
 
   setAddresses(addresses: StartLoad['addresses']): void {
-    this.#tell({ kind: 'addresses', addresses });
+    this.#send({ kind: 'addresses', addresses });
   }
 
-  setPatience(patience: Patience): void {
-    this.#tell({ kind: 'patience', patience });
+  setRetryPolicy(retryPolicy: RetryPolicy): void {
+    this.#send({ kind: 'retryPolicy', retryPolicy });
   }
 
-  aim(member: number): void {
-    this.#tell({ kind: 'aim', member });
+  setTarget(member: number): void {
+    this.#send({ kind: 'target', member });
   }
 
   start(load: Load): void {
-    this.#tell({ kind: 'load', load });
+    this.#send({ kind: 'load', load });
   }
 
-  /** What happened since the last reading; null when the process has ended. */
+  /** Takes a reading. Returns null if the process has exited. */
   async read(): Promise<LoadReading | null> {
-    this.#tell({ kind: 'read' });
-    const heard = await this.#heard('reading');
-    if (heard?.kind !== 'reading') return null;
-    const { totals } = heard.reading;
+    this.#send({ kind: 'read' });
+    const reply = await this.#waitFor('reading');
+    if (reply?.kind !== 'reading') return null;
+    const { totals } = reply.reading;
     this.answered = totals.answered;
     this.retried = totals.retried;
-    return heard.reading;
+    return reply.reading;
   }
 
-  /** Sends nothing new, and waits until all is answered or given up. False when the process has ended. */
-  async quiet(): Promise<boolean> {
-    this.#tell({ kind: 'pause' });
-    return (await this.#heard('quiet')) !== null;
+  /**
+   * Waits until every command is answered or has timed out. An endless load stops issuing commands,
+   * and a finite one runs to completion. Returns false if the process has exited.
+   */
+  async drain(): Promise<boolean> {
+    this.#send({ kind: 'drain' });
+    return (await this.#waitFor('drained')) !== null;
   }
 
-  /** Once the history is on disk, and the process gone. */
-  async leave(): Promise<void> {
+  /** Stops the process, and waits until it has written its history and exited. */
+  async stop(): Promise<void> {
     if (this.#failure !== null) return;
-    const gone = new Promise<void>((resolve) => this.#onGone.push(resolve));
-    this.#tell({ kind: 'leave' });
-    await gone;
+    const exited = new Promise<void>((resolve) => this.#exitListeners.push(resolve));
+    this.#send({ kind: 'stop' });
+    await exited;
   }
 
   kill(): void {
     this.#process.kill('SIGKILL');
   }
 
-  #tell(message: ToLoad): void {
+  #send(message: ToLoad): void {
     if (!this.#process.connected) return;
-    // It may die while it is spoken to; its exit says so.
+    // A send fails if the process has just died. The exit handler reports that.
     this.#process.send(message, () => undefined);
   }
 
-  #hear(message: FromLoad): void {
+  #receive(message: FromLoad): void {
     if (message.kind === 'progress') {
       this.answered = message.answered;
       this.retried = message.retried;
@@ -108,16 +118,16 @@ export class LoadChild {
     }
   }
 
-  #heard(kind: Awaited): Promise<FromLoad | null> {
+  #waitFor(kind: ReplyKind): Promise<FromLoad | null> {
     if (this.#failure !== null) return Promise.resolve(null);
     return new Promise((resolve) => {
       this.#waiting.set(kind, resolve);
-      this.#onGone.push(() => resolve(null));
+      this.#exitListeners.push(() => resolve(null));
     });
   }
 
-  #gone(how: string): void {
-    this.#failure ??= `the load generator ended (${how})`;
-    for (const call of this.#onGone.splice(0)) call();
+  #handleExit(how: string): void {
+    this.#failure ??= `the load generator exited (${how})`;
+    for (const call of this.#exitListeners.splice(0)) call();
   }
 }

@@ -1,56 +1,56 @@
 /**
- * Logical clients that send a program's workload, in a closed or an open loop. A client has one command open at a time,
- * asks again with the same request id when no answer comes, and takes the first answer; later ones are compared with it.
+ * Logical clients that send a program's workload in a closed or an open loop. Each client has at
+ * most one outstanding command and retries it with the same request id. The first reply completes
+ * the command, and later replies are compared with it.
  *
- * Latency runs from the intended start: of an open loop the time at which the command was to arrive, however late it
- * could be sent, so that a slow answer doesn't hide the wait of those behind it.
+ * Latency is measured from the intended start. In an open loop that is the scheduled arrival time,
+ * however late the command was sent. This avoids coordinated omission, where one slow reply hides
+ * the delay of the commands queued behind it.
  */
 import { defined } from '../base/assert.ts';
 import type { Prng } from '../base/prng.ts';
 import { equalValues, type Fact } from '../exec/value.ts';
 import type { Program } from '../ir/program.ts';
 import { type Command, commandOn, drawCommand } from '../sim/workload.ts';
-import { arrivals } from './arrivals.ts';
 import { LatencyHistogram } from './latency-histogram.ts';
-import type { Load, Patience } from './load-control.ts';
-import type { LoadReading } from './load-reading.ts';
+import type { Load, LoadReading, RetryPolicy } from './load-protocol.ts';
 import type { Recorder } from './recorder.ts';
 
 export interface LoadGeneratorOptions {
   readonly program: Program;
-  /** Members of a role, by name. */
+  /** Returns the number of members of a role. */
   readonly members: (role: string) => number;
-  /** The logical member that a process is part of, by the process. */
+  /** Maps the index of a process to the member that it belongs to. */
   readonly memberOf: (node: number) => number;
   readonly clients: number;
-  readonly patience: Patience;
+  readonly retryPolicy: RetryPolicy;
   readonly prng: Prng;
   readonly now: () => number;
-  /** False when it could not leave. */
+  /** Returns false if the request could not be sent. */
   readonly send: (channel: string, member: number, fact: Fact) => boolean;
   readonly recorder: Recorder | null;
 }
 
 interface Request {
   readonly command: Command;
-  /** When it was to start. */
+  /** The intended start time, in milliseconds. */
   readonly intended: number;
   sentAt: number;
   member: number;
-  asked: number;
+  attempts: number;
   answer: Fact | null;
-  /** Who has answered it: logical members, each as often as it did. */
-  readonly by: number[];
+  /** The members that replied, with one entry per reply. */
+  readonly repliedBy: number[];
 }
 
 interface Client {
   readonly number: number;
   open: Request | null;
-  /** Closed requests whose other answers may still come; the last one first. */
+  /** Closed requests that may still get replies, newest first. */
   readonly recent: Request[];
 }
 
-/** Requests of one client that are remembered after their first answer. */
+/** The number of closed requests that each client remembers. */
 const recentMax = 4;
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
@@ -69,12 +69,14 @@ export class LoadGenerator {
     contradictory: 0,
     stray: 0,
   };
-  #patience: Patience;
-  #aim = 0;
+  #retryPolicy: RetryPolicy;
+  #target = 0;
   #load: Load | null = null;
-  /** Commands that a closed loop may still issue. */
-  #left = 0;
-  /** Arrivals of an open loop, by time; the ones before `#arrived` are issued. */
+  /** The number of commands that a closed loop may still issue. */
+  #remaining = 0;
+  /**
+   * The arrival times of an open loop, ascending. Those before index `#arrived` have been issued.
+   */
   #schedule: readonly number[] = [];
   #arrived = 0;
   readonly #free: Client[] = [];
@@ -82,14 +84,14 @@ export class LoadGenerator {
 
   constructor(options: LoadGeneratorOptions) {
     this.#options = options;
-    this.#patience = options.patience;
+    this.#retryPolicy = options.retryPolicy;
     this.#clients = Array.from({ length: options.clients }, (_, number) => {
       return { number, open: null, recent: [] };
     });
   }
 
-  /** Nothing is open, and nothing more will be. */
-  get isQuiet(): boolean {
+  /** True if no command is outstanding and the load will issue no more. */
+  get isDrained(): boolean {
     return this.#open === 0 && this.#isIdle();
   }
 
@@ -97,15 +99,15 @@ export class LoadGenerator {
     return this.#totals;
   }
 
-  aim(member: number): void {
-    this.#aim = member;
+  setTarget(member: number): void {
+    this.#target = member;
   }
 
-  setPatience(patience: Patience): void {
-    this.#patience = patience;
+  setRetryPolicy(retryPolicy: RetryPolicy): void {
+    this.#retryPolicy = retryPolicy;
   }
 
-  /** Takes the place of the load before it, whose open commands go on. */
+  /** Replaces the current load. Outstanding commands continue. */
   start(load: Load): void {
     const { now, prng, program } = this.#options;
     this.pause();
@@ -117,45 +119,47 @@ export class LoadGenerator {
     const clients = this.#clients.slice(0, load.clients);
     if (load.kind === 'open') {
       const began = now();
-      const due = arrivals(load.perSecond, load.seconds, prng.split());
+      const due = poissonArrivals(load.perSecond, load.seconds, prng.split());
       this.#schedule = due.map((at) => began + at);
       for (const client of clients) if (client.open === null) this.#free.push(client);
       return;
     }
-    this.#left = program.workload === null ? 0 : (load.commands ?? Number.POSITIVE_INFINITY);
+    this.#remaining = program.workload === null ? 0 : (load.commands ?? Number.POSITIVE_INFINITY);
     for (const client of clients) if (client.open === null) this.#next(client);
   }
 
-  /** Nothing new; what is open goes on. */
+  /** Stops issuing commands. Outstanding commands continue. */
   pause(): void {
     this.#load = null;
-    this.#left = 0;
+    this.#remaining = 0;
     this.#schedule = [];
     this.#arrived = 0;
     this.#free.length = 0;
   }
 
-  /** What came from a process. */
-  take(number: number, channel: string, fact: Fact, node: number): void {
+  /** Handles a reply that process `node` sent to client `number`. */
+  receive(number: number, channel: string, fact: Fact, node: number): void {
     const client = this.#clients[number];
     const member = this.#options.memberOf(node);
     const open = client?.open ?? null;
     if (client === undefined) this.#totals.stray += 1;
     else if (open?.command.isAnswer(channel, fact) === true) {
-      open.by.push(member);
+      open.repliedBy.push(member);
       open.answer = fact;
       this.#close(client, open, 'ok');
     } else {
       const earlier = client.recent.find(({ command }) => command.isAnswer(channel, fact));
       if (earlier === undefined) this.#totals.stray += 1;
-      else this.#compare(earlier, member, fact);
+      else this.#checkLateReply(earlier, member, fact);
     }
   }
 
-  /** Issues what is due, asks again, gives up. To be called every few milliseconds. */
-  beat(): void {
-    this.#arrive();
-    const { retryMs, timeoutMs } = this.#patience;
+  /**
+   * Issues due arrivals, and retries or abandons overdue requests. Call it every few milliseconds.
+   */
+  poll(): void {
+    this.#issueArrivals();
+    const { retryMs, timeoutMs } = this.#retryPolicy;
     const now = this.#options.now();
     for (const client of this.#clients) {
       const { open } = client;
@@ -165,14 +169,16 @@ export class LoadGenerator {
         this.#close(client, open, 'info');
       } else if (retryMs !== null && now - open.sentAt >= retryMs) {
         open.member = (open.member + 1) % open.command.members;
-        open.asked += 1;
+        open.attempts += 1;
         this.#totals.retried += 1;
-        this.#ask(open);
+        this.#send(open);
       }
     }
   }
 
-  /** What happened since the last call; the clock and the processor time are for the caller to add. */
+  /**
+   * Takes a reading and resets the latency histogram. The caller adds the timestamp and CPU time.
+   */
   read(): Omit<LoadReading, 'atMs' | 'cpuUs'> {
     return {
       latency: this.#latency.take(),
@@ -184,7 +190,7 @@ export class LoadGenerator {
 
   #isIdle(): boolean {
     if (this.#load?.kind === 'open') return this.#arrived >= this.#schedule.length;
-    return this.#left <= 0;
+    return this.#remaining <= 0;
   }
 
   #overdue(): number {
@@ -194,10 +200,10 @@ export class LoadGenerator {
     return at - this.#arrived;
   }
 
-  #arrive(): void {
+  #issueArrivals(): void {
     const now = this.#options.now();
     for (; this.#arrived < this.#schedule.length; this.#arrived++) {
-      const intended = defined(this.#schedule[this.#arrived], 'an arrival of the schedule');
+      const intended = defined(this.#schedule[this.#arrived], 'a scheduled arrival');
       if (intended > now) return;
       const client = this.#free.pop();
       if (client === undefined) return;
@@ -208,12 +214,12 @@ export class LoadGenerator {
   #next(client: Client): void {
     if (this.#load?.kind === 'open') {
       if (client.number < this.#load.clients) this.#free.push(client);
-      this.#arrive();
+      this.#issueArrivals();
       return;
     }
-    const isIn = this.#load?.kind === 'closed' && client.number < this.#load.clients;
-    if (!isIn || this.#left <= 0) return;
-    this.#left -= 1;
+    const isActive = this.#load?.kind === 'closed' && client.number < this.#load.clients;
+    if (!isActive || this.#remaining <= 0) return;
+    this.#remaining -= 1;
     this.#draw(client, this.#options.now());
   }
 
@@ -224,7 +230,7 @@ export class LoadGenerator {
     if (command !== null) this.#issue(client, command, intended);
   }
 
-  /** Every key once, each by the next client that is free, all at once: keys are few. */
+  /** Reads all keys concurrently, with one free client per key. Workloads have few keys. */
   #audit(): void {
     const { program, prng, members, now } = this.#options;
     const reads = (program.history?.operations ?? []).filter(({ kind }) => kind === 'read');
@@ -240,16 +246,16 @@ export class LoadGenerator {
   }
 
   #issue(client: Client, command: Command, intended: number): void {
-    const member = this.#aim % Math.max(1, command.members);
-    const open = { command, intended, sentAt: 0, member, asked: 1, answer: null, by: [] };
+    const member = this.#target % Math.max(1, command.members);
+    const open = { command, intended, sentAt: 0, member, attempts: 1, answer: null, repliedBy: [] };
     client.open = open;
     this.#open += 1;
     this.#totals.issued += 1;
     this.#options.recorder?.invoked(command, this.#options.now());
-    this.#ask(open);
+    this.#send(open);
   }
 
-  #ask(open: Request): void {
+  #send(open: Request): void {
     const { send, now } = this.#options;
     open.sentAt = now();
     if (!send(open.command.channel, open.member, open.command.fact)) this.#totals.unsent += 1;
@@ -270,15 +276,15 @@ export class LoadGenerator {
   }
 
   /**
-   * A later answer: one from each member for each time that it was asked, and all alike. A read that is asked again may be made again,
-   * and see what was written since.
+   * Checks a reply to a closed request. Each member may reply once per attempt, and all replies
+   * must be equal. The exception is a retried read, which may execute again and see a newer write.
    */
-  #compare(request: Request, member: number, fact: Fact): void {
-    const { by, asked, answer, command } = request;
-    by.push(member);
-    if (by.filter((each) => each === member).length > asked) this.#totals.duplicated += 1;
+  #checkLateReply(request: Request, member: number, fact: Fact): void {
+    const { repliedBy, attempts, answer, command } = request;
+    repliedBy.push(member);
+    if (repliedBy.filter((each) => each === member).length > attempts) this.#totals.duplicated += 1;
     if (answer === null) request.answer = fact;
-    else if (!isSame(answer, fact) && !(asked > 1 && this.#isRead(command))) {
+    else if (!equalFacts(answer, fact) && !(attempts > 1 && this.#isRead(command))) {
       this.#totals.contradictory += 1;
     }
   }
@@ -289,6 +295,23 @@ export class LoadGenerator {
   }
 }
 
-function isSame(a: Fact, b: Fact): boolean {
+function equalFacts(a: Fact, b: Fact): boolean {
   return a.length === b.length && a.every((value, at) => equalValues(value, b[at] ?? ''));
+}
+
+/**
+ * Draws the arrival times of a Poisson process, in ascending milliseconds from the start. The whole
+ * schedule is drawn in advance, so a slow reply cannot delay an arrival.
+ */
+export function poissonArrivals(perSecond: number, seconds: number, prng: Prng): readonly number[] {
+  const times: number[] = [];
+  const meanMs = 1000 / perSecond;
+  let at = 0;
+  for (;;) {
+    // Drawn from (0, 1], because the logarithm of 0 is infinite.
+    const uniform = (prng.below(2 ** 32) + 1) / 2 ** 32;
+    at -= Math.log(uniform) * meanMs;
+    if (at >= seconds * 1000) return times;
+    times.push(at);
+  }
 }

@@ -1,26 +1,33 @@
-/** The process of a load generator: started by a bench, told what to send, gone when it is gone. */
+/**
+ * The entry point of a load generator process. It is forked by `LoadChild`, controlled over IPC,
+ * and exits when its parent disconnects.
+ */
 import { closeSync, openSync, writeSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { defined } from '../base/assert.ts';
 import { Prng } from '../base/prng.ts';
 import { ClientConnection } from '../client/connection.ts';
-import { functionsOf } from '../runtime/functions-file.ts';
+import { topologyOf } from '../exec/topology.ts';
+import { importFunctions } from '../runtime/functions-file.ts';
 import { defaultRuntimeLimits } from '../runtime/limits.ts';
-import { dialAddress, systemClock } from '../runtime/sockets.ts';
-import type { Address } from '../runtime/stream.ts';
-import { topologyOf } from '../runtime/topology.ts';
-import type { FromLoad, Load, LoadOrder, StartLoad, ToLoad } from './load-control.ts';
+import { dialAddress, systemClock } from '../runtime/transport/sockets.ts';
+import type { Address } from '../wire/stream.ts';
 import { LoadGenerator } from './load-generator.ts';
+import type { FromLoad, Load, LoadControl, StartLoad, ToLoad } from './load-protocol.ts';
 import { Recorder } from './recorder.ts';
 
 export const LOAD_ENTRY: string = fileURLToPath(import.meta.url);
+/**
+ * The argument that makes this module run as a load generator. Without it, importing the module
+ * starts nothing.
+ */
 export const LOAD_ROLE = '--compart-load';
 
-/** Events that are kept in memory before they are written in the middle of a measurement. */
-const keptMax = 1_000_000;
+/** The number of buffered history events above which they are written even during a measurement. */
+const bufferedEventsMax = 1_000_000;
 const progressMs = 250;
-/** How often requests are looked at that wait for an answer, and how often arrivals. */
-const beatMs = 5;
+/** The polling intervals for retries and timeouts, and for open-loop arrivals. */
+const pollMs = 5;
 const arrivalMs = 1;
 
 interface Running {
@@ -29,132 +36,132 @@ interface Running {
   readonly recorder: Recorder | null;
   readonly history: number | null;
   load: Load | null;
-  /** Somebody waits for everything to be answered. */
-  isPausing: boolean;
+  /** True while the parent waits for the outstanding commands to finish. */
+  isDraining: boolean;
 }
 
 let running: Running | null = null;
 let addresses: readonly (Address | null)[] = [];
 
-function tell(message: FromLoad): void {
+function sendToParent(message: FromLoad): void {
   if (process.connected) process.send?.(message);
 }
 
-async function start(order: StartLoad): Promise<void> {
-  const { program, patience, token } = order;
-  const functions = await functionsOf(order.functionsFile);
-  const topology = topologyOf(program, { clients: order.clientsMax, functions });
+async function start(settings: StartLoad): Promise<void> {
+  const { program, retryPolicy, token } = settings;
+  const functions = await importFunctions(settings.functionsFile);
+  const topology = topologyOf(program, { clients: settings.clientsMax, functions });
   const send = program.workload?.commands[0]?.send;
   const role = program.channels.find(({ name }) => name === send?.relation)?.from;
   if (role === undefined) {
-    tell({ kind: 'failed', message: 'the program declares no workload' });
+    sendToParent({ kind: 'failed', message: 'the program declares no workload' });
     return;
   }
-  addresses = order.addresses;
-  const count = Math.min(order.clients, topology.members(role));
-  const recorder = order.historyFile === null ? null : new Recorder(program);
-  const prng = Prng.fromSeed(order.seed);
+  addresses = settings.addresses;
+  const count = Math.min(settings.clients, topology.members(role));
+  const recorder = settings.historyFile === null ? null : new Recorder(program);
+  const prng = Prng.fromSeed(settings.seed);
   const connection = new ClientConnection({
     topology,
-    plan: order.plan,
+    plan: settings.plan,
     addresses: () => addresses,
     role,
     first: 0,
     count,
     token,
-    onAnswer: (client, channel, fact, node) => generator.take(client, channel, fact, node),
+    onAnswer: (client, channel, fact, node) => generator.receive(client, channel, fact, node),
     limits: defaultRuntimeLimits,
     dial: dialAddress,
     clock: systemClock,
     prng: prng.split(),
-    defer: order.single ? null : setImmediate,
+    defer: settings.single ? null : setImmediate,
   });
   const generator = new LoadGenerator({
     program,
     members: topology.members,
     memberOf: (node) => defined(topology.nodes[node], 'a node of the topology').domain,
     clients: count,
-    patience,
+    retryPolicy,
     prng,
     now: systemClock.now,
     send: (channel, member, fact) => connection.send(channel, member, fact),
     recorder,
   });
-  const history = order.historyFile === null ? null : openSync(order.historyFile, 'w');
-  running = { generator, connection, recorder, history, load: null, isPausing: false };
-  beat(running);
-  progress(running);
+  const history = settings.historyFile === null ? null : openSync(settings.historyFile, 'w');
+  running = { generator, connection, recorder, history, load: null, isDraining: false };
+  poll(running);
+  reportProgress(running);
   await connection.ready();
-  tell({ kind: 'ready' });
+  sendToParent({ kind: 'ready' });
 }
 
-function beat(its: Running): void {
-  const { generator, recorder } = its;
-  generator.beat();
-  if (recorder !== null && recorder.waiting > keptMax) write(its);
-  if (its.isPausing && generator.isQuiet) {
-    its.isPausing = false;
-    write(its);
-    tell({ kind: 'quiet' });
+function poll(state: Running): void {
+  const { generator, recorder } = state;
+  generator.poll();
+  if (recorder !== null && recorder.buffered > bufferedEventsMax) writeHistory(state);
+  if (state.isDraining && generator.isDrained) {
+    state.isDraining = false;
+    writeHistory(state);
+    sendToParent({ kind: 'drained' });
   }
-  systemClock.after(its.load?.kind === 'open' ? arrivalMs : beatMs, () => beat(its));
+  systemClock.after(state.load?.kind === 'open' ? arrivalMs : pollMs, () => poll(state));
 }
 
-function progress(its: Running): void {
-  const { answered, retried } = its.generator.totals;
-  tell({ kind: 'progress', answered, retried });
-  systemClock.after(progressMs, () => progress(its));
+function reportProgress(state: Running): void {
+  const { answered, retried } = state.generator.totals;
+  sendToParent({ kind: 'progress', answered, retried });
+  systemClock.after(progressMs, () => reportProgress(state));
 }
 
-function write({ recorder, history }: Running): void {
+function writeHistory({ recorder, history }: Running): void {
   if (recorder === null || history === null) return;
   const lines = recorder.drain();
   if (lines !== '') writeSync(history, lines);
 }
 
-function read({ generator }: Running): void {
+function sendReading({ generator }: Running): void {
   const { user, system } = process.cpuUsage();
   const atMs = performance.timeOrigin + performance.now();
-  tell({ kind: 'reading', reading: { ...generator.read(), atMs, cpuUs: user + system } });
+  sendToParent({ kind: 'reading', reading: { ...generator.read(), atMs, cpuUs: user + system } });
 }
 
-function leave(): void {
+function stop(): void {
   if (running !== null) {
-    write(running);
+    writeHistory(running);
     if (running.history !== null) closeSync(running.history);
     running.connection.close();
   }
   process.exit(0);
 }
 
-function take(message: ToLoad): void {
+function handleMessage(message: ToLoad): void {
   if (message.kind === 'start') start(message).catch(fail);
-  else if (message.kind === 'leave') leave();
-  else if (running !== null) obey(running, message);
+  else if (message.kind === 'stop') stop();
+  else if (running !== null) handleControl(running, message);
 }
 
-function obey(its: Running, message: LoadOrder): void {
+function handleControl(state: Running, message: LoadControl): void {
   switch (message.kind) {
     case 'addresses':
       addresses = message.addresses;
       break;
-    case 'patience':
-      its.generator.setPatience(message.patience);
+    case 'retryPolicy':
+      state.generator.setRetryPolicy(message.retryPolicy);
       break;
-    case 'aim':
-      its.generator.aim(message.member);
+    case 'target':
+      state.generator.setTarget(message.member);
       break;
     case 'load':
-      its.load = message.load;
-      its.generator.start(message.load);
+      state.load = message.load;
+      state.generator.start(message.load);
       break;
     case 'read':
-      read(its);
+      sendReading(state);
       break;
-    case 'pause':
-      // A load that ends by itself is waited for; an endless one ends here.
-      if (isEndless(its.load)) its.generator.pause();
-      its.isPausing = true;
+    case 'drain':
+      // A finite load runs to completion. Only an endless one is stopped.
+      if (isEndless(state.load)) state.generator.pause();
+      state.isDraining = true;
       break;
   }
 }
@@ -170,9 +177,9 @@ function fail(thrown: unknown): void {
 }
 
 if (process.argv[2] === LOAD_ROLE && process.send !== undefined) {
-  process.on('message', take);
+  process.on('message', handleMessage);
   process.on('disconnect', () => process.exit(0));
-  // Signals may reach every process of a group; the bench says what happens then.
+  // A signal may reach the whole process group. The parent decides how to shut down.
   process.on('SIGINT', () => undefined);
   process.on('SIGTERM', () => undefined);
   process.on('uncaughtException', fail);

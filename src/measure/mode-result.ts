@@ -1,13 +1,13 @@
-/** What a mode of a bench found: for each side the middle of its windows, and both compared. */
+/** The result of one benchmark mode: medians over the windows of each side, and their ratios. */
 import { defined } from '../base/assert.ts';
-import { groupBy } from '../base/order.ts';
+import { groupBy } from '../base/collections.ts';
 import type { Prediction } from '../plan/document.ts';
 import type { HistoryVerdict } from './history-check.ts';
-import type { LoadTotals } from './load-reading.ts';
+import type { LoadTotals } from './load-protocol.ts';
 import type { BothSides, Side } from './sides.ts';
 import { median, type Spread, spreadOf } from './statistics.ts';
 import type { ComparedMessages } from './visits.ts';
-import type { NodeFigures, WindowFigures } from './window.ts';
+import type { NodeMetrics, WindowMetrics } from './window.ts';
 
 export const benchModes = ['wall', 'capped', 'paced'] as const;
 export type BenchMode = (typeof benchModes)[number];
@@ -25,13 +25,16 @@ export interface SideResult {
   readonly side: Side;
   readonly machines: number;
   readonly predicted: Predicted;
-  readonly windows: readonly WindowFigures[];
+  readonly windows: readonly WindowMetrics[];
   readonly throughput: Spread;
   readonly latencyMs: { readonly p50: number; readonly p99: number };
-  /** By node, the median of its windows. */
-  readonly nodes: readonly NodeFigures[];
+  /** For each process, the medians over all windows. */
+  readonly nodes: readonly NodeMetrics[];
   readonly bottleneck: string;
-  /** Commands a second of the busiest process, if it had a core of its own; paced: in virtual time. */
+  /**
+   * The commands per second that the busiest process could handle with a whole core. In paced mode
+   * this is in virtual time.
+   */
   readonly capacity: number;
   readonly totals: LoadTotals;
   readonly history: HistoryVerdict;
@@ -43,33 +46,34 @@ export interface ModeResult {
   readonly batching: 'tick' | 'none';
   readonly durability: 'none' | 'group' | 'each';
   readonly clients: BothSides<number>;
-  /** Of an open loop; null for a closed one. */
+  /** Commands per second for an open loop, or null for a closed loop. */
   readonly perSecond: number | null;
-  /** Virtual microseconds a message, of the paced mode. */
+  /** Virtual microseconds per message in paced mode, otherwise null. */
   readonly paceUs: number | null;
-  /** Share of a core that each process has, of the capped mode. */
+  /** The fraction of a core per process in capped mode, otherwise null. */
   readonly share: number | null;
-  /** Of a command at the process that has the most, counted in the simulator beforehand. */
+  /** Messages per command at the busiest process, counted in the simulator. */
   readonly messages: ComparedMessages;
   readonly original: SideResult;
   readonly optimized: SideResult;
+  /** Optimized divided by original. */
   readonly ratio: {
     readonly throughput: number;
     readonly capacity: number;
-    /** Of the pairs of windows that followed each other. */
+    /** The throughput ratios of the two windows of each round. */
     readonly pairs: Spread;
     readonly predicted: number;
   };
-  /** What stands in the way of believing the figures, in sentences. */
+  /** Measurement warnings, one sentence each (see `warnings.ts`). */
   readonly doubts: readonly string[];
 }
 
-/** By node over all windows. */
-export function medianNodes(windows: readonly WindowFigures[]): readonly NodeFigures[] {
+/** Returns the median metrics of each process over all windows. */
+function medianNodes(windows: readonly WindowMetrics[]): readonly NodeMetrics[] {
   const all = windows.flatMap(({ nodes }) => nodes);
   return Array.from(groupBy(all, ({ name }) => name).values(), (group) => {
-    const first = defined(group[0], 'a group has a member');
-    const of = (figure: (node: NodeFigures) => number): number => median(group.map(figure));
+    const first = defined(group[0], 'a group is not empty');
+    const of = (metric: (node: NodeMetrics) => number): number => median(group.map(metric));
     return {
       ...first,
       cpuMsPerCommand: of((node) => node.cpuMsPerCommand),
@@ -84,19 +88,22 @@ export function medianNodes(windows: readonly WindowFigures[]): readonly NodeFig
 export interface SideRecord {
   readonly side: Side;
   readonly predicted: Predicted;
-  readonly windows: readonly WindowFigures[];
+  readonly windows: readonly WindowMetrics[];
   readonly totals: LoadTotals;
   readonly history: HistoryVerdict;
   readonly sweep: readonly SweepPoint[];
 }
 
-/** `paceUs` not null: the busiest process is the one with the most messages. */
+/**
+ * Summarizes the windows of one side. The bottleneck is the process with the most CPU time per
+ * command or, if `paceUs` is given, with the most messages.
+ */
 export function sideResult(record: SideRecord, paceUs: number | null): SideResult {
   const { windows } = record;
   const nodes = medianNodes(windows);
-  const timeOf = (node: NodeFigures): number =>
+  const timeOf = (node: NodeMetrics): number =>
     paceUs === null ? node.cpuMsPerCommand : (node.messagesPerCommand * paceUs) / 1000;
-  const busiest = nodes.reduce<NodeFigures | null>(
+  const busiest = nodes.reduce<NodeMetrics | null>(
     (most, node) => (most === null || timeOf(node) > timeOf(most) ? node : most),
     null,
   );
@@ -116,7 +123,7 @@ export function sideResult(record: SideRecord, paceUs: number | null): SideResul
   };
 }
 
-/** Windows of the same round, one of each side. */
+/** Compares the two sides. A ratio whose denominator is 0 is reported as 0. */
 export function ratioOf(original: SideResult, optimized: SideResult): ModeResult['ratio'] {
   const pairs = original.windows.flatMap((window, at) => {
     const other = optimized.windows[at];

@@ -1,20 +1,25 @@
-/** The pace of the paced mode: wide enough that the machine's cores are never what is measured. */
-import type { Contender } from './contender.ts';
-import type { Patience } from './load-control.ts';
-import { measureWindow, type WindowFigures } from './window.ts';
+/**
+ * Chooses and validates the pace of paced mode, in which every message costs a fixed virtual time.
+ * The pace must be slow enough that the machine's cores are never the bottleneck. Paced mode
+ * confirms message counts; it does not measure speed.
+ */
 
-/** Share of the machine that all processes together may take. */
+import type { RetryPolicy } from './load-protocol.ts';
+import type { SystemUnderTest } from './system-under-test.ts';
+import { measureWindow, type WindowMetrics } from './window.ts';
+
+/** The fraction of the machine that all processes together may use. */
 export const busyMax = 0.6;
-/** The share that a pace is chosen for. */
+/** The fraction of the machine that the choice of pace aims for. */
 const busyAim = 0.4;
-/** Share of a window that a process may lose because the machine didn't run it. */
+/** The fraction of a window that a process may lose because it was not scheduled. */
 const lostMax = 0.02;
 
-/** Commands a second of the trial. */
+/** Commands per second during the trial. */
 const trialRate = 100;
-/** How long it is measured. */
+/** The duration of a trial. */
 export const trialMs = 2_000;
-/** What a command takes at most in a system that isn't paced, as its timers see it. */
+/** The longest command latency that the timers of an unpaced program are designed for. */
 const ordinaryMs = 40;
 const paceMinUs = 20;
 const paceMaxUs = 200_000;
@@ -26,25 +31,28 @@ export interface PaceOptions {
   readonly isStopped: () => boolean;
 }
 
-/** Microseconds a message; `messages` is what a command takes at the busiest process. The error is a sentence. */
+/**
+ * Returns a pace in microseconds per message, or an error message. `messages` is the number of
+ * messages per command at the busiest process.
+ */
 export async function findPace(
-  contender: Contender,
+  system: SystemUnderTest,
   messages: number,
   { cores, clients, machineBusyMs, isStopped }: PaceOptions,
 ): Promise<number | string> {
   const trialUs = rounded(1e6 / (trialRate * messages));
-  contender.supervisor.setPace(trialUs, timerScaleFor((clients / trialRate) * 1000));
-  const figures = await measureWindow(contender, {
+  system.supervisor.setPace(trialUs, timerScaleFor((clients / trialRate) * 1000));
+  const metrics = await measureWindow(system, {
     load: { kind: 'closed', clients, commands: null },
     warmupMs: trialMs,
     windowMs: trialMs,
     machineBusyMs,
     isStopped,
   });
-  if (typeof figures === 'string') return figures;
-  // Slower than told: the machine is busy with something else as well.
-  const slow = Math.max(1, trialRate / Math.max(1, figures.throughput));
-  const share = (busyOf(figures) / cores / busyAim) * slow;
+  if (typeof metrics === 'string') return metrics;
+  // A trial that falls short of its rate means that the machine has other work.
+  const slow = Math.max(1, trialRate / Math.max(1, metrics.throughput));
+  const share = (busyOf(metrics) / cores / busyAim) * slow;
   return rounded(trialUs * Math.min(8, Math.max(0.2, share)));
 }
 
@@ -54,20 +62,23 @@ export interface PacedWindow {
   readonly cores: number;
 }
 
-/** Why the figures of a window are the machine's and not the topology's; null when they aren't. */
+/**
+ * Explains why the machine, and not the pace, limited a window. Returns null if the window is
+ * valid.
+ */
 export function tooFast(
-  figures: WindowFigures,
+  metrics: WindowMetrics,
   { windowMs, paceUs, cores }: PacedWindow,
 ): string | null {
-  const busy = busyOf(figures) / cores;
+  const busy = busyOf(metrics) / cores;
   if (busy > busyMax) {
-    return `all processes together took ${percent(busy)} of the machine, and ${percent(busyMax)} is the most`;
+    return `all processes together used ${percent(busy)} of the machine, and the limit is ${percent(busyMax)}`;
   }
-  const { nodes, throughput } = figures;
+  const { nodes, throughput } = metrics;
   for (const { name, pacedLostMs, messagesPerCommand } of nodes) {
     const lost = pacedLostMs / windowMs;
     const slack = 1 - lost - (messagesPerCommand * throughput * paceUs) / 1e6;
-    // Whoever has time to spare makes up for it.
+    // A process with idle time can catch up.
     if (lost - Math.max(0, slack) > lostMax) {
       return `${name} was kept from running for ${percent(lost)} of the time`;
     }
@@ -75,15 +86,16 @@ export function tooFast(
   return null;
 }
 
-/** Null when it can't get any wider. */
+/** Returns the next slower pace, or null at the limit. */
 export function widened(paceUs: number): number | null {
   const wider = rounded(paceUs * 1.5);
   return wider > paceMaxUs ? null : wider;
 }
 
 /**
- * What periods of timers are multiplied by when a command takes so long. Where commands take tens of milliseconds at most,
- * programs wait hundreds before they think a leader dead or a message lost; that proportion is kept.
+ * Returns the factor for timer periods when a command takes `latencyMs`. Programs expect commands
+ * to take tens of milliseconds at most and time out after hundreds. The factor keeps that
+ * proportion.
  */
 export function timerScaleFor(latencyMs: number): number {
   return Math.max(10, Math.ceil(latencyMs / ordinaryMs));
@@ -94,20 +106,20 @@ export function clientsFor(machines: number): number {
   return Math.min(512, Math.max(32, 8 * machines));
 }
 
-/** Clients of slow processes wait longer before they ask again. `perSecond`: commands that are answered. */
-export function slowPatience(patience: Patience, perSecond: number): Patience {
+/** Lengthens client timeouts for a system that answers only `perSecond` commands per second. */
+export function stretchRetryPolicy(policy: RetryPolicy, perSecond: number): RetryPolicy {
   const waitMs = (1000 / perSecond) * 512 * 4;
   return {
-    retryMs: patience.retryMs === null ? null : Math.max(patience.retryMs, waitMs),
-    timeoutMs: Math.max(patience.timeoutMs, 4 * waitMs),
+    retryMs: policy.retryMs === null ? null : Math.max(policy.retryMs, waitMs),
+    timeoutMs: Math.max(policy.timeoutMs, 4 * waitMs),
   };
 }
 
-function busyOf({ cores, generator }: WindowFigures): number {
+function busyOf({ cores, generator }: WindowMetrics): number {
   return cores + generator;
 }
 
-/** To two digits, so that it can be given again by hand. */
+/** Rounds up to two significant digits, so that the pace is easy to pass to `--pace`. */
 function rounded(us: number): number {
   const bounded = Math.min(paceMaxUs * 2, Math.max(paceMinUs, us));
   const unit = 10 ** Math.max(0, Math.floor(Math.log10(bounded)) - 1);

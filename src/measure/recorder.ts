@@ -1,11 +1,13 @@
 /**
- * The history of a load generator as JSON lines, in the order in which it happened: `process` (the logical client),
- * `type` (invoke, ok, info, fail), `f` (the operation), `key`, `value`, `time` in microseconds.
+ * Records the history of a load generator as JSON lines, in event order. Each line has `process`
+ * (the logical client), `type` (invoke, ok or info), `f` (the operation), `key`, `value` and `time`
+ * (in microseconds), as in Jepsen's histories.
  *
- * Programs with a `history` block are read by it: reads and writes of keys, in the form that the judge takes. Of others
- * the operation is the channel, the key the command's id, and the value the whole fact.
+ * A program with a `history` block is recorded as reads and writes of keys, the input of the
+ * linearizability checker. For any other program the operation is the channel, the key is the
+ * command's id, and the value is the whole fact.
  *
- * Lines are made when nothing is measured: `drain`.
+ * Events are buffered until `drain`, which keeps serialization out of the measured windows.
  */
 import { type Fact, keyOfValue, type Value } from '../exec/value.ts';
 import type { HistoryOperation, Program } from '../ir/program.ts';
@@ -13,7 +15,7 @@ import type { Command } from '../sim/workload.ts';
 
 export type OutcomeType = 'ok' | 'info';
 
-type Kept =
+type BufferedEvent =
   | { readonly type: 'invoke'; readonly command: Command; readonly atMs: number }
   | {
       readonly type: OutcomeType;
@@ -24,7 +26,7 @@ type Kept =
 
 export class Recorder {
   readonly #operations: ReadonlyMap<string, Operation>;
-  #kept: Kept[] = [];
+  #buffer: BufferedEvent[] = [];
 
   constructor({ history }: Program) {
     this.#operations = new Map(
@@ -32,30 +34,30 @@ export class Recorder {
     );
   }
 
-  get waiting(): number {
-    return this.#kept.length;
+  get buffered(): number {
+    return this.#buffer.length;
   }
 
   invoked(command: Command, atMs: number): void {
-    this.#kept.push({ type: 'invoke', command, atMs });
+    this.#buffer.push({ type: 'invoke', command, atMs });
   }
 
-  /** `info`: nobody knows what became of it, or will. */
+  /** Records the end of a command. The type `info` means that its outcome is unknown. */
   closed(command: Command, type: OutcomeType, answer: Fact | null, atMs: number): void {
-    this.#kept.push({ type, command, atMs, answer });
+    this.#buffer.push({ type, command, atMs, answer });
   }
 
-  /** The lines since the last call. */
+  /** Returns the lines for the buffered events and clears the buffer. */
   drain(): string {
-    const lines = this.#kept.map((kept) => `${JSON.stringify(this.#event(kept))}\n`);
-    this.#kept = [];
+    const lines = this.#buffer.map((event) => `${JSON.stringify(this.#event(event))}\n`);
+    this.#buffer = [];
     return lines.join('');
   }
 
-  #event(kept: Kept): object {
-    const { command, type, atMs } = kept;
+  #event(event: BufferedEvent): object {
+    const { command, type, atMs } = event;
     const time = Math.round(atMs * 1000);
-    const answer = kept.type === 'invoke' ? null : kept.answer;
+    const answer = event.type === 'invoke' ? null : event.answer;
     const operation = this.#operations.get(command.channel);
     if (operation === undefined) {
       const value = type === 'ok' ? answer : command.fact;
@@ -69,7 +71,7 @@ export class Recorder {
       type,
       f,
       key: textOf(command.fact[key]) ?? '',
-      value: f === 'write' ? textOf(written) : empty(textOf(read)),
+      value: f === 'write' ? textOf(written) : nullIfZeroValue(textOf(read)),
       time,
     };
   }
@@ -77,7 +79,7 @@ export class Recorder {
 
 interface Operation {
   readonly f: HistoryOperation['kind'];
-  /** Columns of the call and the reply; -1 where it isn't there. */
+  /** Column indices in the call or the reply; -1 if there is no such column. */
   readonly key: number;
   readonly callValue: number;
   readonly replyValue: number;
@@ -99,7 +101,10 @@ function textOf(value: Value | undefined): string | null {
   return typeof value === 'string' ? value : keyOfValue(value);
 }
 
-/** Of a key that was never written a read may say the empty value of its type: `""`, 0 or false. */
-function empty(value: string | null): string | null {
+/**
+ * Maps `""`, 0 and false to null, because a read of an unwritten key may return the zero value of
+ * its type.
+ */
+function nullIfZeroValue(value: string | null): string | null {
   return value === '' || value === '0' || value === 'f' ? null : value;
 }

@@ -1,4 +1,4 @@
-/** The two programs that are measured against each other. */
+/** The two sides of a benchmark: the original program and its optimized plan. */
 
 export type Side = 'original' | 'optimized';
 

@@ -1,23 +1,23 @@
-/** Middle and spread of repeated measurements. */
+/** Robust summary statistics for repeated measurements. */
 import { compareNumbers, sorted } from '../base/order.ts';
 
 export interface Spread {
   readonly median: number;
   readonly min: number;
   readonly max: number;
-  /** Median of the distances from the median. */
+  /** The median absolute deviation. */
   readonly mad: number;
 }
 
-/** Of no values: zeroes. */
+/** Summarizes `values`. All fields are 0 if there are none. */
 export function spreadOf(values: readonly number[]): Spread {
-  const order = sorted(values, compareNumbers);
-  const middle = medianOf(order);
+  const ascending = sorted(values, compareNumbers);
+  const middle = medianOf(ascending);
   const distances = values.map((value) => Math.abs(value - middle));
   return {
     median: middle,
-    min: order[0] ?? 0,
-    max: order.at(-1) ?? 0,
+    min: ascending[0] ?? 0,
+    max: ascending.at(-1) ?? 0,
     mad: medianOf(sorted(distances, compareNumbers)),
   };
 }
@@ -26,8 +26,8 @@ export function median(values: readonly number[]): number {
   return medianOf(sorted(values, compareNumbers));
 }
 
-function medianOf(order: readonly number[]): number {
-  const middle = Math.floor(order.length / 2);
-  const upper = order[middle] ?? 0;
-  return order.length % 2 === 1 ? upper : ((order[middle - 1] ?? 0) + upper) / 2;
+function medianOf(ascending: readonly number[]): number {
+  const middle = Math.floor(ascending.length / 2);
+  const upper = ascending[middle] ?? 0;
+  return ascending.length % 2 === 1 ? upper : ((ascending[middle - 1] ?? 0) + upper) / 2;
 }

@@ -1,18 +1,19 @@
 /**
- * What a topology allows when every message takes the same time at the process that takes or sends it: the process with
- * the most messages a command is the bottleneck. Messages are counted in the simulator, before anything is measured.
+ * Counts messages per command in the simulator, and derives the throughput bound for the case that
+ * every message costs the same time. The counts are the visit ratios of bottleneck analysis
+ * (Denning and Buzen, "The Operational Analysis of Queueing Network Models", 1978).
  */
 import { err, ok, type Result } from '../base/result.ts';
 import type { RuntimeFault } from '../exec/fault.ts';
 import type { ExternalFunctions } from '../exec/functions.ts';
 import type { Program } from '../ir/program.ts';
 import type { RoleLoad } from '../plan/load-profile.ts';
-import { defaultLoadOptions, measureLoad } from '../sim/profile/load-profile.ts';
+import { defaultLoadOptions, measureLoad } from '../sim/profile/profiler.ts';
 import type { BothSides } from './sides.ts';
 
 export interface Visits {
   readonly role: string;
-  /** Messages that the busiest process of the role takes and sends for a command. */
+  /** The messages per command that the busiest process of the role receives and sends. */
   readonly messages: number;
 }
 
@@ -21,13 +22,13 @@ export interface VisitOptions {
   readonly seed: number;
 }
 
-/** Enough for what partitions get by chance to be within a few percent of each other. */
+/** Enough commands for the random loads of partitions to be within a few percent of each other. */
 const commands = 600;
 
-/** Commands a second that are so many that nothing but commands counts. */
+/** A rate in commands per second so high that timer-driven messages are negligible. */
 const busyRate = 1e6;
 
-/** By role, of its busiest process. */
+/** Simulates the program's workload and returns one entry per role. */
 export function countVisits(
   program: Program,
   { functions, seed }: VisitOptions,
@@ -40,17 +41,17 @@ export function countVisits(
 
 export interface Bottleneck {
   readonly role: string;
-  /** Commands a second. */
+  /** Commands per second. */
   readonly throughput: number;
 }
 
-/** Messages of a command at the process that has the most. */
+/** Returns the messages per command at the busiest process of any role. */
 export function mostMessages(visits: readonly Visits[]): number {
   return Math.max(...visits.map(({ messages }) => messages));
 }
 
 export interface ComparedMessages extends BothSides<number> {
-  /** How many times fewer the optimized program has. */
+  /** Original divided by optimized. */
   readonly ratio: number;
 }
 
@@ -60,7 +61,10 @@ export function compareMessages(visits: BothSides<readonly Visits[]>): ComparedM
   return { original, optimized, ratio: original / optimized };
 }
 
-/** Timers are slowed down with the messages, so they take next to nothing of a process's `1e6 / pace` a second. */
+/**
+ * Predicts the bottleneck in paced mode, where a process handles `1e6 / paceUs` messages per
+ * second. Timers are stretched with the pace, so their messages are negligible.
+ */
 export function pacedBottleneck(visits: readonly Visits[], paceUs: number): Bottleneck {
   return visits
     .map(({ role, messages }) => {

@@ -1,41 +1,42 @@
-/** One measured stretch of time of one program under one load. */
+/** Measures one window: an interval in which one system runs under one load. */
 import { defined } from '../base/assert.ts';
-import type { NodeView } from '../runtime/slots.ts';
-import { type Contender, readNodes, sleep, troubleOf } from './contender.ts';
-import { aimAtLeader } from './leader-search.ts';
-import type { Load } from './load-control.ts';
-import type { LatencyFigures, LoadReading } from './load-reading.ts';
+import type { NodeView } from '../runtime/supervisor/state.ts';
+import { targetLeader } from './leader-search.ts';
+import type { LatencyStats, Load, LoadReading } from './load-protocol.ts';
+import { failureOf, readNodes, type SystemUnderTest, sleep } from './system-under-test.ts';
 
-export interface NodeFigures {
+export interface NodeMetrics {
   readonly name: string;
   readonly role: string;
   readonly member: number;
   readonly part: number;
-  /** User and system time of the process. */
+  /** User and system CPU time of the process. */
   readonly cpuMsPerCommand: number;
-  /** Share of one core. */
+  /** The fraction of one core that the process used. */
   readonly utilization: number;
-  /** Taken and sent, of nodes and clients. */
+  /** Messages received and sent, including those from and to clients. */
   readonly messagesPerCommand: number;
   readonly residentBytes: number;
+  /** In paced mode, the time that the process lost because it was not scheduled. */
   readonly pacedLostMs: number;
 }
 
-export interface WindowFigures {
-  /** Commands answered in a second. */
+export interface WindowMetrics {
+  /** Answered commands per second. */
   readonly throughput: number;
   readonly commands: number;
-  /** Null when nothing was answered. */
-  readonly latencyMs: LatencyFigures | null;
-  readonly nodes: readonly NodeFigures[];
-  /** Cores that all processes took together, and the share of one that the generator took. */
+  /** Null if no command was answered. */
+  readonly latencyMs: LatencyStats | null;
+  readonly nodes: readonly NodeMetrics[];
+  /** The cores used by all processes of the program together. */
   readonly cores: number;
+  /** The fraction of one core that the load generator used. */
   readonly generator: number;
-  /** Cores that everything else on the machine took meanwhile. */
+  /** The cores used by everything else on the machine. */
   readonly others: number;
   readonly retried: number;
   readonly timedOut: number;
-  /** Arrivals that waited for a free client at the end. */
+  /** The arrivals still waiting for a free client at the end of the window. */
   readonly waiting: number;
 }
 
@@ -43,30 +44,33 @@ export interface WindowOptions {
   readonly load: Load;
   readonly warmupMs: number;
   readonly windowMs: number;
-  /** Milliseconds that all cores of the machine were busy, since some point in time. */
+  /** Returns the total busy time of all cores in milliseconds, since an arbitrary origin. */
   readonly machineBusyMs: () => number;
-  /** True once somebody asked for the end. */
+  /** Returns true once the run has been cancelled. */
   readonly isStopped: () => boolean;
 }
 
-/** The error is a sentence: a process died, or nothing could be read. */
+/**
+ * Applies the load, waits for the warm-up, measures for `windowMs` and drains the load. Returns an
+ * error message if a process or the load generator failed.
+ */
 export async function measureWindow(
-  contender: Contender,
+  system: SystemUnderTest,
   options: WindowOptions,
-): Promise<WindowFigures | string> {
-  const { load } = contender;
-  load.setAddresses(contender.supervisor.addresses);
-  await aimAtLeader(contender);
+): Promise<WindowMetrics | string> {
+  const { load } = system;
+  load.setAddresses(system.supervisor.addresses);
+  await targetLeader(system);
   load.start(options.load);
   await sleepUnless(options.warmupMs, options.isStopped);
-  const first = await read(contender, options);
+  const first = await takeSnapshot(system, options);
   await sleepUnless(options.windowMs, options.isStopped);
-  const last = await read(contender, options);
-  const isQuiet = await load.quiet();
-  const trouble = troubleOf(contender);
-  if (trouble !== null) return trouble;
-  if (first === null || last === null || !isQuiet) return 'the load generator ended';
-  return figuresOf(first, last);
+  const last = await takeSnapshot(system, options);
+  const isDrained = await load.drain();
+  const failure = failureOf(system);
+  if (failure !== null) return failure;
+  if (first === null || last === null || !isDrained) return 'the load generator exited';
+  return windowMetrics(first, last);
 }
 
 interface Snapshot {
@@ -75,22 +79,22 @@ interface Snapshot {
   readonly busyMs: number;
 }
 
-async function read(
-  contender: Contender,
+async function takeSnapshot(
+  system: SystemUnderTest,
   { machineBusyMs }: WindowOptions,
 ): Promise<Snapshot | null> {
-  const [reading, nodes] = await Promise.all([contender.load.read(), readNodes(contender)]);
+  const [reading, nodes] = await Promise.all([system.load.read(), readNodes(system)]);
   return reading === null ? null : { reading, nodes, busyMs: machineBusyMs() };
 }
 
-function figuresOf(first: Snapshot, last: Snapshot): WindowFigures {
+function windowMetrics(first: Snapshot, last: Snapshot): WindowMetrics {
   const { reading } = last;
   const before = first.reading;
   const seconds = (reading.atMs - before.atMs) / 1000;
   const commands = reading.totals.answered - before.totals.answered;
   const throughput = commands / seconds;
   const nodes = last.nodes.map((node, at) =>
-    nodeFigures(defined(first.nodes[at], 'the same nodes'), node, throughput),
+    nodeMetrics(defined(first.nodes[at], 'the same nodes'), node, throughput),
   );
   const cores = nodes.reduce((sum, { utilization }) => sum + utilization, 0);
   const generator = (reading.cpuUs - before.cpuUs) / 1e6 / seconds;
@@ -109,9 +113,12 @@ function figuresOf(first: Snapshot, last: Snapshot): WindowFigures {
   };
 }
 
-/** Each process was read at times of its own, so rates are compared, not sums. */
-function nodeFigures(before: NodeView, after: NodeView, throughput: number): NodeFigures {
-  const { name, role, member, part } = after.place;
+/**
+ * Each process reports its status at a slightly different time, so per-command values are computed
+ * from rates and not from totals.
+ */
+function nodeMetrics(before: NodeView, after: NodeView, throughput: number): NodeMetrics {
+  const { name, role, member, part } = after.identity;
   const from = before.status;
   const to = after.status;
   const seconds = from === null || to === null ? 0 : (to.atMs - from.atMs) / 1000;
@@ -138,8 +145,9 @@ function messagesOf({ counters }: NonNullable<NodeView['status']>): number {
   return counters.received + counters.sent + counters.fromClients + counters.toClients;
 }
 
-const napMs = 100;
+const stopCheckMs = 100;
 
 async function sleepUnless(ms: number, isStopped: () => boolean): Promise<void> {
-  for (let left = ms; left > 0 && !isStopped(); left -= napMs) await sleep(Math.min(left, napMs));
+  for (let left = ms; left > 0 && !isStopped(); left -= stopCheckMs)
+    await sleep(Math.min(left, stopCheckMs));
 }

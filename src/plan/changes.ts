@@ -1,4 +1,4 @@
-/** A plan beside its original, role by role and channel by channel: what reports and diagrams mark. */
+/** Compares a plan with its original, role by role, for reports and diagrams. */
 
 import type { PlanChannel, PlanDocument, PlanRole } from './document.ts';
 
@@ -8,16 +8,15 @@ export type RoleChange =
       readonly kind: 'changed';
       readonly role: PlanRole;
       readonly before: PlanRole;
-      /** Clauses that the role no longer runs, and those that it didn't run before. */
-      readonly given: readonly string[];
-      readonly taken: readonly string[];
+      readonly removedClauses: readonly string[];
+      readonly addedClauses: readonly string[];
     }
   | { readonly kind: 'kept'; readonly role: PlanRole }
   | { readonly kind: 'removed'; readonly before: PlanRole };
 
 export type ChangeKind = RoleChange['kind'];
 
-/** `+ ~ - =`: the mark of a change carries its meaning without colour. */
+/** The mark of each kind of change, so that output is readable without colour. */
 export const changeMarks: Readonly<Record<ChangeKind, string>> = {
   new: '+',
   changed: '~',
@@ -25,7 +24,7 @@ export const changeMarks: Readonly<Record<ChangeKind, string>> = {
   kept: '=',
 };
 
-/** In the order of the plan's roles; roles that are gone come last. */
+/** Returns one change per role, in plan order, followed by the removed roles. */
 export function roleChanges({ original, plan }: PlanDocument): readonly RoleChange[] {
   const before = new Map(original.roles.map((role) => [role.name, role]));
   const after = new Set(plan.roles.map((role) => role.name));
@@ -39,23 +38,25 @@ export function roleChanges({ original, plan }: PlanDocument): readonly RoleChan
 
 function roleChange(role: PlanRole, before: PlanRole | undefined): RoleChange {
   if (before === undefined) return { kind: 'new', role };
-  const given = before.clauses.filter((clause) => !role.clauses.includes(clause));
-  const taken = role.clauses.filter((clause) => !before.clauses.includes(clause));
+  const removedClauses = before.clauses.filter((clause) => !role.clauses.includes(clause));
+  const addedClauses = role.clauses.filter((clause) => !before.clauses.includes(clause));
   const same =
-    given.length === 0 &&
-    taken.length === 0 &&
+    removedClauses.length === 0 &&
+    addedClauses.length === 0 &&
     role.instances === before.instances &&
     role.of === before.of &&
     role.partitionKey.join() === before.partitionKey.join();
-  return same ? { kind: 'kept', role } : { kind: 'changed', role, before, given, taken };
+  return same
+    ? { kind: 'kept', role }
+    : { kind: 'changed', role, before, removedClauses, addedClauses };
 }
 
-/** Roles that a change shows: the one after it, or the one that is gone. */
+/** Returns the role after the change, or the former role if it was removed. */
 export function changedRole(change: RoleChange): PlanRole {
   return change.kind === 'removed' ? change.before : change.role;
 }
 
-/** How often each change occurs. */
+/** Counts the changes of each kind. */
 export function countChanges(changes: readonly RoleChange[]): Readonly<Record<ChangeKind, number>> {
   const count = (kind: ChangeKind): number => changes.filter((each) => each.kind === kind).length;
   return {
@@ -66,7 +67,7 @@ export function countChanges(changes: readonly RoleChange[]): Readonly<Record<Ch
   };
 }
 
-/** Channels between two roles, together: what a diagram draws as one arrow. */
+/** All channels from one role to another, which a diagram draws as one arrow. */
 export interface Arrow {
   readonly from: string;
   readonly to: string;

@@ -1,34 +1,37 @@
 /**
- * Does a plan document fit together? Its text is the plan; everything else that it says of roles and channels must be
- * what that text says, and the text must be a deployment of the program. Found in documents that were edited by hand.
+ * Checks that a plan document is consistent, which catches manual edits. The program in `ir` is
+ * authoritative: it must be a deployment of the original, and the other fields must agree with it.
  */
 
 import type { Diagnostic } from '../base/diagnostic.ts';
 import type { Program } from '../ir/program.ts';
 import { machinesOf } from '../ir/size.ts';
 import { planProblems, structureProblems } from './check.ts';
-import { codecMessages } from './codec-messages.ts';
 import { describeChannels, describeRoles, type RoleDescription } from './describe.ts';
 import type { Deployment, PlanDocument } from './document.ts';
+import { codecMessages } from './messages.ts';
 
 export interface DocumentPrograms {
-  /** `program.text` under `program.parameters`, loaded. */
+  /** The program loaded from `program.text` with `program.parameters`. */
   readonly original: Program;
-  /** `ir`, loaded. */
+  /** The program loaded from `ir`. */
   readonly plan: Program;
 }
 
-/** A plan that is judged may do anything wrong that a run can show. */
-export type PlanUse = 'believed' | 'judged';
+/**
+ * How a plan will be used. A plan that is about to be verified gets only the structural checks, so
+ * that the refinement checker can show its other errors with a counterexample.
+ */
+export type PlanUse = 'trusted' | 'to-verify';
 
-/** `file` is what messages call the document. Each problem names the field where it is. */
+/** Returns the document's inconsistencies (PL0106, PL0107). `file` names it in diagnostics. */
 export function checkDocument(
   document: PlanDocument,
   { original, plan }: DocumentPrograms,
   file: string,
-  use: PlanUse = 'believed',
+  use: PlanUse = 'trusted',
 ): readonly Diagnostic[] {
-  const check = use === 'judged' ? structureProblems : planProblems;
+  const check = use === 'to-verify' ? structureProblems : planProblems;
   const problems = check(original, plan).map((problem) =>
     codecMessages.report('PL0106', undefined, { file, problem }),
   );
@@ -47,7 +50,7 @@ export function checkDocument(
 interface Difference {
   readonly field: string;
   readonly found: string;
-  /** What the program's text says. */
+  /** The value that follows from the program text. */
   readonly expected: string;
 }
 
@@ -58,7 +61,11 @@ function deploymentDifferences(
 ): readonly Difference[] {
   const described = describeRoles(program);
   const found = [
-    ...differences(`${field}.roles`, roles.map(only(compared)), described.map(only(compared))),
+    ...differences(
+      `${field}.roles`,
+      roles.map(pickFields(comparedFields)),
+      described.map(pickFields(comparedFields)),
+    ),
     ...differences(`${field}.machines`, machines, machinesOf(program)),
   ];
   const names = described.map((role) => role.name);
@@ -68,16 +75,19 @@ function deploymentDifferences(
         ...found,
         {
           field: `${field}.predicted.bottleneck`,
-          found: shown(predicted.bottleneck),
+          found: formatValue(predicted.bottleneck),
           expected: `one of ${names.join(', ')}`,
         },
       ];
 }
 
-/** Not the clauses: the original's are shown as the search normalized them, and the plan's are judged as they are. */
-const compared = ['name', 'origin', 'instances', 'of', 'partitionKey'];
+/**
+ * The role fields to compare. Clauses are excluded, because the original's are listed in normalized
+ * form and the plan's are verified from `ir`.
+ */
+const comparedFields = ['name', 'origin', 'instances', 'of', 'partitionKey'];
 
-function only(keys: readonly string[]): (role: RoleDescription) => object {
+function pickFields(keys: readonly string[]): (role: RoleDescription) => object {
   return (role) => Object.fromEntries(keys.map((key) => [key, Reflect.get(role, key)]));
 }
 
@@ -85,11 +95,11 @@ function parametersOf({ parameters }: Program): Readonly<Record<string, number>>
   return Object.fromEntries(parameters.map(({ name, value }) => [name, value]));
 }
 
-/** The innermost places where two JSON values differ. */
+/** Returns the innermost fields at which two JSON values differ. */
 function differences(field: string, found: unknown, expected: unknown): readonly Difference[] {
   if (Object.is(found, expected)) return [];
   if (!isObject(found) || !isObject(expected) || Array.isArray(found) !== Array.isArray(expected)) {
-    return [{ field, found: shown(found), expected: shown(expected) }];
+    return [{ field, found: formatValue(found), expected: formatValue(expected) }];
   }
   const keys = [...new Set([...Object.keys(expected), ...Object.keys(found)])];
   return keys.flatMap((key) =>
@@ -105,10 +115,10 @@ function isObject(value: unknown): value is object {
   return typeof value === 'object' && value !== null;
 }
 
-const shownMax = 60;
+const valueLengthMax = 60;
 
-function shown(value: unknown): string {
+function formatValue(value: unknown): string {
   if (value === undefined) return 'missing';
   const text = JSON.stringify(value);
-  return text.length > shownMax ? `${text.slice(0, shownMax)}…` : text;
+  return text.length > valueLengthMax ? `${text.slice(0, valueLengthMax)}…` : text;
 }

@@ -1,12 +1,15 @@
-/** Plan documents as JSON text: written in one fixed layout, read with every mistake reported at once. */
+/**
+ * Reads and writes plan documents as JSON. The reader reports all errors at once and ignores
+ * unknown fields.
+ */
 
 import { z } from 'zod';
 import type { Diagnostic } from '../base/diagnostic.ts';
+import { sha256 } from '../base/digest.ts';
 import { describeJson, fieldName, parseJson, valueAt } from '../base/json-document.ts';
-import { sha256 } from '../base/order.ts';
 import { err, ok, type Result } from '../base/result.ts';
-import { codecMessages } from './codec-messages.ts';
 import { PLAN_SCHEMA, type PlanDocument } from './document.ts';
+import { codecMessages } from './messages.ts';
 
 const amount = z.number().nonnegative();
 const count = z.int().nonnegative();
@@ -115,7 +118,7 @@ const schema: z.ZodType<PlanDocument> = z.object({
   version: z.string(),
   seed: z.int(),
   program: z.object({
-    // Files are named after it.
+    // The name is used in file names, so it must not be a path.
     name: z.string().regex(/^[^/\\\p{Cc}]*[^/\\\p{Cc}.][^/\\\p{Cc}]*$/u),
     parameters: z.record(z.string(), z.int()),
     sha256: z.string(),
@@ -133,19 +136,20 @@ const schema: z.ZodType<PlanDocument> = z.object({
   search,
 });
 
-/** The text that `--json` prints and `--out` writes. */
+/** Returns the text that `--json` prints and `--out` writes. */
 export function writePlan(document: PlanDocument): string {
   return `${JSON.stringify(document, null, 2)}\n`;
 }
 
-/** `file` is what messages call the text. */
+/** Parses a plan document. `file` names the text in diagnostics (PL0101 to PL0105). */
 export function readPlan(text: string, file: string): Result<PlanDocument, readonly Diagnostic[]> {
   const data = parseJson(text);
   if (data.kind === 'ok') return planOf(data.value, file);
   return err([codecMessages.report('PL0101', undefined, { file, problem: data.error })]);
 }
 
-export function planOf(data: unknown, file: string): Result<PlanDocument, readonly Diagnostic[]> {
+/** Validates parsed JSON as a plan document, including the hash of the program text. */
+function planOf(data: unknown, file: string): Result<PlanDocument, readonly Diagnostic[]> {
   const found = valueAt(data, ['schema']);
   if (found !== PLAN_SCHEMA) {
     const parameters = { file, found: describeJson(found), expected: PLAN_SCHEMA };

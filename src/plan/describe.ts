@@ -1,31 +1,31 @@
-/** A plan as a program, in the words of the plan document: what a role runs, where, and how it is reached. */
+/** Describes the roles and channels of a program in the form that plan documents use. */
 
 import type { Expression } from '../ir/expression.ts';
-import { printClause } from '../ir/print-clause.ts';
-import { printExpression } from '../ir/print-expression.ts';
+import { printClause } from '../ir/print/clause.ts';
+import { printExpression } from '../ir/print/expression.ts';
 import type { Channel, Program } from '../ir/program.ts';
 import { channelNamed, inboundChannels } from '../ir/schema.ts';
-import { membersOf, partsOf } from '../ir/size.ts';
+import { membersOf, partitionsOf } from '../ir/size.ts';
 import type { PlanChannel, PlanRole } from './document.ts';
 
-/** What a program itself says of a role; `by` and `utilization` are what a search and a model add. */
+/** The fields of a `PlanRole` that follow from the program alone. */
 export type RoleDescription = Omit<PlanRole, 'by' | 'utilization'>;
 
-/** Clients left out. */
+/** Describes every role except the clients. */
 export function describeRoles(program: Program): readonly RoleDescription[] {
   return program.roles
     .filter((role) => !role.external)
     .map((role) => ({
       name: role.name,
       origin: role.of ?? role.name,
-      instances: partsOf(program, role.name),
+      instances: partitionsOf(program, role.name),
       of: membersOf(program, role.name),
       partitionKey: partitionKey(program, role.name),
       clauses: role.clauses.map((clause) => printClause(clause)),
     }));
 }
 
-/** `base` is the program that has none of the channels that rewrites introduced. */
+/** Describes every channel of `program`. Channels that `base` lacks are marked as introduced. */
 export function describeChannels(base: Program, program: Program): readonly PlanChannel[] {
   return program.channels.map((channel) => ({
     name: channel.name,
@@ -36,20 +36,21 @@ export function describeChannels(base: Program, program: Program): readonly Plan
   }));
 }
 
-/** The columns by which the channels of a partitioned role are routed, each name once. */
+/** Returns the distinct expressions that route a role's inbound channels, if it is partitioned. */
 function partitionKey(program: Program, role: string): readonly string[] {
-  if (partsOf(program, role) <= 1) return [];
+  if (partitionsOf(program, role) <= 1) return [];
   const routes = inboundChannels(program, role);
   return [...new Set(routes.flatMap((channel) => channel.route.map(printExpression)))];
 }
 
 function routeText(program: Program, channel: Channel): string {
-  const parts = partsOf(program, channel.to);
-  if (parts <= 1) return 'member';
+  const partitions = partitionsOf(program, channel.to);
+  if (partitions <= 1) return 'member';
   const [only] = channel.route;
   const text = channel.route.map(printExpression).join(', ');
-  const whole = channel.route.length === 1 && only !== undefined && isInteger(channel, only);
-  return `member, ${whole ? text : `hash(${text})`} mod ${parts}`;
+  const isSingleInteger =
+    channel.route.length === 1 && only !== undefined && isInteger(channel, only);
+  return `member, ${isSingleInteger ? text : `hash(${text})`} mod ${partitions}`;
 }
 
 function isInteger(channel: Channel, key: Expression): boolean {

@@ -1,76 +1,99 @@
 /**
- * The plan document (`compart/plan@1`): what `optimize --json` prints and every later command reads.
- * It is self-contained: the original program's text, the plan as a program, the figures that were
- * predicted, and the proof that justifies each step. A figure that wasn't computed is absent, never 0.
+ * The plan document (`compart/plan@1`), which `optimize --json` prints and later commands read.
+ *
+ * It is self-contained: it holds the original program's text, the plan as a program, the
+ * predictions, and the proofs of each step. A figure that was not computed is absent, never 0. The
+ * field names are part of the file format.
  */
 
-import type { DeclinedRewrite, ProofRecord, SearchReport } from '../base/search-record.ts';
+import type { ProofRecord, RejectedRewrite, SearchReport } from '../base/search-record.ts';
 
 export const PLAN_SCHEMA = 'compart/plan@1';
 
-/** Of the tool; a test holds it to package.json. */
+/** The compiler's version. A test checks that it matches package.json. */
 export const VERSION = '0.1.0';
 
 export interface PlanDocument {
   readonly schema: typeof PLAN_SCHEMA;
+  /** The version of the compiler that wrote the document. */
   readonly version: string;
+  /** The seed of the optimizer's simulated runs. */
   readonly seed: number;
+  /** The original program. */
   readonly program: ProgramReference;
-  /** The plan as a program of our language. */
+  /** The plan as the source text of a program. */
   readonly ir: string;
+  /** The objective and constraints that the plan was chosen for. */
   readonly cost: CostRequest;
+  /** The deployment of the original program. */
   readonly original: Deployment;
+  /** The deployment of `ir`. */
   readonly plan: Deployment & { readonly channels: readonly PlanChannel[] };
-  /** Absent when no other plan was found. */
+  /** The second-best plan. Absent if no other plan was found. */
   readonly runnerUp?: RunnerUp;
-  /** The Pareto front of machines against throughput, by machines. */
+  /** The Pareto front of machines against throughput, by ascending machines. */
   readonly frontier: readonly FrontierPoint[];
+  /** The rewrites that lead from the original to the plan, in order. */
   readonly trace: readonly TraceStep[];
-  readonly declined: readonly DeclinedRewrite[];
-  /** Declared dependencies that the workload itself breaks, and proofs may rest on; absent when it keeps all. */
-  readonly brokenDependencies?: readonly BrokenDependency[];
+  /** The rejected rewrites, each with its reason. */
+  readonly declined: readonly RejectedRewrite[];
+  /**
+   * Declared dependencies that the profiling run broke, although proofs may assume them. Absent if
+   * there are none.
+   */
+  readonly brokenDependencies?: readonly BrokenDependencyText[];
+  /** The size of the search and the reason why it ended. */
   readonly search: SearchReport;
 }
 
-/** A broken dependency in the program's words. */
-export interface BrokenDependency {
+/** Two facts that violate a declared dependency, printed in source syntax. */
+export interface BrokenDependencyText {
   readonly relation: string;
-  /** `key (id)` or `(id) -> (x, y)`. */
+  /** The dependency, such as `key (id)` or `(id) -> (x, y)`. */
   readonly dependency: string;
-  /** The process that had both facts in one tick. */
+  /** The process that held both facts in one tick. */
   readonly node: string;
   readonly facts: readonly [string, string];
 }
 
 export interface ProgramReference {
   readonly name: string;
+  /** The value of every parameter, after overrides. */
   readonly parameters: Readonly<Record<string, number>>;
+  /** The SHA-256 hash of `text`. */
   readonly sha256: string;
+  /** The source text. */
   readonly text: string;
 }
 
+/** The quantity to optimize. Throughput is maximized, and the others are minimized. */
 export type Objective = 'throughput' | 'latency' | 'machines' | 'dollars';
 
 export interface CostRequest {
   readonly objective: Objective;
+  /** The name of the cost model. */
   readonly model: string;
-  /** Absent where the fewest machines that reach the target were asked for, however many. */
+  /** The machine cap. Absent if the request was for the fewest machines that reach the target. */
   readonly machinesMax?: number;
-  /** Commands per second that were asked for. */
+  /** The required throughput, in commands per second. */
   readonly target?: number;
 }
 
+/** The cost model's predictions for a deployment. */
 export interface Prediction {
-  /** Commands per second at which the busiest machine is saturated. */
+  /** The rate at which the busiest machine saturates, in commands per second. */
   readonly throughput: number;
-  /** Unloaded, of one command, in milliseconds. */
+  /** The latency of one command in an unloaded system, in milliseconds. */
   readonly latencyMs?: number;
+  /** The price of all machines, in dollars per hour. */
   readonly dollarsPerHour?: number;
   /** The role whose machines saturate first. */
   readonly bottleneck: string;
 }
 
+/** The roles of a program, with its machine count and predicted performance. */
 export interface Deployment {
+  /** The number of machines: one per process, excluding clients. */
   readonly machines: number;
   readonly roles: readonly PlanRole[];
   readonly predicted: Prediction;
@@ -78,17 +101,19 @@ export interface Deployment {
 
 export interface PlanRole {
   readonly name: string;
-  /** The role of the original program that it is a part of. */
+  /** The role of the original program that this role is a component of. */
   readonly origin: string;
-  /** The rule that made it, or `original`. */
+  /** The rule that created the role, or `original`. */
   readonly by: string;
-  /** Partitions of each logical member. */
+  /** The number of partitions (processes) per member. */
   readonly instances: number;
-  /** Logical members. machines = instances * of. */
+  /** The number of members. The role uses `instances * of` machines. */
   readonly of: number;
+  /** The expressions that route messages to a partition. Empty if the role is not partitioned. */
   readonly partitionKey: readonly string[];
+  /** The role's clauses, as source text. */
   readonly clauses: readonly string[];
-  /** Predicted share of a machine's time at the predicted throughput, 0 to 1. */
+  /** The utilization of the role's busiest machine at the predicted throughput, from 0 to 1. */
   readonly utilization?: number;
 }
 
@@ -96,36 +121,43 @@ export interface PlanChannel {
   readonly name: string;
   readonly from: string;
   readonly to: string;
-  /** How the receiving process is chosen: `member`, or `member, id mod 5`. */
+  /** How the receiving process is chosen, such as `member` or `member, id mod 5`. */
   readonly route: string;
   /** True for a channel that a rewrite introduced. */
   readonly introduced: boolean;
 }
 
-/** The next best plan under the same cap, as much of it as shows why it isn't the plan. */
+/** A summary of the second-best plan under the same cap. */
 export interface RunnerUp {
   readonly machines: number;
   readonly roles: readonly Omit<PlanRole, 'clauses'>[];
   readonly predicted: Prediction;
-  /** `1 machine more for the same throughput` */
+  /** The reason why it ranks second, such as `1 machine more for the same throughput`. */
   readonly lost: string;
 }
 
+/** One plan on the Pareto front. */
 export interface FrontierPoint {
   readonly machines: number;
+  /** Predicted throughput, in commands per second. */
   readonly throughput: number;
+  /** Predicted unloaded latency, in milliseconds. */
   readonly latencyMs?: number;
   readonly dollarsPerHour?: number;
 }
 
+/** One rewrite on the way from the original to the plan. */
 export interface TraceStep {
   readonly rule: string;
-  /** The role it was applied to, as named in the program before the step. */
+  /** The role that the rule was applied to, as named before the step. */
   readonly at: string;
   readonly summary: string;
+  /** The proofs that justify the step. There is at least one. */
   readonly obligations: readonly ProofRecord[];
+  /** Predicted throughput (commands per second) and machines before the step. */
   readonly before: { readonly throughput: number; readonly machines: number };
+  /** The same figures after the step. */
   readonly after: { readonly throughput: number; readonly machines: number };
-  /** The whole program after the step, in our language. */
+  /** The source text of the whole program after the step. */
   readonly ir: string;
 }

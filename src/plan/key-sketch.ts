@@ -1,11 +1,13 @@
-/** Counts the values of each column of a channel, message by message, and sums them up as `KeySpread`s. */
+/**
+ * Counts the values in each column of a channel exactly, and summarizes them as `KeyDistribution`s.
+ */
 
-import type { KeySpread } from './load-profile.ts';
+import type { KeyDistribution } from './load-profile.ts';
 
 export interface KeySketch {
-  /** The values of one message as text, by column. */
+  /** Records one message, given as the text of each column. */
   readonly add: (values: readonly string[]) => void;
-  readonly spread: () => readonly KeySpread[];
+  readonly distributions: () => readonly KeyDistribution[];
 }
 
 export function keySketch(): KeySketch {
@@ -13,15 +15,15 @@ export function keySketch(): KeySketch {
   let messages = 0;
   return {
     add: (values) => {
-      for (const [at, value] of values.entries()) {
-        columns[at] ??= new Map();
-        const seen = columns[at].get(value);
-        if (seen === undefined) columns[at].set(value, { count: 1, first: messages });
+      for (const [index, value] of values.entries()) {
+        columns[index] ??= new Map();
+        const seen = columns[index].get(value);
+        if (seen === undefined) columns[index].set(value, { count: 1, first: messages });
         else seen.count += 1;
       }
       messages += 1;
     },
-    spread: () =>
+    distributions: () =>
       columns.map((values) => {
         const seen = [...values.values()];
         return {

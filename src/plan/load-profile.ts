@@ -1,62 +1,68 @@
 /**
- * What one command costs each role, in units of work: counted by running a program in the simulator, not
- * assumed. Extraction reads it as a value, so it never runs anything itself.
+ * Load profiles: the work that one command causes in each role, as counted by the simulator. A
+ * profile is plain data, so extraction never has to run a program.
  */
 
 export interface LoadProfile {
-  /** Commands that were issued while it was counted. */
+  /** The number of commands that were counted. */
   readonly commands: number;
-  /** Those that were answered; less than `commands` when the program stalls without faults. */
+  /**
+   * The number of answered commands. It is less than `commands` if the program stops making
+   * progress without faults.
+   */
   readonly answered: number;
   readonly roles: readonly RoleLoad[];
-  /** By channel, one for each column, over all its messages: how well its values spread facts over processes. */
-  readonly keys: Readonly<Record<string, readonly KeySpread[]>>;
-  /** The longest of the commands' chains that at least half of them reach; null if none was answered. */
+  /** For each channel, the distribution of each column over all messages. */
+  readonly keys: Readonly<Record<string, readonly KeyDistribution[]>>;
+  /**
+   * The most frequent critical path, or null if no answer resulted from a chain that a command
+   * began.
+   */
   readonly path: CriticalPath | null;
 }
 
 /** The chain of messages that a command waited for, from the client back to the client. */
 export interface CriticalPath {
-  /** Messages, the client's own two included. */
+  /** The number of messages, including the client's request and its answer. */
   readonly hops: number;
-  /** Flushes that had to be over before the next message of the chain could leave. */
+  /** The number of flushes that had to complete before the chain's next message could be sent. */
   readonly flushes: number;
-  /** Channels in the order of the chain. */
+  /** The channels, in chain order. */
   readonly channels: readonly string[];
-  /** Processes that handled it, by name; one less than the channels. */
+  /** The names of the processes on the path. There is one fewer than channels. */
   readonly processes: readonly string[];
 }
 
-/**
- * The busiest process of a role: of its busiest member the busiest part. All figures are divided by the
- * number of commands.
- */
+/** The load on the busiest process of a role. All figures are per command. */
 export interface RoleLoad {
   readonly role: string;
-  /** The process that was counted: `leader`, `acceptor:2`, `acceptorShard:2/1`. */
+  /** The name of that process, such as `leader`, `acceptor:2` or `acceptorShard:2/1`. */
   readonly process: string;
-  /** By channel that the role reads. */
+  /** Inbound traffic, by channel. */
   readonly received: Readonly<Record<string, Traffic>>;
-  /** By the id of a send clause: what it put on the wire. */
+  /** Outbound traffic, by the id of the send clause. */
   readonly sent: Readonly<Record<string, Traffic>>;
-  /** By the id of any other clause: head facts that didn't hold in the tick before. */
+  /** Newly derived facts, by the id of any other clause. */
   readonly derived: Readonly<Record<string, number>>;
-  /** Ticks that had something new to write to disk. */
+  /** Ticks that wrote to disk. */
   readonly syncs: number;
 }
 
-/** Per command. */
+/** Messages and bytes per command. */
 export interface Traffic {
   readonly messages: number;
   readonly bytes: number;
 }
 
-/** The values of one column over the whole run. */
-export interface KeySpread {
-  /** Values that occurred. */
+/** The distribution of one column's values over a run. */
+export interface KeyDistribution {
+  /** The number of distinct values. */
   readonly distinct: number;
-  /** Those of them that first occurred in the second half of the messages: near half when values are always new. */
+  /**
+   * The number of values that first occurred in the second half of the messages. It is about half
+   * of `distinct` if values are always fresh.
+   */
   readonly late: number;
-  /** The share of the messages that carried the most frequent value, 0 to 1. */
+  /** The share of messages that carried the most frequent value, from 0 to 1. */
   readonly heaviest: number;
 }

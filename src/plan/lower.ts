@@ -1,50 +1,57 @@
 /**
- * A placement as an ordinary program: every part becomes a role `of` the one it came from, channels are
- * addressed to the part that reads them, and partitioned parts get routes.
+ * Lowers a placement to an ordinary program. Each component becomes a role `of` its original role,
+ * each channel is addressed to the component that reads it, and channels to partitioned components
+ * get routes.
  */
 
 import { defined } from '../base/assert.ts';
-import { groupBy } from '../base/order.ts';
+import { groupBy } from '../base/collections.ts';
 import { unusedName } from '../base/unused-name.ts';
 import { type Atom, atomOf, type Clause, type HeadArgument, type Literal } from '../ir/clause.ts';
 import { int } from '../ir/expression.ts';
-import { keyExpression } from '../ir/key.ts';
+import { keyExpression } from '../ir/partition-key.ts';
 import type { Channel, Invariant, Program, Role } from '../ir/program.ts';
-import type { PlacedPart, Placement } from './placement.ts';
+import type { PlacedComponent, Placement } from './placement.ts';
 
 export interface Lowered {
   readonly program: Program;
-  /** The role that each part became, in the order of the parts. */
+  /** The name of each component's role, in placement order. */
   readonly roles: readonly string[];
 }
 
+/**
+ * Lowers a placement of `base`. Lemmas are dropped, and so are `now` invariants whose relations do
+ * not all belong to one role.
+ */
 export function lowerPlacement(base: Program, placement: Placement): Lowered {
-  const names = nameParts(base, placement);
-  const renamed = placement.parts.map((part) => ({
-    ...part,
-    clauses: relayedReads(part, placement),
+  const names = nameComponents(base, placement);
+  const renamed = placement.components.map((component) => ({
+    ...component,
+    clauses: relayedReads(component, placement),
   }));
-  const named = renamed.map((part, index) => ({
-    part,
-    name: defined(names[index], 'every part has a name'),
+  const named = renamed.map((component, index) => ({
+    component,
+    name: defined(names[index], 'every component has a name'),
   }));
-  const madeOf = groupBy(named, ({ part }) => part.role);
-  const partsOf = groupBy(placement.parts, (part) => part.role);
+  const namedByRole = groupBy(named, ({ component }) => component.role);
+  const componentsOf = groupBy(placement.components, (component) => component.role);
   const roles = base.roles.flatMap((role) => {
-    const made = madeOf.get(role.name);
-    if (made === undefined) return [role];
-    const siblings = partsOf.get(role.name) ?? [];
-    return made.map(({ part, name }) => roleOf(role, part, { siblings, placement, name }));
+    const lowered = namedByRole.get(role.name);
+    if (lowered === undefined) return [role];
+    const siblings = componentsOf.get(role.name) ?? [];
+    return lowered.map(({ component, name }) =>
+      roleOf(role, component, { siblings, placement, name }),
+    );
   });
-  const readers = new Map<string, { readonly name: string; readonly part: PlacedPart }>();
-  for (const { part, name } of named) {
-    for (const clause of part.clauses) {
-      for (const atom of atomsOf(clause)) readers.set(atom.relation, { name, part });
+  const readers = new Map<string, { readonly name: string; readonly component: PlacedComponent }>();
+  for (const { component, name } of named) {
+    for (const clause of component.clauses) {
+      for (const atom of atomsReadBy(clause)) readers.set(atom.relation, { name, component });
     }
   }
   const indexed: Indexed = {
     roles: new Map(base.roles.map((role) => [role.name, role])),
-    parts: partsOf,
+    components: componentsOf,
     placement,
   };
   const counts = countsOf(placement, readers);
@@ -67,43 +74,46 @@ export function lowerPlacement(base: Program, placement: Placement): Lowered {
   return { program, roles: names };
 }
 
-interface Count {
+interface PartitionCount {
   readonly parameter: string;
-  /** The part of which it is the number of processes. */
+  /** The role whose number of partitions the parameter holds. */
   readonly role: string;
   readonly instances: number;
 }
 
-/** Each parameter that clauses have for a number of processes, once. */
+/** Returns the distinct parameters through which clauses refer to a number of partitions. */
 function countsOf(
   { forwards }: Placement,
-  readers: ReadonlyMap<string, { readonly name: string; readonly part: PlacedPart }>,
-): readonly Count[] {
-  const found = new Map<string, Count>();
+  readers: ReadonlyMap<string, { readonly name: string; readonly component: PlacedComponent }>,
+): readonly PartitionCount[] {
+  const found = new Map<string, PartitionCount>();
   for (const { channel, counts } of forwards) {
     const reader = readers.get(channel.name);
     if (counts === undefined || reader === undefined) continue;
-    const { instances } = reader.part;
+    const { instances } = reader.component;
     found.set(counts, { parameter: counts, role: reader.name, instances });
   }
   return [...found.values()];
 }
 
-/** A placement with its parts, and the roles of the program that it is of, by role. */
+/** A placement, with its components and the base program's roles indexed by role name. */
 interface Indexed {
   readonly roles: ReadonlyMap<string, Role>;
-  readonly parts: ReadonlyMap<string, readonly PlacedPart[]>;
+  readonly components: ReadonlyMap<string, readonly PlacedComponent[]>;
   readonly placement: Placement;
 }
 
-/** The reader of a relayed channel reads the relay's channel instead. */
-function relayedReads(part: PlacedPart, placement: Placement): readonly Clause[] {
+/**
+ * Returns a component's clauses, with each read of a relayed channel redirected to the relay's
+ * output.
+ */
+function relayedReads(component: PlacedComponent, placement: Placement): readonly Clause[] {
   const relays = new Map(
     placement.forwards
-      .filter((forward) => forward.relays !== null && part.relayed.includes(forward.relays))
+      .filter((forward) => forward.relays !== null && component.relayed.includes(forward.relays))
       .map((forward) => [forward.relays, forward.channel.name]),
   );
-  if (relays.size === 0) return part.clauses;
+  if (relays.size === 0) return component.clauses;
   const rename = (atom: Atom): Atom => ({
     ...atom,
     relation: relays.get(atom.relation) ?? atom.relation,
@@ -112,7 +122,7 @@ function relayedReads(part: PlacedPart, placement: Placement): readonly Clause[]
     arg.kind === 'aggregate' && arg.fallback !== null
       ? { ...arg, fallback: { ...arg.fallback, over: rename(arg.fallback.over) } }
       : arg;
-  return part.clauses.map((clause) => ({
+  return component.clauses.map((clause) => ({
     ...clause,
     head: { ...clause.head, args: clause.head.args.map(renameGroups) },
     body: clause.body.map(
@@ -126,28 +136,34 @@ function relayedReads(part: PlacedPart, placement: Placement): readonly Clause[]
 
 function usedForwards(placement: Placement): readonly Channel[] {
   const sent = new Set(
-    placement.parts.flatMap((part) => part.clauses.map((clause) => clause.head.relation)),
+    placement.components.flatMap((component) =>
+      component.clauses.map((clause) => clause.head.relation),
+    ),
   );
   return placement.forwards.map((each) => each.channel).filter((each) => sent.has(each.name));
 }
 
-interface PartOfRole {
-  readonly siblings: readonly PlacedPart[];
+interface RoleContext {
+  readonly siblings: readonly PlacedComponent[];
   readonly placement: Placement;
   readonly name: string;
 }
 
-function roleOf(role: Role, part: PlacedPart, { siblings, placement, name }: PartOfRole): Role {
-  const read = new Set(part.clauses.flatMap(atomsOf).map((atom) => atom.relation));
-  const derived = new Set(part.clauses.map((clause) => clause.head.relation));
+function roleOf(
+  role: Role,
+  component: PlacedComponent,
+  { siblings, placement, name }: RoleContext,
+): Role {
+  const read = new Set(component.clauses.flatMap(atomsReadBy).map((atom) => atom.relation));
+  const derived = new Set(component.clauses.map((clause) => clause.head.relation));
   const used = (each: string): boolean => read.has(each) || derived.has(each);
   const elsewhere = new Set(
     siblings
-      .filter((other) => other !== part && !isSame(other, part))
+      .filter((other) => other !== component && !isSameComponent(other, component))
       .flatMap((other) => other.clauses.map((clause) => clause.head.relation)),
   );
-  // A relation that no clause mentions stays at home, where invariants may speak of it.
-  const owned = (each: string): boolean => used(each) || (part.home && !elsewhere.has(each));
+  // A relation that no clause mentions stays in the home component, since invariants may use it.
+  const owned = (each: string): boolean => used(each) || (component.home && !elsewhere.has(each));
   const relations = [
     ...role.relations.filter((relation) => owned(relation.name)),
     ...placement.kept.filter((relation) => used(relation.name)),
@@ -156,64 +172,73 @@ function roleOf(role: Role, part: PlacedPart, { siblings, placement, name }: Par
   return {
     name,
     external,
-    size: part.home ? role.size : null,
-    of: part.home ? role.of : (role.of ?? role.name),
-    parts: part.instances > 1 ? int(part.instances) : part.home ? role.parts : null,
+    size: component.home ? role.size : null,
+    of: component.home ? role.of : (role.of ?? role.name),
+    parts: component.instances > 1 ? int(component.instances) : component.home ? role.parts : null,
     relations,
     statics: statics.filter((table) => read.has(table.name)),
     timers: timers.filter((timer) => read.has(timer.name)),
     initial: initial.filter((fact) => relations.some((each) => each.name === fact.relation)),
-    clauses: part.clauses.map((clause, index) => ({ ...clause, id: `${name}.${index + 1}` })),
+    clauses: component.clauses.map((clause, index) => ({ ...clause, id: `${name}.${index + 1}` })),
   };
 }
 
-function isSame(a: PlacedPart, b: PlacedPart): boolean {
+function isSameComponent(a: PlacedComponent, b: PlacedComponent): boolean {
   return a.role === b.role && a.home === b.home && a.clauses[0]?.id === b.clauses[0]?.id;
 }
 
 function channelOf(
   channel: Channel,
-  { roles, parts: partsOf, placement }: Indexed,
-  readers: ReadonlyMap<string, { readonly name: string; readonly part: PlacedPart }>,
+  { roles, components: componentsOf, placement }: Indexed,
+  readers: ReadonlyMap<string, { readonly name: string; readonly component: PlacedComponent }>,
 ): Channel {
   const reader = readers.get(channel.name);
-  if (reader === undefined) return unread(channel, partsOf);
-  const { part, name } = reader;
-  if (part.policy === null || part.instances <= 1) {
-    const parts = roles.get(part.role)?.parts ?? null;
+  if (reader === undefined) return routeUnread(channel, componentsOf);
+  const { component, name } = reader;
+  if (component.policy === null || component.instances <= 1) {
+    const parts = roles.get(component.role)?.parts ?? null;
     return { ...channel, to: name, route: parts === null ? [] : channel.route };
   }
   const relays = placement.forwards.find((each) => each.channel.name === channel.name)?.relays;
   const key = defined(
-    part.policy[channel.name] ?? part.policy[relays ?? ''],
+    component.policy[channel.name] ?? component.policy[relays ?? ''],
     `the policy names \`${channel.name}\``,
   );
   const columns = channel.columns.map((column) => column.name);
-  const parts = key.length === 0 ? [0] : key;
-  return { ...channel, to: name, route: parts.map((part) => keyExpression(part, columns)) };
+  const terms = key.length === 0 ? [0] : key;
+  return {
+    ...channel,
+    to: name,
+    route: terms.map((term) => keyExpression(term, columns)),
+  };
 }
 
-/** A part of a part is a part of the member: what it sends comes from any part of the member, not from its role. */
-function sentByMember(channel: Channel, { roles, parts }: Indexed): Channel {
+/**
+ * If a role is itself a component, the components cut from it belong to the same member. A channel
+ * that one of them sends is therefore declared as coming from the member's role.
+ */
+function sentByMember(channel: Channel, { roles, components }: Indexed): Channel {
   const whole = roles.get(channel.from)?.of ?? null;
-  const away = (parts.get(channel.from) ?? []).some(
-    (part) =>
-      !part.home &&
-      part.clauses.some(
+  const isSentByMoved = (components.get(channel.from) ?? []).some(
+    (component) =>
+      !component.home &&
+      component.clauses.some(
         (clause) => clause.kind === 'send' && clause.head.relation === channel.name,
       ),
   );
-  return whole !== null && away ? { ...channel, from: whole } : channel;
+  return whole !== null && isSentByMoved ? { ...channel, from: whole } : channel;
 }
 
-/** What no clause reads may go to any of the processes that its address now stands for. */
-function unread(channel: Channel, partsOf: Indexed['parts']): Channel {
-  const home = partsOf.get(channel.to)?.find((part) => part.home);
-  const isSpread = home !== undefined && home.instances > 1 && channel.route.length === 0;
-  return isSpread ? { ...channel, route: [int(0)] } : channel;
+/** A channel that no clause reads may go to any partition, so it gets a constant route. */
+function routeUnread(channel: Channel, componentsOf: Indexed['components']): Channel {
+  const home = componentsOf.get(channel.to)?.find((component) => component.home);
+  const needsRoute = home !== undefined && home.instances > 1 && channel.route.length === 0;
+  return needsRoute ? { ...channel, route: [int(0)] } : channel;
 }
 
-/** `now` invariants speak of one node; after a split their relations may have none in common. */
+/**
+ * A `now` invariant is about one process, so it survives only if one role has all its relations.
+ */
 function isStillLocal(invariant: Invariant, roles: readonly Role[]): boolean {
   if (invariant.scope === 'ever') return true;
   const names = [...invariant.body, ...invariant.conclusion]
@@ -224,26 +249,31 @@ function isStillLocal(invariant: Invariant, roles: readonly Role[]): boolean {
   );
 }
 
-/** Home keeps the role's name; another part is called after the first channel that it sends. */
-function nameParts(base: Program, placement: Placement): readonly string[] {
+/**
+ * Names the components. The home component keeps the role's name. The others are named after the
+ * first channel that they send, preferring channels of the original.
+ */
+function nameComponents(base: Program, placement: Placement): readonly string[] {
   const taken = new Set(base.roles.map((role) => role.name));
   for (const channel of base.channels) taken.add(channel.name);
   const introduced = new Set(placement.forwards.map((forward) => forward.channel.name));
-  return placement.parts.map((part) => {
-    if (part.home) return part.role;
-    const sends = part.clauses.filter((clause) => clause.kind === 'send');
+  return placement.components.map((component) => {
+    if (component.home) return component.role;
+    const sends = component.clauses.filter((clause) => clause.kind === 'send');
     const main =
-      sends.find((clause) => !introduced.has(clause.head.relation)) ?? sends[0] ?? part.clauses[0];
+      sends.find((clause) => !introduced.has(clause.head.relation)) ??
+      sends[0] ??
+      component.clauses[0];
     const suffix = main?.head.relation ?? 'Part';
-    const stem = `${part.role}${suffix.charAt(0).toUpperCase()}${suffix.slice(1)}`;
+    const stem = `${component.role}${suffix.charAt(0).toUpperCase()}${suffix.slice(1)}`;
     const name = unusedName(stem, taken);
     taken.add(name);
     return name;
   });
 }
 
-/** What a clause reads: its body, and what gives a default aggregate its groups. */
-function atomsOf({ head, body }: Clause): readonly Atom[] {
+/** Returns the atoms that a clause reads: its body, and the groups of aggregates with defaults. */
+function atomsReadBy({ head, body }: Clause): readonly Atom[] {
   const groups = head.args.map((arg) => (arg.kind === 'aggregate' ? arg.fallback?.over : null));
   return [...body.map(atomOf), ...groups].filter((atom) => atom !== null && atom !== undefined);
 }

@@ -1,74 +1,81 @@
-/** Why the next best plan isn't the best: the difference that decided, in words. */
+/** Explains in words why the second-best plan ranks below the best. */
 
 import type { CostRequest, PlanRole, Prediction } from './document.ts';
 
-export interface Ranked {
+export interface RankedPlan {
   readonly machines: number;
   readonly predicted: Prediction;
   readonly roles: readonly Omit<PlanRole, 'clauses'>[];
 }
 
-/** A phrase: `1 machine more for the same throughput`. */
-export function whyLost(chosen: Ranked, other: Ranked, cost: CostRequest): string {
+/** Returns a phrase such as `1 machine more for the same throughput`. */
+export function explainRunnerUp(chosen: RankedPlan, other: RankedPlan, cost: CostRequest): string {
   const { objective, target } = cost;
-  const [now, then] = [chosen.predicted, other.predicted];
-  const slower = objective === 'latency' ? moreLatency(now, then) : lessThroughput(now, then);
+  const [best, second] = [chosen.predicted, other.predicted];
+  const slower = objective === 'latency' ? moreLatency(best, second) : lessThroughput(best, second);
   if (slower !== null) return slower;
   const more = other.machines - chosen.machines;
-  if (more <= 0) return `as good, with ${changes(chosen.roles, other.roles)}`;
+  if (more <= 0) return `as good, with ${describeRoleDifferences(chosen.roles, other.roles)}`;
   const machines = `${more} ${more === 1 ? 'machine' : 'machines'} more`;
-  const gain = withinTolerance(now, then, cost);
-  if (gain !== null) return `${machines} for ${gain}, which the cost model can't tell from none`;
+  const gain = gainWithinTolerance(best, second, cost);
+  if (gain !== null) return `${machines} for ${gain}, which is within the cost model's tolerance`;
   if (target !== undefined) return `${machines} to reach the target`;
   return objective === 'machines' || objective === 'dollars'
     ? machines
     : `${machines} for the same ${objective}`;
 }
 
-/** `0.1% more throughput`: a better plan is second only where more machines aren't worth its gain. */
-function withinTolerance(
-  now: Prediction,
-  then: Prediction,
+/**
+ * Describes the runner-up's gain, such as `0.1% more throughput`, or returns null if it has none. A
+ * better plan ranks second only if its gain is within the cost model's tolerance.
+ */
+function gainWithinTolerance(
+  best: Prediction,
+  second: Prediction,
   { objective, target }: CostRequest,
 ): string | null {
-  const { latencyMs: before = 0 } = now;
-  const { latencyMs: after = 0 } = then;
-  if (objective === 'latency') return gained((before - after) / before, 'less latency');
+  const { latencyMs: before = 0 } = best;
+  const { latencyMs: after = 0 } = second;
+  if (objective === 'latency') return describeGain((before - after) / before, 'less latency');
   if (objective !== 'throughput' || target !== undefined) return null;
-  return gained((then.throughput - now.throughput) / now.throughput, 'more throughput');
+  return describeGain((second.throughput - best.throughput) / best.throughput, 'more throughput');
 }
 
-function gained(gain: number, text: string): string | null {
+function describeGain(gain: number, text: string): string | null {
   if (!Number.isFinite(gain) || gain < 1e-9) return null;
-  return gain < 0.0005 ? `hardly ${text}` : `${(gain * 100).toFixed(1)}% ${text}`;
+  return gain < 0.0005 ? `marginally ${text}` : `${(gain * 100).toFixed(1)}% ${text}`;
 }
 
-function lessThroughput(now: Prediction, then: Prediction): string | null {
-  return share((now.throughput - then.throughput) / now.throughput, 'less throughput');
+function lessThroughput(best: Prediction, second: Prediction): string | null {
+  return describeLoss((best.throughput - second.throughput) / best.throughput, 'less throughput');
 }
 
 function moreLatency(
-  { latencyMs: now }: Prediction,
-  { latencyMs: then }: Prediction,
+  { latencyMs: best }: Prediction,
+  { latencyMs: second }: Prediction,
 ): string | null {
-  return now === undefined || then === undefined ? null : share((then - now) / now, 'more latency');
+  return best === undefined || second === undefined
+    ? null
+    : describeLoss((second - best) / best, 'more latency');
 }
 
-/** Null when there is no such difference, but for errors of rounding. */
-function share(difference: number, text: string): string | null {
+/** Describes a relative loss. Returns null if there is none beyond rounding error. */
+function describeLoss(difference: number, text: string): string | null {
   if (!Number.isFinite(difference) || difference < 1e-9) return null;
   return difference < 0.01 ? `slightly ${text}` : `${Math.round(difference * 100)}% ${text}`;
 }
 
-/** What is otherwise in a plan with the same figures. */
-function changes(chosen: Ranked['roles'], other: Ranked['roles']): string {
-  const names = (roles: Ranked['roles']): readonly string[] => roles.map((role) => role.name);
-  const made = names(other).filter((name) => !names(chosen).includes(name));
-  if (made.length > 0) return `${made.join(', ')} in place of other parts`;
+/** Describes how two plans with the same figures differ. */
+function describeRoleDifferences(chosen: RankedPlan['roles'], other: RankedPlan['roles']): string {
+  const names = (roles: RankedPlan['roles']): readonly string[] => roles.map((role) => role.name);
+  const added = names(other).filter((name) => !names(chosen).includes(name));
+  if (added.length > 0) return `${added.join(', ')} in place of other components`;
   const keyed = other.filter((role) => {
     const same = chosen.find((each) => each.name === role.name);
     return same !== undefined && same.partitionKey.join() !== role.partitionKey.join();
   });
-  if (keyed.length === 0) return 'the same roles and clauses spread otherwise over them';
-  return keyed.map((role) => `${role.name} spread by ${role.partitionKey.join(', ')}`).join('; ');
+  if (keyed.length === 0) return 'the same roles with the clauses assigned differently';
+  return keyed
+    .map((role) => `${role.name} partitioned by ${role.partitionKey.join(', ')}`)
+    .join('; ');
 }

@@ -1,29 +1,39 @@
+/** The result of checking one side condition of a rule on one match. */
+
 import type { Obligation } from '../smt/obligation.ts';
 import type { Solver } from '../smt/solver.ts';
 
-/** What a condition says of a match. */
-export type Holds =
-  /** Decided by definition and use of names alone. */
+/** Whether a side condition holds, or what must be proved to show it. */
+export type ConditionResult =
+  /** The condition holds syntactically. */
   | { readonly kind: 'yes'; readonly claim: string; readonly hypotheses: readonly string[] }
-  /** Shown by runs, and by no proof. */
+  /** The condition was tested by simulation, but not proved. */
   | { readonly kind: 'seen'; readonly claim: string }
   | {
       readonly kind: 'no';
-      /** In the user's names: what is wrong and where. */
+      /** What is wrong and where, using the program's names. */
       readonly reason: string;
-      /** Facts of the program that show it; empty when the reason is about names alone. */
+      /** Facts that demonstrate the failure; empty for a syntactic reason. */
       readonly counterexample: readonly string[];
     }
-  /** Only the solver can tell: all obligations must be proved. */
+  /** The condition holds if the solver proves all obligations. */
   | {
       readonly kind: 'ask';
       readonly claim: string;
       readonly obligations: readonly Obligation[];
-      /** What holds only if whoever binds the program's functions sees to it. */
+      /**
+       * Unproved assumptions about external functions, which their implementations must satisfy.
+       */
       readonly assumed?: readonly string[];
     };
-/** It takes the solver to find out what it has to be asked, as in an induction. Begun when names have decided nothing against the match. */
-export interface Inquiry {
+/**
+ * A proof procedure whose later queries depend on earlier verdicts, such as an induction. It runs
+ * only if no syntactic condition has rejected the match.
+ */
+export interface ProofProcedure {
   readonly kind: 'inquiry';
-  readonly run: (solver: Solver, signal: AbortSignal | undefined) => Promise<readonly Holds[]>;
+  readonly run: (
+    solver: Solver,
+    signal: AbortSignal | undefined,
+  ) => Promise<readonly ConditionResult[]>;
 }

@@ -1,9 +1,10 @@
 /**
- * The laws of lattices that a program declares: a merge must be commutative, associative and idempotent, or what a
- * column holds depends on the order in which messages came. Nothing else in the program can be trusted to be monotone
- * that reads such a column, so a rule that needs it asks for the laws as for its other conditions.
+ * Checks the lattices that a program declares. A merge must be commutative, associative and
+ * idempotent. Otherwise the value of a column depends on the order of messages, and clauses that
+ * read it are not monotonic. Rules that rely on such a column include these laws in their
+ * conditions.
  *
- * A merge that calls a function without a body rests on whoever binds it: its laws are assumed, and said to be.
+ * If a merge calls an external function, its laws cannot be proved and are reported as assumptions.
  */
 
 import type { Diagnostic } from '../base/diagnostic.ts';
@@ -21,12 +22,12 @@ import type { Solver } from '../smt/solver.ts';
 import { substitute, substitution } from '../smt/substitute.ts';
 import { describeVerdict } from '../smt/verdict.ts';
 import { encodeClause } from './encode/clause.ts';
-import { isOrder, ordersIn } from './encode/order-axioms.ts';
+import { isOrder, orderAxioms } from './encode/order-axioms.ts';
 import { sortOf } from './encode/sorts.ts';
 import { latticeLaws } from './lemmas/lattice.ts';
-import { rewriteMessages } from './messages.ts';
+import { latticeMessages } from './messages.ts';
 
-/** Commutative, associative and idempotent, in this order. */
+/** Returns the obligations for commutativity, associativity and idempotence, in that order. */
 export function lawsOf(program: Program, declaration: LatticeDeclaration): readonly Obligation[] {
   const [left, right] = declaration.parameters;
   const merged = mergeTerm(program, declaration);
@@ -42,12 +43,12 @@ export function lawsOf(program: Program, declaration: LatticeDeclaration): reado
     );
   const lemma = { rule: 'lattice', name: declaration.name, sort, merge };
   return latticeLaws(lemma).map((plain, index) => {
-    const given = ordersIn([plain.goal]);
+    const given = orderAxioms([plain.goal]);
     return given.length === 0 ? plain : (latticeLaws({ ...lemma, given })[index] ?? plain);
   });
 }
 
-/** The merge over its two parameters: encoded as the head of a clause that reads both. */
+/** Encodes the merge as a term over its two parameters, by way of a synthetic clause. */
 function mergeTerm(program: Program, { element, parameters, merge }: LatticeDeclaration): Term {
   const [left, right] = parameters;
   const columns = [left, right].map((name) => ({ name, type: element }));
@@ -81,21 +82,21 @@ function mergeTerm(program: Program, { element, parameters, merge }: LatticeDecl
   return term ?? smt.truth;
 }
 
-/** Functions without a body that the merge calls, itself or through others: its laws are assumed. */
-export function boundFunctions(program: Program, { merge }: LatticeDeclaration): readonly string[] {
+/** Returns the external functions that the merge calls, directly or indirectly. */
+function externalFunctions(program: Program, { merge }: LatticeDeclaration): readonly string[] {
   const found = new Set<string>();
   const seen = new Set<string>();
-  const look = (expression: Expression): void => {
+  const collect = (expression: Expression): void => {
     for (const name of callsIn(expression)) {
       if (seen.has(name)) continue;
       seen.add(name);
       const declared = program.functions.find((each) => each.name === name);
       if (declared === undefined) continue;
       if (declared.body === null) found.add(name);
-      else look(declared.body);
+      else collect(declared.body);
     }
   };
-  look(merge);
+  collect(merge);
   return [...found];
 }
 
@@ -104,53 +105,56 @@ function callsIn(expression: Expression): readonly string[] {
   return expression.kind === 'call' ? [expression.function, ...inner] : inner;
 }
 
-/** What a rule asks that needs columns of these types to be lattices: obligations, and what nobody can prove. */
+/**
+ * Returns the obligations and the assumptions for all declared lattices in the given column types.
+ */
 export function lawsNeeded(
   program: Program,
   types: readonly Type[],
 ): { readonly obligations: readonly Obligation[]; readonly assumed: readonly string[] } {
   const lattices = latticesIn(program, types).map((declaration) => ({
     declaration,
-    bound: boundFunctions(program, declaration),
+    external: externalFunctions(program, declaration),
   }));
   return {
-    obligations: lattices.flatMap(({ declaration, bound }) =>
-      bound.length === 0 ? lawsOf(program, declaration) : [],
+    obligations: lattices.flatMap(({ declaration, external }) =>
+      external.length === 0 ? lawsOf(program, declaration) : [],
     ),
-    assumed: lattices.flatMap(({ declaration, bound }) =>
-      bound.length === 0 ? [] : [assumption(declaration, bound)],
+    assumed: lattices.flatMap(({ declaration, external }) =>
+      external.length === 0 ? [] : [assumption(declaration, external)],
     ),
   };
 }
 
-function assumption({ name }: LatticeDeclaration, bound: readonly string[]): string {
-  const functions = bound.map((each) => `\`${each}\``).join(', ');
-  return `assumed: \`${name}\` is commutative, associative and idempotent, whatever ${functions} may be bound to`;
+function assumption({ name }: LatticeDeclaration, external: readonly string[]): string {
+  const functions = external.map((each) => `\`${each}\``).join(', ');
+  return `assumed: \`${name}\` is commutative, associative and idempotent with the implementation of ${functions}`;
 }
 
-/** The declared lattices that columns of these types hold. */
+/** Returns the declared lattices that occur in the given types. */
 function latticesIn(program: Program, types: readonly Type[]): readonly LatticeDeclaration[] {
   const names = new Set(
-    types.flatMap((type) => (type.kind === 'lattice' ? inside(type.lattice) : [])),
+    types.flatMap((type) => (type.kind === 'lattice' ? declaredLatticesIn(type.lattice) : [])),
   );
   return program.lattices.filter(({ name }) => names.has(name));
 }
 
-function inside(lattice: Lattice): readonly string[] {
+function declaredLatticesIn(lattice: Lattice): readonly string[] {
   switch (lattice.kind) {
     case 'declared':
       return [lattice.name];
     case 'map':
     case 'lex':
-      return inside(lattice.value);
+      return declaredLatticesIn(lattice.value);
     default:
       return [];
   }
 }
 
 /**
- * What is wrong with the lattices of a program: an error for a law that two or three values break, a warning for one
- * that isn't shown. Where an uninterpreted function stands in the merge, a refutation may be the function's fault.
+ * Checks all declared lattices without external functions. A refuted law is an error, and an
+ * undecided one is a warning. A refutation that involves an uninterpreted function may be spurious,
+ * so it is also a warning.
  */
 export async function checkLaws(
   program: Program,
@@ -158,14 +162,14 @@ export async function checkLaws(
   spanOf: (node: object) => Span | undefined = () => undefined,
   signal?: AbortSignal,
 ): Promise<readonly Diagnostic[]> {
-  const asked = program.lattices
-    .filter((each) => boundFunctions(program, each).length === 0)
+  const laws = program.lattices
+    .filter((each) => externalFunctions(program, each).length === 0)
     .flatMap((declaration) =>
       lawsOf(program, declaration).map((obligation) => ({ declaration, obligation })),
     );
-  const obligations = asked.map((each) => each.obligation);
+  const obligations = laws.map((each) => each.obligation);
   const verdicts = await solver.checkMany(obligations, signal === undefined ? {} : { signal });
-  return asked.flatMap(({ declaration, obligation }, index): readonly Diagnostic[] => {
+  return laws.flatMap(({ declaration, obligation }, index): readonly Diagnostic[] => {
     const verdict = verdicts[index];
     if (verdict === undefined || verdict.kind === 'proved') return [];
     const law = obligation.lemma.replace('lattice: ', '');
@@ -173,14 +177,14 @@ export async function checkLaws(
     const { name } = declaration;
     if (verdict.kind === 'refuted' && !isAbstract(obligation)) {
       const values = verdict.values.map(({ label, value }) => `${label} = ${printValue(value)}`);
-      return [rewriteMessages.report('RW0001', span, { lattice: name, law, values })];
+      return [latticeMessages.report('RW0001', span, { lattice: name, law, values })];
     }
     const why = verdict.kind === 'refuted' ? 'it depends on functions' : describeVerdict(verdict);
-    return [rewriteMessages.report('RW0002', span, { lattice: name, law, why })];
+    return [latticeMessages.report('RW0002', span, { lattice: name, law, why })];
   });
 }
 
-/** Whether something in the obligation is known to the solver by name only. */
+/** Checks whether the goal contains an uninterpreted function other than the order. */
 function isAbstract({ goal }: Obligation): boolean {
   let found = false;
   visit(goal, (term) => {

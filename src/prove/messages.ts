@@ -1,8 +1,8 @@
-/** What the solver has to say of a program by itself, before any rewrite. */
+/** The diagnostics for declared lattices whose laws are refuted or not proved. */
 
 import { defineMessages, type Messages } from '../base/diagnostic.ts';
 
-type RewriteMessages = {
+type LatticeMessages = {
   readonly RW0001: {
     readonly lattice: string;
     readonly law: string;
@@ -11,9 +11,9 @@ type RewriteMessages = {
   readonly RW0002: { readonly lattice: string; readonly law: string; readonly why: string };
 };
 
-export const rewriteMessages: Messages<RewriteMessages> = defineMessages<RewriteMessages>()({
+export const latticeMessages: Messages<LatticeMessages> = defineMessages<LatticeMessages>()({
   RW0001: {
-    title: 'a merge that breaks a law of lattices',
+    title: 'a merge that violates a lattice law',
     render: ({ lattice, law, values }) => ({
       message: `the merge of \`${lattice}\` isn't ${law}`,
       notes: [{ message: `for example: ${values.join(', ')}` }],
@@ -21,19 +21,19 @@ export const rewriteMessages: Messages<RewriteMessages> = defineMessages<Rewrite
     }),
   },
   RW0002: {
-    title: 'a merge that is not shown to be one',
+    title: 'a merge whose lattice laws are not proved',
     severity: 'warning',
     render: ({ lattice, law, why }) => ({
-      message: `the merge of \`${lattice}\` is not shown to be ${law}: ${why}`,
-      help: ['no rewrite that needs it is used'],
+      message: `the merge of \`${lattice}\` is not proved to be ${law}: ${why}`,
+      help: ['rewrites that need this law are not applied'],
     }),
   },
 });
 
 function help(law: string): string {
   if (law === 'commutative')
-    return 'decide ties by the values themselves, so that either order gives the same';
+    return 'break ties by the values themselves, so that both orders give the same result';
   if (law === 'idempotent')
-    return 'messages may come twice: merging a value with itself must give it back';
-  return 'facts are merged in any order: it must not matter which two come first';
+    return 'messages may be duplicated, so merging a value with itself must return that value';
+  return 'facts are merged in any order, so it must not matter which two are merged first';
 }

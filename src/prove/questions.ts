@@ -1,60 +1,74 @@
 /**
- * What the analyses leave open, as obligations: by names alone nobody can tell whether `s(n + 1) :+ s(n), n < 10` comes
- * to rest, or whether what was given up below a rising mark could still be asked for. A finding that is open becomes a
- * question to the solver; what can't be put as one stays not shown.
+ * Translates the open questions of the analyses into proof obligations. For example, no syntactic
+ * test shows that `s(n + 1) :+ s(n), n < 10` settles, or that facts deleted below a rising
+ * watermark are never read again. A question that cannot be encoded stays unproved.
  */
 
-import { type Component, componentOfRole, derivations, readsOf } from '../analysis/component.ts';
-import type { Direction } from '../analysis/direction.ts';
+import { hasLattice, isAggregating, persistenceOf } from '../analysis/clause-shape.ts';
+import {
+  type Component,
+  componentOfRole,
+  derivations,
+  isDurable,
+  readsOf,
+} from '../analysis/component.ts';
 import type { Finding, Question } from '../analysis/finding.ts';
-import { isDurable, lastingRelations } from '../analysis/lasting.ts';
-import { hasLattice, isFolding, keepingOf } from '../analysis/shape.ts';
+import type { Direction } from '../analysis/monotonicity/direction.ts';
+import { inflationaryRelations } from '../analysis/monotonicity/inflationary.ts';
 import { silentClauses } from '../analysis/stutter.ts';
 import type { Clause, Literal } from '../ir/clause.ts';
 import type { Program } from '../ir/program.ts';
 import { not } from '../smt/build.ts';
 import type { Obligation } from '../smt/obligation.ts';
-import type { Holds } from './condition-result.ts';
+import type { ConditionResult } from './condition-result.ts';
 import { encodeClause } from './encode/clause.ts';
-import { dependenciesIn, type HowDeclared } from './encode/dependencies.ts';
-import { inlined } from './encode/inline.ts';
+import { type DependencyProvenance, dependenciesIn } from './encode/dependencies.ts';
+import { unfold } from './encode/inline.ts';
 import type * as smt from './encode/relational.ts';
-import { type Drift, forgottenIsDead } from './lemmas/forgetting.ts';
+import { type Drift, deletedFactIsDead } from './lemmas/garbage-collection.ts';
 import { settles } from './lemmas/settles.ts';
 
-/** Where a question is put: the program whose components it is about, and how its declarations are known. */
-export interface Asked {
+/** The program that questions refer to, and the provenance of its declared dependencies. */
+export interface QuestionContext {
   readonly program: Program;
-  readonly declared: HowDeclared;
+  readonly declared: DependencyProvenance;
 }
 
-/** What a finding says of a match: what it leaves open is asked, if there is something to ask about. */
-export function fromFinding(found: Finding, claim: string, about: Asked | null = null): Holds {
+/**
+ * Converts a finding to the result of a side condition. An open finding becomes obligations. It
+ * fails if there is no context, or if a question cannot be encoded.
+ */
+export function fromFinding(
+  found: Finding,
+  claim: string,
+  context: QuestionContext | null = null,
+): ConditionResult {
   switch (found.kind) {
     case 'holds':
       return { kind: 'yes', claim, hypotheses: [] };
     case 'fails':
       return no(found.reasons.map((each) => each.text));
     case 'open': {
-      const asked = found.questions.map((each) => ({
+      const encoded = found.questions.map((each) => ({
         each,
-        obligations: about === null ? null : ask(about, each),
+        obligations: context === null ? null : obligationsFor(context, each),
       }));
-      const mute = asked.filter(({ obligations }) => obligations === null);
-      if (mute.length > 0) return no(mute.map(({ each }) => `not shown: ${each.text}`));
-      const obligations = asked.flatMap((each) => each.obligations ?? []);
+      const unencodable = encoded.filter(({ obligations }) => obligations === null);
+      if (unencodable.length > 0)
+        return no(unencodable.map(({ each }) => `not shown: ${each.text}`));
+      const obligations = encoded.flatMap((each) => each.obligations ?? []);
       return { kind: 'ask', claim, obligations };
     }
   }
 }
 
-function no(reasons: readonly string[]): Holds {
+function no(reasons: readonly string[]): ConditionResult {
   return { kind: 'no', reason: [...new Set(reasons)].join('; '), counterexample: [] };
 }
 
-/** The obligations that answer the question when all are proved; null when it can't be put. */
-export function ask(
-  { program, declared }: Asked,
+/** Returns obligations that together prove a question, or null if it cannot be encoded. */
+export function obligationsFor(
+  { program, declared }: QuestionContext,
   question: Question,
 ): readonly Obligation[] | null {
   const component = componentOfRole(program, question.role);
@@ -62,16 +76,16 @@ export function ask(
   const encode: Encode = (clause) => encodeClause(component, clause, dependencies);
   switch (question.kind) {
     case 'settles':
-      return settling(component, question, encode);
+      return settlingObligations(component, question, encode);
     case 'forgetting':
-      return forgetting(component, question, encode);
+      return deletionObligations(component, question, encode);
   }
 }
 
 type Encode = (clause: Clause) => smt.Clause;
 
-/** One obligation for all relations that feed each other: they come to rest together. */
-function settling(
+/** Returns one obligation for all mutually recursive relations, because they settle together. */
+function settlingObligations(
   component: Component,
   { among, clauses }: Question,
   encode: Encode,
@@ -84,18 +98,25 @@ function settling(
     ),
   );
   const within = new Set(among.filter((name) => !carried.has(name)));
-  const made = silent.filter(({ kind, head }) => kind === 'now' && members.has(head.relation));
-  const turning = new Set(clauses);
-  const steps = silent.filter(({ id, kind }) => turning.has(id) && kind === 'next');
-  // What is made anew in every tick from what is carried has a level of its own, which no measure here gives it.
-  const isMixed = made.some(({ id, head }) => turning.has(id) && carried.has(head.relation));
-  const isFolded = [...steps, ...made].some((clause) => isFolding(clause) || readsDisk(clause));
-  const isMerged = among.some((name) => hasLattice(component, name));
-  if (isMixed || isFolded || isMerged) return null;
-  const definitions = made.filter(({ head }) => within.has(head.relation)).map(encode);
-  const ways = steps.map((step) => inlined(encode(step), within, definitions));
-  if (ways.some((each) => each === null)) return null;
-  const unfolded = ways.flatMap((each) => each ?? []);
+  const definingClauses = silent.filter(
+    ({ kind, head }) => kind === 'now' && members.has(head.relation),
+  );
+  const onCycle = new Set(clauses);
+  const steps = silent.filter(({ id, kind }) => onCycle.has(id) && kind === 'next');
+  // A carried relation that is also derived within the tick would need a level that no measure here
+  // provides.
+  const isMixed = definingClauses.some(
+    ({ id, head }) => onCycle.has(id) && carried.has(head.relation),
+  );
+  const isUnsupported = [...steps, ...definingClauses].some(
+    (clause) => isAggregating(clause) || readsDisk(clause),
+  );
+  const hasLatticeColumn = among.some((name) => hasLattice(component, name));
+  if (isMixed || isUnsupported || hasLatticeColumn) return null;
+  const definitions = definingClauses.filter(({ head }) => within.has(head.relation)).map(encode);
+  const alternatives = steps.map((step) => unfold(encode(step), within, definitions));
+  if (alternatives.some((each) => each === null)) return null;
+  const unfolded = alternatives.flatMap((each) => each ?? []);
   if (unfolded.some(({ negated }) => negated.some((each) => within.has(each.relation.name))))
     return null;
   const moving = unfolded.filter(({ body, negated }) =>
@@ -104,39 +125,39 @@ function settling(
   return [settles({ rule: 'stutter-insensitive', relations: carried, steps: moving })];
 }
 
-/** One obligation for each way to give a fact up and each reading of the relation. */
-function forgetting(
+/** Returns one obligation for each pair of a deletion condition and a read of the relation. */
+function deletionObligations(
   component: Component,
   { relation, clauses }: Question,
   encode: Encode,
 ): Obligation[] | null {
   const keeper = component.clauses.find((clause) => clauses.includes(clause.id));
   if (keeper === undefined) return null;
-  const ways = waysToForget(component, keeper, encode);
+  const alternatives = deletionConditions(component, keeper, encode);
   const own = privateGuards(component, keeper);
   const readers = component.clauses.filter(
     (clause) =>
-      keepingOf(clause)?.relation !== relation &&
+      persistenceOf(clause)?.relation !== relation &&
       !own.has(clause.head.relation) &&
       readsOf(component, clause).some((read) => read.relation === relation),
   );
-  const isOdd = ({ body, head }: Clause): boolean =>
+  const isUnsupported = ({ body, head }: Clause): boolean =>
     body.some((literal) => literal.kind === 'stable' || literal.kind === 'expired') ||
     head.args.some((arg) => arg.kind === 'aggregate' && arg.fallback !== null);
-  if (ways === null || [keeper, ...readers].some(isOdd)) return null;
-  const lasting = driftsOf(component, isDurable(component, relation));
+  if (alternatives === null || [keeper, ...readers].some(isUnsupported)) return null;
+  const inflationary = driftsOf(component, isDurable(component, relation));
   return readers
     .map(encode)
     .flatMap((reader) =>
-      ways.flatMap((gives) =>
+      alternatives.flatMap((deletion) =>
         readingsOf(reader, relation).map((at) =>
-          forgottenIsDead({ rule: 'forgetting', gives, reader, at, lasting }),
+          deletedFactIsDead({ rule: 'forgetting', deletion, reader, at, inflationary }),
         ),
       ),
     );
 }
 
-type Reading = Parameters<typeof forgottenIsDead>[0]['at'];
+type Reading = Parameters<typeof deletedFactIsDead>[0]['at'];
 
 function readingsOf({ body, negated }: smt.Clause, name: string): readonly Reading[] {
   const at = (kind: Reading['kind'], atoms: readonly smt.NegatedAtom[]): readonly Reading[] =>
@@ -144,18 +165,21 @@ function readingsOf({ body, negated }: smt.Clause, name: string): readonly Readi
   return [...at('atom', body), ...at('negated', negated)];
 }
 
-/** What a tick has when the keeping clause lets a fact of its head go: one clause a way. */
-function waysToForget(
+/**
+ * Returns one clause for each way in which the guards of `keeper` can fail and delete a fact.
+ * Returns null if a guard cannot be encoded.
+ */
+function deletionConditions(
   component: Component,
   keeper: Clause,
   encode: Encode,
 ): readonly smt.Clause[] | null {
-  const keeping = keepingOf(keeper);
-  if (keeping?.kind !== 'guarded') return null;
-  const kept = keeper.body.filter((literal) => !keeping.guards.includes(literal));
-  const binds = keeping.guards.filter((literal) => literal.kind === 'bind');
-  const ways: smt.Clause[] = [];
-  for (const guard of keeping.guards) {
+  const persistence = persistenceOf(keeper);
+  if (persistence?.kind !== 'guarded') return null;
+  const kept = keeper.body.filter((literal) => !persistence.guards.includes(literal));
+  const binds = persistence.guards.filter((literal) => literal.kind === 'bind');
+  const alternatives: smt.Clause[] = [];
+  for (const guard of persistence.guards) {
     if (guard.kind === 'bind') continue;
     const holds = failing(guard);
     if (holds === null) return null;
@@ -165,28 +189,36 @@ function waysToForget(
         formula: not(formula),
         text: `not ${text}`,
       }));
-      ways.push({ ...given, conditions });
+      alternatives.push({ ...given, conditions });
       continue;
     }
     const name = guard.kind === 'negated' ? guard.atom.relation : '';
-    const made = derivations(component).get(name) ?? [];
-    const opens =
-      !lastingRelations(component).has(name) &&
-      made.every((clause) => clause.kind === 'now' && !isFolding(clause));
-    const unfolded = opens ? inlined(given, new Set([name]), made.map(encode)) : [given];
+    const definingClauses = derivations(component).get(name) ?? [];
+    const canUnfold =
+      !inflationaryRelations(component).has(name) &&
+      definingClauses.every((clause) => clause.kind === 'now' && !isAggregating(clause));
+    const unfolded = canUnfold
+      ? unfold(given, new Set([name]), definingClauses.map(encode))
+      : [given];
     if (unfolded === null) return null;
-    ways.push(...unfolded);
+    alternatives.push(...unfolded);
   }
-  return ways;
+  return alternatives;
 }
 
-/** What holds when the guard doesn't; of a condition, the condition itself, for the caller to negate. */
+/**
+ * Returns the positive atom of a negated guard. A condition is returned as is, for the caller to
+ * negate. Other guards give null.
+ */
 function failing(guard: Literal): Literal | null {
   if (guard.kind === 'condition') return guard;
   return guard.kind === 'negated' ? { kind: 'atom', atom: guard.atom } : null;
 }
 
-/** Relations that are read by clauses that keep this one, and by nobody else: `forget_r`. */
+/**
+ * Returns the guard relations, such as `forget_r`, that only the persisting clauses of this
+ * relation read.
+ */
 function privateGuards(component: Component, keeper: Clause): ReadonlySet<string> {
   const relation = keeper.head.relation;
   const guards = readsOf(component, keeper).map((read) => read.relation);
@@ -196,7 +228,7 @@ function privateGuards(component: Component, keeper: Clause): ReadonlySet<string
         name !== relation &&
         component.clauses.every(
           (clause) =>
-            keepingOf(clause)?.relation === relation ||
+            persistenceOf(clause)?.relation === relation ||
             readsOf(component, clause).every((read) => read.relation !== name),
         ),
     ),
@@ -204,7 +236,7 @@ function privateGuards(component: Component, keeper: Clause): ReadonlySet<string
 }
 
 function driftsOf(component: Component, durable: boolean): ReadonlyMap<string, readonly Drift[]> {
-  const entries = [...lastingRelations(component)].filter(
+  const entries = [...inflationaryRelations(component)].filter(
     ([name]) => !durable || isDurable(component, name),
   );
   return new Map(entries.map(([name, columns]) => [name, columns.map(driftOf)]));

@@ -1,6 +1,7 @@
 /**
- * What makes a role a state machine (docs/theory.md#batching), as lemmas about its clauses: what is said to hold only in ticks with
- * input is derived by none without it, and what is said to stay as it was does, once the node is settled.
+ * Confirms the existence and no-change analyses with the solver (docs/theory.md#batching). An event
+ * relation must be empty without input, and an unchanged relation must keep its facts once the node
+ * has settled.
  */
 
 import { type Component, componentOfRole, derivations } from '../analysis/component.ts';
@@ -9,16 +10,19 @@ import type { ObligationVerdict } from '../base/search-record.ts';
 import type { Obligation } from '../smt/obligation.ts';
 import type { Solver } from '../smt/solver.ts';
 import { encodeClauses } from './encode/clause.ts';
-import { dependenciesIn, type HowDeclared } from './encode/dependencies.ts';
+import { type DependencyProvenance, dependenciesIn } from './encode/dependencies.ts';
 import { existenceDependency } from './lemmas/existence-dependency.ts';
 import { noChangeDependency } from './lemmas/no-change-dependency.ts';
-import type { Asked } from './questions.ts';
+import type { QuestionContext } from './questions.ts';
 
 const rule = 'state machine';
 
+/**
+ * Returns the obligations for every relation that the analyses report as an event or as unchanged.
+ */
 export function stateMachineLemmas(
   component: Component,
-  declared: HowDeclared,
+  declared: DependencyProvenance,
 ): readonly Obligation[] {
   const dependencies = dependenciesIn(component, declared);
   const encode = (clause: Component['clauses'][number]): ReturnType<typeof encodeClauses> =>
@@ -47,16 +51,16 @@ export function stateMachineLemmas(
 
 export interface StateMachineClaims {
   readonly role: string;
-  /** How many claims about its relations were asked. */
+  /** The number of obligations checked. */
   readonly claims: number;
   readonly verdict: ObligationVerdict;
-  /** Those that aren't proved. */
+  /** The titles of the obligations that were not proved. */
   readonly open: readonly string[];
 }
 
-/** The solver's word on what the analysis says of ticks without input, role by role; roles without claims are left out. */
+/** Checks the state machine lemmas of each role. Roles without any are omitted. */
 export async function confirmStateMachines(
-  { program, declared }: Asked,
+  { program, declared }: QuestionContext,
   solver: Solver,
   signal?: AbortSignal,
 ): Promise<readonly StateMachineClaims[]> {

@@ -1,26 +1,31 @@
 /**
- * The e-graph's language: clause bodies as terms of relational algebra over *names*, clauses, and the
- * constructors of components and their refinements.
+ * The term language of the e-graph: clause bodies as relational algebra over named relations,
+ * clauses, components and plans (ADR 2).
  *
- * Columns are the clause's own variables, so `join` is the natural join and needs no renumbering. Every
- * cycle of a program is cut at a name: `scan` is a leaf that is never united with the body of the
- * relation it reads (docs/adr/0002). Aggregation stands in a clause's head, so bodies are free of it.
+ * Columns are the clause's own variables, so `join` is the natural join and needs no renumbering. A
+ * `scan` is a leaf that is never merged with the definition of the relation that it reads, which
+ * breaks every recursion in the program. Aggregation appears only in heads.
  *
- * Sorts, by operator:
- *   body       unit | scan | join | anti | filter | bind
- *   clause     clause<id, kind, head>(body)
- *   component  component<role, relayed>(clause...)              runs on one node: one clock
- *   plan       alone(component) | partition<policy>(component)  implementations of a component
- *              | <decoupling rule><forwards>(plan stay, plan move)
+ * The operators of each sort are:
  *
- * Refinement constructors are plans, never components, and determine what they implement (docs/theory.md#equations-and-refinements).
+ * ```
+ * body       unit | scan | join | anti | filter | bind
+ * clause     clause<id, kind, head>(body)
+ * component  component<role, relayed>(clause...)      runs on one process, with one clock
+ * plan       alone(component)                         implements a component
+ *            | <partitioning rule><policy>(component)
+ *            | <decoupling rule><forwards>(plan stay, plan move)
+ * ```
+ *
+ * Refinements construct plans, never components, and each plan e-node determines the component that
+ * it implements (docs/theory.md#equations-and-refinements).
  */
 
-import { canonicalJson } from '../base/order.ts';
+import { canonicalJson } from '../base/digest.ts';
 import { type Term, term } from '../egraph/term.ts';
 import type { Atom, Clause, ClauseKind, Head, Literal } from '../ir/clause.ts';
 import { type Expression, variable } from '../ir/expression.ts';
-import type { Keys } from '../ir/key.ts';
+import type { Keys } from '../ir/partition-key.ts';
 import type { Program } from '../ir/program.ts';
 
 export interface ScanPayload {
@@ -29,12 +34,12 @@ export interface ScanPayload {
   /** Variables, wildcards and constants only. */
   readonly args: readonly Expression[];
   readonly delayMs: Expression | null;
-  /** The same facts at all times and on all nodes: members of a role, static tables. */
+  /** Whether the relation is static, like a role's members or a static table. */
   readonly rigid: boolean;
 }
 
 export interface ClausePayload {
-  /** The source clause, or the channel of a forward; the key of its load. */
+  /** The id of the source clause, or the channel name of a forward. Load is measured by this id. */
   readonly id: string;
   readonly kind: ClauseKind;
   readonly head: Head;
@@ -43,23 +48,27 @@ export interface ClausePayload {
 
 export interface ComponentPayload {
   readonly role: string;
-  /** Channels that this component receives through a relay and not from their senders. */
+  /**
+   * Channels that this component receives through a relay instead of directly from their senders.
+   */
   readonly relayed: readonly string[];
-  /** Relations of the role that an invariant speaks of: no equation may do away with them (docs/theory.md#equations-and-refinements). */
+  /** Relations of the role that appear in an invariant. No equation may eliminate them. */
   readonly observed: readonly string[];
 }
 
-/** A channel that a decoupling introduces: facts of `name` go from the staying to the moved part. */
+/** A channel introduced by a decoupling, between the two components of one member. */
 export interface Forward {
   readonly name: string;
   readonly columns: readonly string[];
-  /** The channel whose facts it carries unchanged, when the staying part is a relay for it. */
+  /** The channel whose messages it relays unchanged, or null if it is not a relay. */
   readonly relays: string | null;
-  /** The parameter that says how many processes of a member read it; left out when no clause asks. */
+  /**
+   * The parameter that holds the number of reading processes per member, if any clause needs it.
+   */
   readonly counts?: string;
 }
 
-/** The key of every relation and channel of a partitioned component, by name. */
+/** A partitioning policy: the key of every relation and channel of a component, by name. */
 export type Policy = Keys;
 
 export type Payload =
@@ -76,8 +85,11 @@ export type BodyTerm = Term<Payload>;
 
 export const UNIT: BodyTerm = term<Payload>('unit');
 
-/** The clause as a term. Arguments that are expressions become conditions on a fresh variable. */
-export function clauseTerm(clause: Clause, rigid: ReadonlySet<string>): Term<Payload> {
+/**
+ * Converts a clause to a term. A computed argument becomes a fresh variable with a condition on it.
+ * `staticRelations` comes from `staticNames`.
+ */
+export function clauseTerm(clause: Clause, staticRelations: ReadonlySet<string>): Term<Payload> {
   let body: BodyTerm = UNIT;
   const later: Literal[] = [];
   const fresh = freshNames(clause);
@@ -92,13 +104,13 @@ export function clauseTerm(clause: Clause, rigid: ReadonlySet<string>): Term<Pay
       relation: simple.relation,
       args: simple.args,
       delayMs: literal.kind === 'expired' ? literal.delayMs : null,
-      rigid: rigid.has(simple.relation),
+      rigid: staticRelations.has(simple.relation),
     });
     body = body.op === 'unit' ? scan : term<Payload>('join', [body, scan]);
   }
   const columns = columnsOf(body);
   for (const literal of inDependencyOrder(later, fresh)) {
-    body = applied(asConditionIfBound(literal, columns), body);
+    body = applyLiteral(asConditionIfBound(literal, columns), body);
   }
   const { id, kind, head, written } = clause;
   return term<Payload>('clause', [body], { id, kind, head, written });
@@ -108,20 +120,22 @@ export function scanTerm(payload: ScanPayload): BodyTerm {
   return term<Payload>('scan', [], payload);
 }
 
-/** A scan of all columns of a relation or channel as variables. */
+/** Builds a scan that binds one variable to each column of a relation or channel. */
 export function scanOf(relation: string, variables: readonly string[]): BodyTerm {
   const args = variables.map(variable);
   return scanTerm({ literal: 'atom', relation, args, delayMs: null, rigid: false });
 }
 
-/** Names of the program whose facts are the same at all times and on all nodes. */
-export function rigidNames(program: Program): ReadonlySet<string> {
+/**
+ * Returns the relations that are the same at all times and on all nodes: roles and static tables.
+ */
+export function staticNames(program: Program): ReadonlySet<string> {
   return new Set(
     program.roles.flatMap((role) => [role.name, ...role.statics.map((table) => table.name)]),
   );
 }
 
-/** The variables that a body binds. */
+/** Returns the variables that a body binds. */
 export function columnsOf(body: BodyTerm): ReadonlySet<string> {
   const columns = new Set(body.children.flatMap((child) => [...columnsOf(child)]));
   if (body.op === 'scan') {
@@ -133,7 +147,7 @@ export function columnsOf(body: BodyTerm): ReadonlySet<string> {
   return columns;
 }
 
-/** `slot = s + 1, log(slot)` binds `slot` by the atom: what is left of the bind is a condition. */
+/** In `slot = s + 1, log(slot)` the atom already binds `slot`, so the bind becomes a condition. */
 function asConditionIfBound(literal: Literal, columns: ReadonlySet<string>): Literal {
   if (literal.kind !== 'bind' || !columns.has(literal.variable)) return literal;
   const left = variable(literal.variable);
@@ -143,13 +157,14 @@ function asConditionIfBound(literal: Literal, columns: ReadonlySet<string>): Lit
   };
 }
 
-/** The inverse of `clauseTerm`: literals in an order in which every variable is bound before use. */
+/** Converts a term back to a clause; the inverse of `clauseTerm`. */
 export function termClause(clause: Term<Payload>): Clause {
   const payload = clause.payload as ClausePayload;
   const [body] = clause.children;
   return { ...payload, body: body === undefined ? [] : literalsOf(body) };
 }
 
+/** Flattens a body into literals, ordered so that every variable is bound before it is used. */
 export function literalsOf(body: BodyTerm): readonly Literal[] {
   const inner = body.children.flatMap(literalsOf);
   switch (body.op) {
@@ -176,8 +191,8 @@ export function literalsOf(body: BodyTerm): readonly Literal[] {
   }
 }
 
-/** One operator on top of a body: the term that the literal adds. */
-export function applied(literal: Literal, body: BodyTerm): BodyTerm {
+/** Wraps a body in the operator for a negation, condition or bind. Other literals are ignored. */
+function applyLiteral(literal: Literal, body: BodyTerm): BodyTerm {
   switch (literal.kind) {
     case 'negated':
       return term<Payload>('anti', [body], {
@@ -201,7 +216,7 @@ function isSimple(expression: Expression): boolean {
   );
 }
 
-/** The atom with simple arguments; what an argument computed goes to `later`. */
+/** Replaces computed arguments by fresh variables, and appends their conditions to `later`. */
 function simplified(atom: Atom, fresh: () => string, later: Literal[]): Atom {
   const args = atom.args.map((arg): Expression => {
     if (isSimple(arg)) return arg;
@@ -216,7 +231,7 @@ function simplified(atom: Atom, fresh: () => string, later: Literal[]): Atom {
   return { ...atom, args };
 }
 
-/** Binds first, in source order, then conditions, then negations (whose arguments may use binds). */
+/** Orders binds first, then conditions, then negations, whose arguments may use the binds. */
 function inDependencyOrder(later: readonly Literal[], fresh: () => string): readonly Literal[] {
   const binds = later.filter((literal) => literal.kind === 'bind');
   const conditions = later.filter((literal) => literal.kind === 'condition');

@@ -1,84 +1,98 @@
 /**
- * The program before it is cut. Where both ends of a channel change at once, no component can say what the
- * other one does, so these rewrites are steps of the whole program (docs/adr/0005): each is proved, makes nothing
- * dearer, and leaves less to do, so their order doesn't matter and they end.
+ * Applies the whole-program passes to a fixed point, before the e-graph search.
+ *
+ * A component describes only its own clauses, so a rewrite that changes both ends of a channel
+ * cannot be expressed in the e-graph (ADR 5). Passes are applied greedily instead: each round takes
+ * the first proposal whose conditions hold, and then starts over on the rewritten program.
  */
 
 import { defined } from '../base/assert.ts';
-import type { DeclinedRewrite, ProofRecord } from '../base/search-record.ts';
+import type { ProofRecord, RejectedRewrite } from '../base/search-record.ts';
 import type { Program } from '../ir/program.ts';
 import type { Obligation } from '../smt/obligation.ts';
 import type { Solver } from '../smt/solver.ts';
-import { NO_FACTS, type ProgramFacts } from './program-change.ts';
-import { decide, type RuleVerdicts } from './prove.ts';
-import type { ProgramMatch, ProgramRule } from './rule.ts';
+import { decide, type RuleVerdicts } from './decide.ts';
+import { NO_FACTS, type ProgramFacts } from './program-facts.ts';
+import type { PassMatch, PassRule } from './rule.ts';
 
-/** Bounds on the work of one program; what they leave out is counted. */
+/** Limits on the work per program. Proposals that they exclude are counted in `cutOff`. */
 const limits = {
-  /** Steps; a program with more channels than that is cut with some of them left. */
+  /** The number of steps. */
   steps: 64,
-  /** Clauses of the program, added up over its steps: it is run after each of them. */
+  /**
+   * Program size in clauses times the number of steps. The program is simulated after each step.
+   */
   stepClauses: 16_000,
-  /** Clauses of the program, added up over what is proposed: conditions look at all of it. */
-  lookedAt: 1_000_000,
-  /** Proposals that are put to the solver together; the first that is proved makes the others void. */
-  together: 16,
+  /** Program size in clauses times the number of proposals. Conditions may inspect every clause. */
+  inspectedClauses: 1_000_000,
+  /** Proposals decided in one batch. The first that is proved invalidates the others. */
+  batchSize: 16,
 };
 
-/** A program rule that was applied, with the program after it in `match`. */
-export interface ProgramStep {
-  readonly rule: ProgramRule;
-  readonly match: ProgramMatch;
+/** One application of a pass. The resulting program is `match.after`. */
+export interface PassStep {
+  readonly rule: PassRule;
+  readonly match: PassMatch;
   readonly at: string;
   readonly summary: string;
   readonly proofs: readonly ProofRecord[];
-  /** What the solver has proved for it. */
-  readonly asked: readonly Obligation[];
+  /** The obligations that the solver proved for this step. */
+  readonly obligations: readonly Obligation[];
 }
 
 export interface Normalized {
   readonly program: Program;
-  readonly steps: readonly ProgramStep[];
-  readonly declined: readonly DeclinedRewrite[];
-  /** Of the proposals that a bound left out, those that were at hand. */
+  readonly steps: readonly PassStep[];
+  /** The proposals for the final program that were rejected. */
+  readonly declined: readonly RejectedRewrite[];
+  /** The size of the batch that a limit or an interrupt left undecided; 0 at a fixed point. */
   readonly cutOff: number;
 }
 
 export interface NormalizeOptions {
-  readonly rules: readonly ProgramRule[];
+  readonly rules: readonly PassRule[];
   readonly solver: Solver;
-  readonly aboutRules: RuleVerdicts;
+  readonly ruleVerdicts: RuleVerdicts;
   readonly facts?: ProgramFacts;
   readonly signal?: AbortSignal;
 }
 
+/** Applies passes until none applies, a limit is reached or the signal is aborted. */
 export async function normalize(base: Program, options: NormalizeOptions): Promise<Normalized> {
-  const { solver, aboutRules, signal } = options;
-  const steps: ProgramStep[] = [];
-  const declined = new Map<string, DeclinedRewrite>();
+  const { solver, ruleVerdicts, signal } = options;
+  const steps: PassStep[] = [];
+  const declined = new Map<string, RejectedRewrite>();
   const size = base.roles.reduce((sum, role) => sum + role.clauses.length, 0);
   const stepsMax = Math.min(limits.steps, Math.floor(limits.stepClauses / Math.max(1, size)));
-  let lookedAt = 0;
+  let inspectedClauses = 0;
   for (;;) {
     const program = steps.at(-1)?.match.after ?? base;
-    let taken: ProgramStep | null = null;
-    for (const batch of batched(candidatesIn(program, options), limits.together)) {
+    let taken: PassStep | null = null;
+    for (const batch of batched(candidatesIn(program, options), limits.batchSize)) {
       const isOver = steps.length >= stepsMax || signal?.aborted === true;
-      lookedAt += batch.length * size;
-      if (isOver || lookedAt > limits.lookedAt) {
+      inspectedClauses += batch.length * size;
+      if (isOver || inspectedClauses > limits.inspectedClauses) {
         return { program, steps, declined: [...declined.values()], cutOff: batch.length };
       }
-      const decided = await decide<ProgramMatch, ProgramRule>(batch, solver, {
+      const decided = await decide<PassMatch, PassRule>(batch, solver, {
         signal,
-        aboutRules,
+        ruleVerdicts,
       });
-      // One a round: the others are proposals for the program as it was.
+      // Take one step per round, because the other proposals were made for the old program.
       for (const [index, { rule, match, outcome }] of decided.entries()) {
-        const { at, summary, key } = defined(batch[index], 'decided one by one');
+        const { at, summary, key } = defined(batch[index], 'there is one decision per candidate');
         if (outcome.kind === 'declined') {
           const { condition, reason, verdict, counterexample } = outcome;
           declined.set(key, { rule: rule.name, at, condition, reason, verdict, counterexample });
-        } else taken ??= { rule, match, at, summary, proofs: outcome.proofs, asked: outcome.asked };
+        } else
+          taken ??= {
+            rule,
+            match,
+            at,
+            summary,
+            proofs: outcome.proofs,
+            obligations: outcome.obligations,
+          };
       }
       if (taken !== null) break;
     }
@@ -86,14 +100,17 @@ export async function normalize(base: Program, options: NormalizeOptions): Promi
       return { program, steps, declined: [...declined.values()], cutOff: 0 };
     }
     steps.push(taken);
-    // What a step has changed may be what stood in another one's way.
+    // The step may have removed the reason for an earlier rejection.
     declined.clear();
   }
 }
 
 type Rate = (role: string, clause: string) => number;
 
-/** How often clauses fire once the steps are made: no run of the program as written had those that the steps have made. */
+/**
+ * Extends `rate` to the clauses that the passes added. The original program does not have them, so
+ * they are measured in a run of the rewritten one.
+ */
 export function rateAfter(
   { steps, program }: Normalized,
   { rate, facts = NO_FACTS }: { readonly rate: Rate; readonly facts?: ProgramFacts },
@@ -101,21 +118,20 @@ export function rateAfter(
   const ids = ({ roles }: Program): readonly string[] =>
     roles.flatMap(({ clauses }) => clauses.map(({ id }) => id));
   const written = new Set(ids(steps[0]?.match.before ?? program));
-  const made = new Set(ids(program).filter((id) => !written.has(id)));
-  return (role, id) =>
-    (made.has(id) ? facts.rateInTime(program, role, id) : null) ?? rate(role, id);
+  const added = new Set(ids(program).filter((id) => !written.has(id)));
+  return (role, id) => (added.has(id) ? facts.slowRate(program, role, id) : null) ?? rate(role, id);
 }
 
 interface Candidate {
-  readonly rule: ProgramRule;
-  readonly match: ProgramMatch;
+  readonly rule: PassRule;
+  readonly match: PassMatch;
   readonly at: string;
   readonly summary: string;
-  /** The same for the same request. */
+  /** Identifies the proposal in the list of rejections. */
   readonly key: string;
 }
 
-/** One by one: each holds a program of its own. */
+/** Yields candidates lazily, because each holds a whole program. */
 function* candidatesIn(
   before: Program,
   { rules, facts = NO_FACTS }: NormalizeOptions,
@@ -123,7 +139,7 @@ function* candidatesIn(
   for (const rule of rules) {
     for (const { at, change, after, summary } of rule.choose(before)) {
       const key = JSON.stringify([rule.name, summary]);
-      // Lemmas speak of relations where they stand, and rewrites move these.
+      // Lemmas describe the original relations, which a pass may move or remove.
       const match = { before, after: { ...after, lemmas: [] }, change, facts };
       yield { rule, match, at, summary, key };
     }

@@ -1,6 +1,6 @@
 /**
- * The form in which a class was first written. Reports, programs and later cuts use it, so what a user
- * reads stays as near to the source as the plan allows.
+ * Reads the oldest representative of an e-class. Reports, plans and later cuts use it, so that
+ * their clauses stay as close to the source as possible.
  */
 
 import { defined } from '../base/assert.ts';
@@ -13,7 +13,7 @@ export function oldestNode(egraph: EGraph<Payload>, id: ClassId): NodeId {
   return defined(egraph.nodesOf(id)[0], 'a class has an e-node');
 }
 
-/** Children are older than their parents, so this ends although the e-graph may have cycles. */
+/** Returns the term of oldest e-nodes. Children precede their parents, so cycles cannot occur. */
 export function oldestTerm(egraph: EGraph<Payload>, id: ClassId): Term<Payload> {
   const { op, payload, children } = egraph.node(oldestNode(egraph, id));
   return term(

@@ -1,7 +1,10 @@
 /**
- * What a rule file is written in. Three kinds: an *equation* unites equal terms and may be used in both
- * directions; a *refinement* adds an implementation to the plans of a component and is never united
- * with it (docs/theory.md#equations-and-refinements); a *program rule* rewrites the program before it is cut.
+ * The interface between the rewrite engine and the rules. There are three kinds of rule:
+ *
+ * - An *equation* merges equal terms in the e-graph.
+ * - A *refinement* adds an implementation to the plans of a component. The implementation is never
+ *   merged with the component (docs/theory.md#equations-and-refinements).
+ * - A *pass* rewrites the whole program before the search starts (ADR 5).
  */
 
 import type { ClassId } from '../egraph/ids.ts';
@@ -9,53 +12,53 @@ import type { Rule as EGraphRule } from '../egraph/rule.ts';
 import type { Term } from '../egraph/term.ts';
 import type { Clause } from '../ir/clause.ts';
 import type { Channel, Program, Relation } from '../ir/program.ts';
-import type { Holds, Inquiry } from '../prove/condition-result.ts';
-import type { HowDeclared } from '../prove/encode/dependencies.ts';
+import type { ConditionResult, ProofProcedure } from '../prove/condition-result.ts';
+import type { DependencyProvenance } from '../prove/encode/dependencies.ts';
 import type { Obligation } from '../smt/obligation.ts';
+import type { ComponentView } from './component-view.ts';
 import type { Forward, Payload, Policy } from './language.ts';
-import type { PartView } from './part.ts';
-import type { ProgramChange, ProgramFacts, ProgramProposal } from './program-change.ts';
+import type { ProgramFacts } from './program-facts.ts';
 
-/** A clause of a component on its way into the e-graph: a class that is there, or a new term. */
+/** A clause to be added to the e-graph: either an existing e-class or a new term. */
 export type DraftClause =
   | { readonly kind: 'known'; readonly id: ClassId; readonly clause: Clause }
   | { readonly kind: 'new'; readonly term: Term<Payload>; readonly clause: Clause };
 
-/** Clauses that send or derive less than this per command (`Site.rate`) aren't worth a process. */
+/** The rate, in facts or messages per command, below which a clause is not worth a process. */
 export const RATE_MIN = 0.05;
 
-/** A component to which refinements are applied: its clauses with their classes, and its context. */
+/** A component that refinements are applied to, with the services that the engine offers them. */
 export interface Site {
-  /** The program as it was given. */
+  /** The whole program after the passes, before any cut. */
   readonly base: Program;
-  readonly view: PartView;
+  readonly view: ComponentView;
   readonly clauses: readonly (DraftClause & { readonly kind: 'known' })[];
-  /** Messages or facts per command of a clause, on the busiest member; 0 when it wasn't seen. */
+  /** Messages or facts per command for a clause on the busiest member; 0 if it never fired. */
   readonly rate: (clauseId: string) => number;
-  /** Where a clause's body can be cut, read from the e-graph (`tail.ts`). */
+  /** The places where the clause's body can be cut, according to the e-graph (`tail.ts`). */
   readonly tails: (clause: DraftClause & { readonly kind: 'known' }) => readonly Tail[];
-  /** A name for a forward that carries these columns of this body; the same for the same request. */
+  /** Returns a forward for the requested bindings. Equal requests get the same forward. */
   readonly forwardOf: (request: ForwardRequest) => Forward;
-  /** A relation that keeps the facts of a forward. */
+  /** Returns the name of a relation in which the moved component can persist a forward's facts. */
   readonly keptOf: (forward: Forward) => string;
-  /** Relations, channels and clauses that a cut needs besides forwards; the same for the same key. */
+  /** Registers the other relations, channels and clauses that a cut needs. Memoized by `key`. */
   readonly construct: <T extends Construction>(key: string, make: (fresh: Fresh) => T) => T;
   readonly draft: (clause: Clause) => DraftClause;
-  /** Says that a named bound left candidates out. */
+  /** Records in the search report that the named limit excluded some candidates. */
   readonly cutOff: (bound: string) => void;
 }
 
-/** A name like the hint that nothing else has. */
+/** Returns an unused name that resembles the hint. */
 export type Fresh = (hint: string) => string;
 
-/** What a cut introduces. */
+/** The declarations and clauses that a cut adds to the program. */
 export interface Construction {
   readonly relations: readonly Relation[];
   readonly channels: readonly Channel[];
-  /** Names for the number of processes that read a forward (`Forward.counts`). */
+  /** Parameters for the number of processes that read a forward (`Forward.counts`). */
   readonly parameters?: readonly string[];
-  /** New clauses of both parts: how often they fire is counted in a run of the whole. */
-  readonly observed: readonly Clause[];
+  /** New clauses of both components, whose rates are measured in a run of the uncut program. */
+  readonly measured: readonly Clause[];
 }
 
 export interface ForwardRequest {
@@ -63,15 +66,15 @@ export interface ForwardRequest {
   readonly body: Term<Payload>;
   readonly columns: readonly string[];
   readonly relays: string | null;
-  /** What to call it; a number is added when the name is taken. */
+  /** The preferred name. A number is appended if it is taken. */
   readonly hint: string;
-  /** The role whose member sends to itself. */
+  /** The role being cut. The forward connects two processes of one of its members. */
   readonly role: string;
 }
 
 /**
- * A cut through a clause: `below` stays, `rest` moves. `rest` is the clause with `below` replaced by
- * a scan of the forward with the given columns.
+ * A cut through a clause. `below` stays, and `rest` moves. `rest` is the clause with `below`
+ * replaced by a scan of a forward that has the given columns.
  */
 export interface Tail {
   readonly below: Term<Payload>;
@@ -81,134 +84,186 @@ export interface Tail {
   readonly moved: readonly string[];
 }
 
-/** What a refinement proposes for a site. */
+/** A candidate rewrite of a site: a cut into two components, or a partitioning. */
 export type Proposal =
   | {
       readonly kind: 'decouple';
       readonly stay: readonly DraftClause[];
       readonly move: readonly DraftClause[];
-      /** Channels that the moved part gets through the staying part, which relays them. */
+      /** Channels that the staying component relays to the moved one. */
       readonly relayed: readonly string[];
       readonly forwards: readonly Forward[];
-      /** The keys by which the moved part may be on several processes; without them another rule has to find some. */
-      readonly spread?: Policy;
+      /**
+       * A partitioning policy for the moved component. Without one, other rules may find a policy.
+       */
+      readonly partitioning?: Policy;
       readonly summary: string;
     }
   | { readonly kind: 'partition'; readonly policy: Policy; readonly summary: string };
 
+/** A proposal together with the context that side conditions inspect. */
 export interface Match {
-  /** The program as it was given, whatever the site has been cut from. */
+  /** The whole program after the passes, even if the site results from earlier cuts. */
   readonly base: Program;
-  /** How the dependencies that it declares are known. */
-  readonly declared: HowDeclared;
-  readonly site: PartView;
+  /** Whether each declared functional dependency is proved, assumed or only monitored. */
+  readonly declared: DependencyProvenance;
+  readonly site: ComponentView;
   readonly proposal: Proposal;
-  /** Views of the two parts; for a partition both are the site. */
-  readonly stay: PartView;
-  readonly move: PartView;
+  /** The staying and the moved component. For a partitioning, both are the site. */
+  readonly stay: ComponentView;
+  readonly move: ComponentView;
 }
 
-/** A side condition: one value that decides, is proved and explains itself, so a guard can't be left out. */
+/**
+ * A side condition of a refinement. The same function decides the condition and supplies its proof
+ * or the reason for rejection, so a plan's proof lists exactly what was checked.
+ */
 export interface Condition {
   readonly name: string;
-  readonly holds: (match: Match) => Holds;
+  readonly holds: (match: Match) => ConditionResult;
 }
 
+/** A small program that shows a rule at work on one role. */
 export interface Example {
-  /** A program in our language. */
+  /** Source text in the .ir language. */
   readonly program: string;
   readonly role: string;
 }
 
+/** The examples of a rule. The tests and the `prove` command run them. */
 export interface Examples {
-  /** The rule applies to the role. */
+  /** Programs in which the rule applies to the role. */
   readonly fires: readonly Example[];
-  /** The rule proposes something for the role, and this condition stops it. */
-  readonly declines: readonly (Example & { readonly condition: string })[];
+  /** Programs in which the rule matches the role but the named condition rejects the match. */
+  readonly rejects: readonly (Example & { readonly condition: string })[];
 }
 
+/** A rule that decouples or partitions a component. */
 export interface RefinementRule {
   readonly kind: 'refinement';
   readonly name: string;
-  /** Numbers in rules/citations.md. */
+  /** Entries of rules/citations.md. */
   readonly cites: readonly number[];
-  /** The theorem that carries the side conditions to histories; argued, and covered by the judge. */
+  /**
+   * Why the side conditions imply that the plan refines the component. It is proved on paper and
+   * tested by the refinement checker.
+   */
   readonly theorem: string;
-  /** Pure, bounded, ordered: where the rule might apply. */
+  /** Proposes candidates. It must be pure and yield finitely many, in a deterministic order. */
   readonly choose: (site: Site) => Iterable<Proposal>;
   readonly where: readonly Condition[];
   /**
-   * The theorem within a bound, for a symbolic component: asked once a search, and a rule whose bounded
-   * obligations aren't proved isn't used. Their conditions are conditions of the rule.
+   * Bounded versions of the theorem, for a symbolic component. They are checked once per search,
+   * and the rule is used only if all are proved. Their `conditions` name entries of `where`.
    */
   readonly bounded: () => readonly Obligation[];
   readonly examples: Examples;
 }
 
+/** A set of e-graph rewrites that hold whatever facts the relations contain. */
 export interface EquationRule {
   readonly kind: 'equation';
   readonly name: string;
   readonly cites: readonly number[];
-  /** The law, as text for people. */
+  /** The algebraic law, in prose. */
   readonly law: string;
   readonly rewrites: readonly EGraphRule<Payload>[];
-  /** Conditions of equations are about shape: `condition` says which one in words. */
+  /**
+   * Equations have no named conditions, so each `condition` describes the required shape in words.
+   */
   readonly examples: Examples;
 }
 
-/** A change of a whole program: of a channel with all that send and read it, or of clauses of one role. */
-export interface ProgramMatch {
+/** A candidate rewrite of the whole program. */
+export interface PassProposal<Change> {
+  /** The role whose clauses change. For a change to a channel, this is the sending role. */
+  readonly at: string;
+  /** What changed, in the form that the pass's own conditions need. The engine never reads it. */
+  readonly change: Change;
+  readonly after: Program;
+  readonly summary: string;
+}
+
+/** A pass proposal together with the context that side conditions inspect. */
+export interface PassMatch<Change = unknown> {
   readonly before: Program;
   readonly after: Program;
-  readonly change: ProgramChange;
+  readonly change: Change;
   readonly facts: ProgramFacts;
 }
 
-export interface ProgramCondition {
+/**
+ * A side condition of a pass. `Change` names only the fields that the condition reads, so passes
+ * with different change types can share it.
+ */
+export interface PassCondition<Change> {
   readonly name: string;
-  readonly holds: (match: ProgramMatch) => Holds | Inquiry;
+  readonly holds: (match: PassMatch<Change>) => ConditionResult | ProofProcedure;
 }
 
-/** Rewrites the program before it is cut, where both ends of a channel change at once (docs/adr/0005). */
-export interface ProgramRule {
-  readonly kind: 'program';
+/**
+ * A whole-program pass, as its author defines it. A pass can change both ends of a channel at once
+ * (ADR 5). `Change` is the pass's own description of one rewrite.
+ */
+export interface PassDefinition<Change> {
   readonly name: string;
   readonly cites: readonly number[];
   /**
-   * `always`: it makes no plan dearer, whatever comes after it. `if-cheaper`: it may stand in the way of a cut, so the
-   * program is searched without it as well. `on-request`, only by who asks for it: a condition of it is seen in runs
-   * and not proved, its plans have more runs than can be searched, or the cost model can't tell what it is worth.
+   * When the pass is used:
+   *
+   * - `always`: it never makes the best plan more expensive.
+   * - `if-cheaper`: it may prevent a cut, so the program is also searched without it.
+   * - `on-request`: only when named explicitly. One of its conditions is only tested by simulation,
+   *   its plans have too many states to model-check, or the cost model cannot predict its benefit.
    */
   readonly taken: 'always' | 'if-cheaper' | 'on-request';
   readonly theorem: string;
-  /** Pure, bounded, ordered; what a program that has been rewritten proposes must come to an end. */
-  readonly choose: (program: Program) => Iterable<ProgramProposal>;
-  readonly where: readonly ProgramCondition[];
+  /**
+   * Proposes candidates. It must be pure and yield finitely many, in a deterministic order.
+   * Applying the pass repeatedly must reach a program for which it proposes nothing.
+   */
+  readonly choose: (program: Program) => Iterable<PassProposal<Change>>;
+  readonly where: readonly PassCondition<Change>[];
   readonly bounded: () => readonly Obligation[];
   readonly examples: Examples;
 }
 
-/** What refinements and program rules have in common: conditions that are decided or asked, and a theorem. */
-export interface ProvenRule<M> {
+/**
+ * A pass with its change type erased, as the engine holds it. `holds` is declared as a method
+ * because TypeScript compares method parameters bivariantly. The erasure is safe as long as a
+ * pass's conditions receive only changes from the same pass's `choose`.
+ */
+export interface PassRule extends Omit<PassDefinition<unknown>, 'where'> {
+  readonly kind: 'program';
+  readonly where: readonly {
+    readonly name: string;
+    holds(match: PassMatch): ConditionResult | ProofProcedure;
+  }[];
+}
+
+/** The fields that refinements and passes share: side conditions on a match `M`, and a theorem. */
+export interface ConditionalRule<M> {
   readonly name: string;
   readonly theorem: string;
   readonly where: readonly {
     readonly name: string;
-    readonly holds: (match: M) => Holds | Inquiry;
+    readonly holds: (match: M) => ConditionResult | ProofProcedure;
   }[];
   readonly bounded: () => readonly Obligation[];
 }
 
-const made = new WeakMap<object, readonly Obligation[]>();
+const boundedCache = new WeakMap<object, readonly Obligation[]>();
 
-/** The bounded obligations of a rule, made once: they are large. */
-export function boundedOf(rule: Pick<ProvenRule<never>, 'bounded'>): readonly Obligation[] {
-  const known = made.get(rule) ?? rule.bounded();
-  made.set(rule, known);
+/** Returns the bounded obligations of a rule. They are large, so they are built only once. */
+export function boundedObligationsOf(
+  rule: Pick<ConditionalRule<never>, 'bounded'>,
+): readonly Obligation[] {
+  const known = boundedCache.get(rule) ?? rule.bounded();
+  boundedCache.set(rule, known);
   return known;
 }
 
-export type Rule = RefinementRule | EquationRule | ProgramRule;
+export type Rule = RefinementRule | EquationRule | PassRule;
 
 export function refinement(rule: Omit<RefinementRule, 'kind'>): RefinementRule {
   return { kind: 'refinement', ...rule };
@@ -218,6 +273,7 @@ export function equation(rule: Omit<EquationRule, 'kind'>): EquationRule {
   return { kind: 'equation', ...rule };
 }
 
-export function programRule(rule: Omit<ProgramRule, 'kind'>): ProgramRule {
+/** Defines a pass, checking that its conditions accept the changes that it proposes. */
+export function passRule<Change>(rule: PassDefinition<Change>): PassRule {
   return { kind: 'program', ...rule };
 }

@@ -1,45 +1,62 @@
 /**
- * Saturation of the search space. Equations run in the e-graph until nothing is left to find; between
- * their rounds every new component is offered to the refinements, what their conditions leave open is
- * asked of the solver in one batch, and proved matches become plans of their component.
+ * Equality saturation (Tate et al., POPL 2009), extended with refinements.
+ *
+ * Each iteration runs the equations to a fixed point and then offers every new component to the
+ * refinement rules. The side conditions of their proposals are decided in one batch, and each
+ * proved match adds a plan to its component.
  */
 
 import { defined } from '../base/assert.ts';
+import { canonicalJson } from '../base/digest.ts';
 import type {
-  DeclinedRewrite,
   ProofRecord,
+  RejectedRewrite,
   SearchReport,
   StopReason,
 } from '../base/search-record.ts';
-import { nextTurn } from '../base/turns.ts';
+import { yieldToEventLoop } from '../base/time-slice.ts';
 import type { ClassId, NodeId } from '../egraph/ids.ts';
 import { Saturation } from '../egraph/saturate.ts';
 import type { Program } from '../ir/program.ts';
-import { type Established, establishDependencies, howDeclared } from '../prove/dependencies.ts';
+import {
+  type CheckedDependency,
+  checkDeclaredDependencies,
+  provenanceOf,
+} from '../prove/declared-dependencies.ts';
 import type { Solver } from '../smt/solver.ts';
-import { columnsFact } from './facts.ts';
+import { boundVariablesIn } from './bound-variables.ts';
+import { type ComponentView, type RoleComponent, viewComponent } from './component-view.ts';
+import { type Candidate, type Decided, decide, type Outcome, type RuleVerdicts } from './decide.ts';
 import type { Policy } from './language.ts';
-import { matchKey, matchOf } from './match.ts';
 import { type Normalized, normalize, rateAfter } from './normalize.ts';
-import type { ProgramFacts } from './program-change.ts';
-import { type Candidate, type Decided, decide, type RuleVerdicts, spreadAlready } from './prove.ts';
-import type { EquationRule, Match, RefinementRule, Rule, Site, Tail } from './rule.ts';
-import { Space } from './space.ts';
+import type { ProgramFacts } from './program-facts.ts';
+import type {
+  DraftClause,
+  EquationRule,
+  Match,
+  Proposal,
+  RefinementRule,
+  Rule,
+  Site,
+  Tail,
+} from './rule.ts';
+import { SearchSpace } from './space.ts';
 import { functionalTails } from './tail.ts';
 
+/** Limits on the search. They count work and not time, so results are reproducible. */
 export interface SearchLimits {
   readonly iterationsMax: number;
   readonly nodesMax: number;
   readonly matchesMax: number;
   /** Components that are offered to the refinements. */
   readonly componentsMax: number;
-  /** Proposals of one rule for one component. */
+  /** Proposals per rule and component. */
   readonly proposalsMax: number;
-  /** Clauses of components, added up over all proposals. */
+  /** Clauses of the component, summed over all proposals. */
   readonly workMax: number;
-  /** Clauses of a component that is offered to the refinements. */
+  /** Clauses in one component. Larger components are not offered to the refinements. */
   readonly clausesMax: number;
-  /** Clauses of the whole program, added up over all proposals: conditions may look at every role. */
+  /** Clauses of the whole program, summed over all proposals. Conditions may inspect every role. */
   readonly programWorkMax: number;
 }
 
@@ -58,9 +75,9 @@ export interface SaturateOptions {
   readonly rules: readonly Rule[];
   readonly solver: Solver;
   readonly limits: SearchLimits;
-  /** Messages or facts per command, by role and clause: orders the proposals when there are too many. */
+  /** Messages or facts per command, by role and clause. Rules use it to rank their proposals. */
   readonly rate: (role: string, clauseId: string) => number;
-  /** What program rules ask of a run; nothing is known when it is left out. */
+  /** Measurements for the passes. The default is `NO_FACTS`. */
   readonly facts?: ProgramFacts;
   readonly signal?: AbortSignal;
   readonly onProgress?: (progress: Progress) => void;
@@ -74,33 +91,39 @@ export interface Progress {
   readonly obligations: number;
 }
 
-/** A refinement that became a plan node. */
+/** A proved refinement that became a plan e-node. */
 export interface Application {
   readonly rule: RefinementRule;
   readonly match: Match;
   readonly proofs: readonly ProofRecord[];
-  /** Others of the same match: a cut, and that one half of it is spread. */
-  readonly beside: readonly NodeId[];
+  /** Other e-nodes of the same match. A cut that also partitions its moved component has two. */
+  readonly siblings: readonly NodeId[];
 }
 
+/** The result of the search, ready for extraction. */
 export interface Saturated {
-  readonly space: Space;
-  /** The program of the space: that which was given, after the program rules. */
+  readonly space: SearchSpace;
+  /** The result of the passes. Its program is the base of `space`. */
   readonly normalized: Normalized;
-  /** How each dependency that this program declares is known; conditions use them all. */
-  readonly dependencies: readonly Established[];
-  /** The plans of each role that has clauses. */
+  /** The proof status of each functional dependency that the program declares. */
+  readonly dependencies: readonly CheckedDependency[];
+  /** The e-class of plans for each role that has clauses. */
   readonly roots: ReadonlyMap<string, ClassId>;
   readonly applications: ReadonlyMap<NodeId, Application>;
-  readonly declined: readonly DeclinedRewrite[];
+  readonly declined: readonly RejectedRewrite[];
   readonly report: Omit<SearchReport, 'optimal' | 'elapsedMs'>;
 }
 
+/**
+ * Runs the passes, tries to prove the declared dependencies, and saturates the e-graph. After a
+ * limit or an interrupt, the result holds the plans proved so far and `report.stop` gives the
+ * reason.
+ */
 export async function saturate(program: Program, options: SaturateOptions): Promise<Saturated> {
   const { solver, facts, signal } = options;
   const rules = options.rules.filter((rule) => rule.kind === 'program');
-  const aboutRules: RuleVerdicts = new Map();
-  const given = { rules, solver, aboutRules };
+  const ruleVerdicts: RuleVerdicts = new Map();
+  const given = { rules, solver, ruleVerdicts };
   const normalized = await normalize(program, {
     ...given,
     ...(facts === undefined ? {} : { facts }),
@@ -108,9 +131,9 @@ export async function saturate(program: Program, options: SaturateOptions): Prom
   });
   const refines = options.rules.some((rule) => rule.kind === 'refinement');
   const dependencies = refines
-    ? await establishDependencies(normalized.program, solver, signal)
+    ? await checkDeclaredDependencies(normalized.program, solver, signal)
     : [];
-  const search = new Search({ normalized, dependencies }, options, aboutRules);
+  const search = new Search({ normalized, dependencies }, options, ruleVerdicts);
   return search.run();
 }
 
@@ -118,19 +141,19 @@ type Start = Pick<Saturated, 'normalized' | 'dependencies'>;
 
 class Search {
   readonly #start: Start;
-  readonly #space: Space;
+  readonly #space: SearchSpace;
   readonly #options: SaturateOptions;
   readonly #equations: readonly EquationRule[];
   readonly #refinements: readonly RefinementRule[];
   readonly #applications = new Map<NodeId, Application>();
-  readonly #declined = new Map<string, DeclinedRewrite>();
+  readonly #declined = new Map<string, RejectedRewrite>();
   readonly #expanded = new Set<NodeId>();
-  readonly #asked = new Set<string>();
-  readonly #aboutRules: RuleVerdicts;
+  readonly #seenMatches = new Set<string>();
+  readonly #ruleVerdicts: RuleVerdicts;
   readonly #applied = new Map<string, number>();
   readonly #cutOff = new Map<string, number>();
-  readonly #sites = new Map<Match['site']['part'], ClassId>();
-  /** By clause; the e-graph stays as it is while matches are proposed, and components have most clauses in common. */
+  readonly #sites = new Map<Match['site']['component'], ClassId>();
+  /** Tails by clause, cached for one iteration. Components share most of their clauses. */
   readonly #tails = new Map<ClassId, readonly Tail[]>();
   readonly #programSize: number;
   readonly #rate: SaturateOptions['rate'];
@@ -138,11 +161,11 @@ class Search {
   #work = 0;
   #programWork = 0;
 
-  constructor(start: Start, options: SaturateOptions, aboutRules: RuleVerdicts) {
+  constructor(start: Start, options: SaturateOptions, ruleVerdicts: RuleVerdicts) {
     const { normalized, dependencies } = start;
     this.#start = start;
-    this.#space = new Space(normalized.program, howDeclared(dependencies));
-    this.#aboutRules = aboutRules;
+    this.#space = new SearchSpace(normalized.program, provenanceOf(dependencies));
+    this.#ruleVerdicts = ruleVerdicts;
     this.#programSize = normalized.program.roles.flatMap((role) => role.clauses).length;
     this.#rate = rateAfter(normalized, options);
     for (const { rule } of normalized.steps) this.#count(rule.name, 1);
@@ -150,7 +173,7 @@ class Search {
     this.#options = options;
     this.#equations = options.rules.filter((rule) => rule.kind === 'equation');
     this.#refinements = options.rules.filter((rule) => rule.kind === 'refinement');
-    columnsFact(this.#space.egraph);
+    boundVariablesIn(this.#space.egraph);
   }
 
   async run(): Promise<Saturated> {
@@ -178,27 +201,27 @@ class Search {
   async #loop(): Promise<StopReason> {
     const { limits, signal } = this.#options;
     for (;;) {
-      if (this.#isOver()) return 'interrupted';
+      if (this.#isAborted()) return 'interrupted';
       if (this.#iterations >= limits.iterationsMax) return 'iterations';
-      // A program that fills the e-graph by itself is placed as it is.
+      // A program that exceeds the limit by itself is left uncut.
       if (this.#space.egraph.nodeCount > limits.nodesMax) return 'nodes';
       const stop = await this.#equate();
       if (stop !== 'saturated') return stop;
       this.#iterations += 1;
       const decided = await decide(this.#propose(), this.#options.solver, {
         signal,
-        aboutRules: this.#aboutRules,
+        ruleVerdicts: this.#ruleVerdicts,
       });
-      if (decided.length === 0 && !this.#isOver()) {
+      if (decided.length === 0 && !this.#isAborted()) {
         return this.#cutOff.size === 0 ? 'saturated' : 'matches';
       }
-      for (const each of decided) this.#take(each);
+      for (const each of decided) this.#record(each);
       this.#space.egraph.rebuild();
       this.#reportProgress(decided.length);
     }
   }
 
-  /** Runs the equations to their end; each iteration counts towards the limits. */
+  /** Runs the equations until they saturate or reach a limit. */
   async #equate(): Promise<StopReason> {
     const { limits, signal } = this.#options;
     const saturation = new Saturation(
@@ -212,10 +235,10 @@ class Search {
       },
     );
     for (;;) {
-      await nextTurn();
+      await yieldToEventLoop();
       const stop = saturation.step();
       const last = saturation.iterations.at(-1);
-      for (const [rule, count] of last?.applied ?? []) this.#count(familyOf(rule), count);
+      for (const [rule, count] of last?.applied ?? []) this.#count(ruleNameOf(rule), count);
       if (stop !== undefined) return stop.kind;
     }
   }
@@ -225,19 +248,19 @@ class Search {
     for (const node of this.#space.egraph.nodesWith('component')) {
       if (this.#expanded.has(node)) continue;
       if (this.#expanded.size >= this.#options.limits.componentsMax) {
-        this.#cut('components');
+        this.#countCutOff('components');
         continue;
       }
-      if (this.#isOver()) break;
+      if (this.#isAborted()) break;
       this.#expanded.add(node);
       if (this.#space.egraph.childrenOf(node).length > this.#options.limits.clausesMax) {
-        this.#cut('parts of too many clauses');
+        this.#countCutOff('parts of too many clauses');
         continue;
       }
       const site = this.#siteOf(node);
       for (const rule of this.#refinements) {
-        await nextTurn();
-        if (!this.#isOver()) yield* this.#proposalsOf(rule, site, node);
+        await yieldToEventLoop();
+        if (!this.#isAborted()) yield* this.#proposalsOf(rule, site, node);
       }
     }
   }
@@ -250,22 +273,22 @@ class Search {
     const found: Candidate<RefinementRule, Match>[] = [];
     for (const proposal of rule.choose(site)) {
       if (found.length >= this.#options.limits.proposalsMax) {
-        this.#cut(`proposals of ${rule.name}`);
+        this.#countCutOff(`proposals of ${rule.name}`);
         break;
       }
       const { workMax, programWorkMax } = this.#options.limits;
       if (this.#work >= workMax || this.#programWork >= programWorkMax) {
-        this.#cut('clauses looked at');
+        this.#countCutOff('clauses looked at');
         break;
       }
       this.#work += site.clauses.length;
       this.#programWork += this.#programSize;
       const key = matchKey(rule.name, component, proposal);
-      if (this.#asked.has(key)) continue;
-      this.#asked.add(key);
+      if (this.#seenMatches.has(key)) continue;
+      this.#seenMatches.add(key);
       const candidate = { rule, match: matchOf(this.#space, site.view, proposal) };
       if (site.view.role.parts === null || proposal.kind === 'partition') found.push(candidate);
-      else this.#take({ ...candidate, outcome: spreadAlready(site.view.role.name) });
+      else this.#record({ ...candidate, outcome: alreadyPartitioned(site.view.role.name) });
     }
     return found;
   }
@@ -273,7 +296,7 @@ class Search {
   #siteOf(node: NodeId): Site {
     const space = this.#space;
     const view = space.viewOf(node);
-    this.#sites.set(view.part, node);
+    this.#sites.set(view.component, node);
     const clauses = space.egraph
       .childrenOf(node)
       .map((id) => ({ kind: 'known', id, clause: space.clauseOf(id) }) as const);
@@ -282,13 +305,13 @@ class Search {
       base: space.base,
       view,
       clauses,
-      rate: (id) => this.#rate(view.part.role, id),
+      rate: (id) => this.#rate(view.component.role, id),
       tails: (clause) => this.#tailsOf(clause.id),
       forwardOf: (request) => space.forwardOf(request, sent),
       keptOf: (forward) => space.keptOf(forward),
-      construct: (key, make) => space.construct(view.part.role, key, make),
+      construct: (key, make) => space.construct(view.component.role, key, make),
       draft: (clause) => space.draft(clause),
-      cutOff: (bound) => this.#cut(bound),
+      cutOff: (bound) => this.#countCutOff(bound),
     };
   }
 
@@ -298,9 +321,9 @@ class Search {
     return tails;
   }
 
-  #take({ rule, match, outcome }: Decided<RefinementRule, Match>): void {
+  #record({ rule, match, outcome }: Decided<RefinementRule, Match>): void {
     if (outcome.kind === 'declined') {
-      const at = match.site.part.role;
+      const at = match.site.component.role;
       const { condition, reason, verdict, counterexample } = outcome;
       const key = JSON.stringify([rule.name, at, condition, reason]);
       if (this.#declined.has(key)) return;
@@ -308,38 +331,38 @@ class Search {
       return;
     }
     const plan = this.#space.planOf(this.#componentOf(match));
-    const { node, spread } = this.#addPlan(rule, match);
+    const { node, partitioned } = this.#addPlan(rule, match);
     if (this.#space.egraph.same(node, plan)) return;
-    // Two specifications must never share an implementation (docs/theory.md#equations-and-refinements): the e-node is new, or
-    // it stands for this component already.
+    // Two components must never share a plan e-node, because congruence would merge their plans
+    // (docs/theory.md#equations-and-refinements).
     if (this.#applications.has(node)) {
-      this.#cut('implementations of two specifications');
+      this.#countCutOff('implementations of two specifications');
       return;
     }
     this.#space.egraph.union(plan, node, rule.name);
     const { proofs } = outcome;
-    const beside = spread === null ? [] : [spread];
-    this.#applications.set(node, { rule, match, proofs, beside });
-    for (const each of beside) {
-      this.#applications.set(each, { rule, match, proofs, beside: [node] });
+    const siblings = partitioned === null ? [] : [partitioned];
+    this.#applications.set(node, { rule, match, proofs, siblings });
+    for (const each of siblings) {
+      this.#applications.set(each, { rule, match, proofs, siblings: [node] });
     }
     this.#count(rule.name, 1);
   }
 
   #componentOf({ site }: Match): ClassId {
-    return defined(this.#sites.get(site.part), 'matches are made of sites of this search');
+    return defined(this.#sites.get(site.component), 'every match belongs to a site of this search');
   }
 
-  #addPlan(rule: RefinementRule, match: Match): { node: NodeId; spread: NodeId | null } {
+  #addPlan(rule: RefinementRule, match: Match): { node: NodeId; partitioned: NodeId | null } {
     const { site, proposal } = match;
     const space = this.#space;
     if (proposal.kind === 'partition') {
       const component = this.#componentOf(match);
       const { policy } = proposal;
       const node = space.egraph.add(rule.name, [component], { rule: rule.name, policy });
-      return { node, spread: null };
+      return { node, partitioned: null };
     }
-    const { role, relayed, observed } = site.part;
+    const { role, relayed, observed } = site.component;
     const stay = space.addComponent(
       { role, relayed, observed },
       proposal.stay.map((each) => space.addDraft(each)),
@@ -349,22 +372,26 @@ class Search {
       proposal.move.map((each) => space.addDraft(each)),
     );
     const plan = space.planOf(move);
-    const spread = this.#spreadOf(rule, move, proposal.spread);
-    if (spread !== null) space.egraph.union(plan, spread, rule.name);
+    const partitioned = this.#addPartitioning(rule, move, proposal.partitioning);
+    if (partitioned !== null) space.egraph.union(plan, partitioned, rule.name);
     const node = space.egraph.add(rule.name, [space.planOf(stay), plan], {
       rule: rule.name,
       forwards: proposal.forwards,
     });
-    return { node, spread };
+    return { node, partitioned };
   }
 
-  /** What was cut so that it can be on several processes. */
-  #spreadOf(rule: RefinementRule, component: ClassId, policy: Policy | undefined): NodeId | null {
+  /** Adds the partitioning that a cut proposes for its moved component, if there is one. */
+  #addPartitioning(
+    rule: RefinementRule,
+    component: ClassId,
+    policy: Policy | undefined,
+  ): NodeId | null {
     if (policy === undefined) return null;
     return this.#space.egraph.add(rule.name, [component], { rule: rule.name, policy });
   }
 
-  #isOver(): boolean {
+  #isAborted(): boolean {
     return this.#options.signal?.aborted === true;
   }
 
@@ -372,7 +399,7 @@ class Search {
     this.#applied.set(rule, (this.#applied.get(rule) ?? 0) + times);
   }
 
-  #cut(bound: string): void {
+  #countCutOff(bound: string): void {
     this.#cutOff.set(bound, (this.#cutOff.get(bound) ?? 0) + 1);
   }
 
@@ -388,7 +415,65 @@ class Search {
   }
 }
 
-/** `normalize/join-rigid-last/filter` is counted as `normalize/join-rigid-last`. */
-function familyOf(rewrite: string): string {
+/** Maps a rewrite such as `normalize/join-rigid-last/filter` to the name of its rule. */
+function ruleNameOf(rewrite: string): string {
   return rewrite.split('/').slice(0, 2).join('/');
+}
+
+/** Builds the views of the staying and the moved component for a proposal. */
+function matchOf(space: SearchSpace, site: ComponentView, proposal: Proposal): Match {
+  const { base, declared } = space;
+  if (proposal.kind === 'partition') {
+    return { base, declared, site, proposal, stay: site, move: site };
+  }
+  const view = (clauses: readonly DraftClause[], relayed: readonly string[]): ComponentView => {
+    const draft: RoleComponent = {
+      role: site.component.role,
+      observed: site.component.observed,
+      relayed,
+      clauses: clauses.map((each) => each.clause),
+    };
+    return viewComponent(space.base, space.introduced, draft);
+  };
+  const { relayed } = site.component;
+  return {
+    base,
+    declared,
+    site,
+    proposal,
+    stay: view(proposal.stay, relayed),
+    move: view(proposal.move, [...relayed, ...proposal.relayed]),
+  };
+}
+
+/**
+ * Identifies a match within one search, by the e-classes of old clauses and the text of new ones.
+ */
+function matchKey(rule: string, site: ClassId, proposal: Proposal): string {
+  if (proposal.kind === 'partition') return canonicalJson([rule, site, proposal.policy]);
+  const keys = (clauses: readonly DraftClause[]): readonly unknown[] =>
+    clauses.map((each) => (each.kind === 'known' ? each.id : each.clause));
+  return canonicalJson([
+    rule,
+    site,
+    keys(proposal.stay),
+    keys(proposal.move),
+    proposal.relayed,
+    ...(proposal.partitioning === undefined ? [] : [proposal.partitioning]),
+  ]);
+}
+
+/**
+ * Rejects a cut of a partitioned role. The moved component would be one process, and would combine
+ * facts that the partitions keep separate.
+ */
+function alreadyPartitioned(role: string): Outcome {
+  const reason = `\`${role}\` is already partitioned`;
+  return {
+    kind: 'declined',
+    condition: 'one-process',
+    reason,
+    verdict: 'not-applicable',
+    counterexample: [],
+  };
 }

@@ -1,6 +1,6 @@
 /**
- * The search space: one e-graph that holds the clauses of all roles, their components and the plans of
- * each component, and the names that rewrites introduced. `saturate.ts` fills it, extraction reads it.
+ * The search space: one e-graph with the clauses, components and plans of all roles, and the
+ * declarations that rewrites introduced. `saturate.ts` fills it and extraction reads it.
  */
 
 import { defined, invariant } from '../base/assert.ts';
@@ -14,7 +14,8 @@ import { ME, variable } from '../ir/expression.ts';
 import type { Channel, Program, Relation } from '../ir/program.ts';
 import { roleNamed } from '../ir/schema.ts';
 import { variableTypes } from '../ir/typing.ts';
-import { asDeclared, type HowDeclared } from '../prove/encode/dependencies.ts';
+import { asDeclared, type DependencyProvenance } from '../prove/encode/dependencies.ts';
+import { type ComponentView, type Introduced, viewComponent } from './component-view.ts';
 import {
   type ComponentPayload,
   clauseTerm,
@@ -23,25 +24,26 @@ import {
   type Payload,
   type Policy,
   payloadKey,
-  rigidNames,
+  staticNames,
   termClause,
 } from './language.ts';
 import { oldestNode, oldestTerm } from './oldest.ts';
-import { type Introduced, type PartView, viewPart } from './part.ts';
 import type { Construction, DraftClause, ForwardRequest, Fresh } from './rule.ts';
 
-/** A forward with the body it carries, so that its load can be measured in the base program. */
+/** A forward and the clause that sends it, so that its load can be measured in the base program. */
 export interface ForwardInfo {
   readonly forward: Forward;
   readonly role: string;
   readonly clause: Clause;
 }
 
-/** Clauses that a cut adds to a role, so that their load can be measured in the base program. */
+/**
+ * The clauses that a cut adds to a role, so that their load can be measured in the base program.
+ */
 export interface ConstructionInfo {
   readonly role: string;
   readonly clauses: readonly Clause[];
-  /** Its relations and channels. */
+  /** The relations and channels that the cut introduces. */
   readonly names: readonly string[];
 }
 
@@ -64,10 +66,10 @@ export type PlanNode =
       readonly move: ClassId;
     };
 
-export class Space {
+export class SearchSpace {
   readonly base: Program;
-  /** How the dependencies that the program declares are known. */
-  readonly declared: HowDeclared;
+  /** Whether each declared functional dependency is proved, assumed or only monitored. */
+  readonly declared: DependencyProvenance;
   readonly egraph: EGraph<Payload> = new EGraph<Payload>({ payloadKey });
   readonly #channels = new Map<string, Channel>();
   readonly #relations = new Map<string, Relation>();
@@ -75,15 +77,15 @@ export class Space {
   readonly #forwards = new Map<string, ForwardInfo>();
   readonly #constructions = new Map<string, Construction>();
   readonly #built: ConstructionInfo[] = [];
-  /** One object a clause, so that what is known of it can be remembered by it. */
+  /** One object per clause, so that analyses can be memoized by identity. */
   readonly #clauses = new Map<NodeId, Clause>();
   readonly #taken: Set<string>;
-  readonly #rigid: ReadonlySet<string>;
+  readonly #staticNames: ReadonlySet<string>;
 
-  constructor(base: Program, declared: HowDeclared = asDeclared) {
+  constructor(base: Program, declared: DependencyProvenance = asDeclared) {
     this.base = base;
     this.declared = declared;
-    this.#rigid = rigidNames(base);
+    this.#staticNames = staticNames(base);
     this.#taken = new Set([
       ...base.parameters.map((parameter) => parameter.name),
       ...base.channels.map((channel) => channel.name),
@@ -109,11 +111,11 @@ export class Space {
     return [...this.#forwards.values()];
   }
 
-  /** The plans of a role as written: its clauses on one node. */
+  /** Adds a role's clauses as one component, and returns the e-class of its plans. */
   addRole(role: string): ClassId {
     const owner = defined(roleNamed(this.base, role), 'roles are taken from the program');
     const clauses = owner.clauses.map((clause) =>
-      this.egraph.addTerm(clauseTerm(clause, this.#rigid)),
+      this.egraph.addTerm(clauseTerm(clause, this.#staticNames)),
     );
     const observed = observedRelations(
       this.base,
@@ -122,7 +124,7 @@ export class Space {
     return this.planOf(this.addComponent({ role, relayed: [], observed }, clauses));
   }
 
-  /** A component is a set of clauses: their classes in order of age. */
+  /** Adds a component. Its clauses are a set, so they are deduplicated and sorted by age. */
   addComponent(payload: ComponentPayload, clauses: readonly ClassId[]): ClassId {
     const classes = sorted(
       new Set(clauses.map((id) => this.egraph.find(id))),
@@ -131,7 +133,7 @@ export class Space {
     return this.egraph.add('component', classes, payload);
   }
 
-  /** The plans of a component; `alone` is the first of them. */
+  /** Returns the e-class of a component's plans, which always contains `alone(component)`. */
   planOf(component: ClassId): ClassId {
     return this.egraph.find(this.egraph.add('alone', [component]));
   }
@@ -144,7 +146,7 @@ export class Space {
     return this.egraph.nodesOf(plan).map((node) => this.#planNode(node));
   }
 
-  /** The component e-nodes of a component class: equal ways to write it. */
+  /** Returns the e-nodes of a component's e-class, which are equivalent ways to write it. */
   componentsOf(
     component: ClassId,
   ): readonly { payload: ComponentPayload; clauses: readonly ClassId[] }[] {
@@ -155,7 +157,7 @@ export class Space {
     });
   }
 
-  /** The clause of a class as it was first written: its oldest e-node, and so down to the leaves. */
+  /** Returns the oldest form of a clause's e-class, which is closest to the source. */
   clauseOf(id: ClassId): Clause {
     const oldest = this.oldest(id);
     const known = this.#clauses.get(oldest);
@@ -173,18 +175,19 @@ export class Space {
     return oldestNode(this.egraph, id);
   }
 
-  viewOf(component: ClassId): PartView {
+  viewOf(component: ClassId): ComponentView {
     const [first] = this.componentsOf(component);
     const { payload, clauses } = defined(first, 'a class has an e-node');
-    return viewPart(this.base, this.introduced, {
+    return viewComponent(this.base, this.introduced, {
       ...payload,
       clauses: clauses.map((clause) => this.clauseOf(clause)),
     });
   }
 
   /**
-   * The forward that carries these bindings; asked twice, it is the same channel. But a channel has one
-   * reader: a part that has a forward of the name already, for an earlier cut, sends the bindings twice.
+   * Returns the forward for the requested bindings. Equal requests get the same channel, unless its
+   * name is in `taken`. A channel has only one reader, so a component that already sends these
+   * bindings for an earlier cut needs a second channel.
    */
   forwardOf(request: ForwardRequest, taken: ReadonlySet<string> = new Set()): Forward {
     for (let copy = 0; ; copy += 1) {
@@ -223,29 +226,31 @@ export class Space {
     return this.#built;
   }
 
-  /** What a cut needs besides forwards, under names of its own; asked twice, it is the same. */
+  /** Builds and registers the declarations of a cut under fresh names. Memoized by role and key. */
   construct<T extends Construction>(role: string, key: string, make: (fresh: Fresh) => T): T {
     const id = JSON.stringify([role, key]);
-    // One key is asked for by one rule, with one kind of construction.
+    // The cast is safe because each key belongs to one rule, with one type of construction.
     const known = this.#constructions.get(id) as T | undefined;
     if (known !== undefined) return known;
-    const made = make((hint) => this.#freshName(hint));
-    this.#constructions.set(id, made);
-    for (const channel of made.channels) this.#channels.set(channel.name, channel);
-    for (const relation of made.relations) this.#relations.set(relation.name, relation);
-    this.#parameters.push(...(made.parameters ?? []));
-    const names = [...made.relations, ...made.channels].map(({ name }) => name);
-    this.#built.push({ role, clauses: made.observed, names });
-    return made;
+    const construction = make((hint) => this.#freshName(hint));
+    this.#constructions.set(id, construction);
+    for (const channel of construction.channels) this.#channels.set(channel.name, channel);
+    for (const relation of construction.relations) this.#relations.set(relation.name, relation);
+    this.#parameters.push(...(construction.parameters ?? []));
+    const names = [...construction.relations, ...construction.channels].map(({ name }) => name);
+    this.#built.push({ role, clauses: construction.measured, names });
+    return construction;
   }
 
-  /** A clause on its way into the e-graph. */
+  /** Converts a new clause to a term, without adding it to the e-graph. */
   draft(clause: Clause): DraftClause {
-    const term = clauseTerm(clause, this.#rigid);
+    const term = clauseTerm(clause, this.#staticNames);
     return { kind: 'new', term, clause: termClause(term) };
   }
 
-  /** A relation of the moved part that keeps every fact of the forward. */
+  /**
+   * Declares a relation with the columns of a forward, for persisting its facts. Returns its name.
+   */
   keptOf(forward: Forward): string {
     const name = `${forward.name}Kept`;
     const channel = defined(this.#channels.get(forward.name), 'forwards are made by forwardOf');

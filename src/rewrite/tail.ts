@@ -1,17 +1,12 @@
 /**
- * Functional tails: where a clause's body can be cut so that what lies above the cut is computed from
- * one forwarded fact and rigid data alone. They are read from the e-graph, so every equation that
- * moves a join with rigid data, a condition or a bind outwards opens cuts that the text doesn't show.
+ * Finds functional tails: cuts through a clause's body such that everything above the cut depends
+ * only on one forwarded fact and static data. Tails are read from the e-graph, so equations that
+ * move a static join, a condition or a bind outwards expose cuts that the source text does not
+ * have.
  */
 
-import {
-  by,
-  canonicalJson,
-  compareNumbers,
-  compareStrings,
-  inOrder,
-  sorted,
-} from '../base/order.ts';
+import { canonicalJson } from '../base/digest.ts';
+import { by, compareNumbers, compareStrings, inOrder, sorted } from '../base/order.ts';
 import type { ClassId } from '../egraph/ids.ts';
 import { type Term, term } from '../egraph/term.ts';
 import { type Expression, variablesOf } from '../ir/expression.ts';
@@ -25,17 +20,20 @@ import {
   UNIT,
 } from './language.ts';
 import type { Tail } from './rule.ts';
-import type { Space } from './space.ts';
+import type { SearchSpace } from './space.ts';
 
-/** Cuts of one clause that are considered; the rest is counted as cut off. */
-export const TAILS_MAX = 6;
+/** The maximum number of cuts considered per clause. */
+const TAILS_MAX = 6;
 
 type Operator =
   | { readonly kind: 'join'; readonly scan: Term<Payload> }
   | { readonly kind: 'filter' | 'bind'; readonly payload: Payload };
 
-/** The cuts of a clause class, those that move most first. */
-export function functionalTails(space: Space, clause: ClassId): readonly Tail[] {
+/**
+ * Returns the tails of a sending clause, best first: fewest moved conditions, then most moved
+ * operators, then fewest forwarded columns. A clause that aggregates has none.
+ */
+export function functionalTails(space: SearchSpace, clause: ClassId): readonly Tail[] {
   const root = space.egraph.node(space.oldest(clause));
   const payload = root.payload as ClausePayload;
   const body = root.children[0];
@@ -48,7 +46,7 @@ export function functionalTails(space: Space, clause: ClassId): readonly Tail[] 
     if (seen.has(key) || seen.size > 64) return;
     seen.add(key);
     const tail = makeTail(payload, space.termOf(id), above);
-    if (tail !== null && !rigidOnly(tail.below) && movesWork(space, tail.below, above)) {
+    if (tail !== null && !readsOnlyStatic(tail.below) && movesWork(space, tail.below, above)) {
       tails.set(canonicalJson([tail.columns, tail.below, tail.moved]), tail);
     }
     for (const node of space.egraph.nodesOf(id)) {
@@ -57,7 +55,7 @@ export function functionalTails(space: Space, clause: ClassId): readonly Tail[] 
       if (first === undefined || own === undefined) {
         if (op !== 'join' || first === undefined || second === undefined) continue;
         const scan = space.termOf(second);
-        if (isRigid(scan)) visit(first, [...above, { kind: 'join', scan }]);
+        if (isStaticScan(scan)) visit(first, [...above, { kind: 'join', scan }]);
         continue;
       }
       if (op === 'filter' || op === 'bind') visit(first, [...above, { kind: op, payload: own }]);
@@ -67,7 +65,7 @@ export function functionalTails(space: Space, clause: ClassId): readonly Tail[] 
   return sorted(
     tails.values(),
     inOrder(
-      // Facts that a condition removes needn't be sent: conditions stay below the cut.
+      // A condition that stays below the cut reduces the number of forwarded facts.
       by((tail: Tail) => tail.moved.filter((each) => each === 'filter').length),
       (a, b) => compareNumbers(b.moved.length, a.moved.length),
       by((tail: Tail) => tail.columns.length),
@@ -77,11 +75,11 @@ export function functionalTails(space: Space, clause: ClassId): readonly Tail[] 
 }
 
 /**
- * A cut pays when what moves multiplies messages or computes: a join with several rigid facts, or a
- * call. A forward of a forward, or of as many messages as before, would add a hop for nothing; such
- * cuts are legal and never part of a cheapest plan, so they aren't proposed.
+ * A cut pays only if the moved operators multiply messages (a join with several static facts) or
+ * call a function. Other cuts, and forwards of forwards, are legal but only add a hop, so they are
+ * not proposed.
  */
-function movesWork(space: Space, below: Term<Payload>, above: readonly Operator[]): boolean {
+function movesWork(space: SearchSpace, below: Term<Payload>, above: readonly Operator[]): boolean {
   if (below.op === 'scan') {
     const { relation } = below.payload as ScanPayload;
     if (space.introduced.channels.has(relation)) return false;
@@ -94,13 +92,13 @@ function movesWork(space: Space, below: Term<Payload>, above: readonly Operator[
   });
 }
 
-function isRigid(body: Term<Payload>): boolean {
+function isStaticScan(body: Term<Payload>): boolean {
   return body.op === 'scan' && (body.payload as ScanPayload).rigid;
 }
 
-function rigidOnly(body: Term<Payload>): boolean {
-  if (body.op === 'scan') return isRigid(body);
-  return body.children.every(rigidOnly);
+function readsOnlyStatic(body: Term<Payload>): boolean {
+  if (body.op === 'scan') return isStaticScan(body);
+  return body.children.every(readsOnlyStatic);
 }
 
 function makeTail(

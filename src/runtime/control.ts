@@ -1,67 +1,80 @@
-/** What the supervisor and a node's process tell each other. */
+/** The control messages that the supervisor and a node process exchange over IPC. */
 import type { Program } from '../ir/program.ts';
+import type { Address } from '../wire/stream.ts';
 import type { RuntimeLimits } from './limits.ts';
 import type { Durability } from './log/durable-log.ts';
-import type { FatalKind } from './node.ts';
-import type { NodeStatus } from './node-status.ts';
-import type { Batching } from './outlets.ts';
-import type { Address } from './stream.ts';
+import type { Batching } from './node/dispatcher.ts';
+import type { FatalKind } from './node/node.ts';
+import type { NodeStatus } from './status.ts';
 
+/** The first message to a process: which node to run, and with which settings. */
 export interface StartNode {
   readonly kind: 'start';
   readonly program: Program;
-  /** Module with the functions that the program declares without a body. */
+  /**
+   * Path of the module that implements the program's external functions, or null if there is none.
+   */
   readonly functionsFile: string | null;
-  /** Hash of the plan. */
+  /** The plan hash. */
   readonly plan: string;
   readonly clients: number;
-  /** Position of the node in the topology. */
+  /** Index of the node in the topology. */
   readonly index: number;
   readonly incarnation: number;
+  /** Serial number of the process; see `NodeSender.life`. */
   readonly life: number;
   readonly batching: Batching;
   readonly durability: Durability;
   readonly limits: RuntimeLimits;
   readonly seed: number;
-  /** Port 0: any that is free. */
+  /** The address to listen on. Port 0 selects any free port. */
   readonly address: Address;
   readonly dataFolder: string;
-  /** Something is on disk there from before. */
-  readonly kept: boolean;
+  /**
+   * True if an earlier process of this node wrote to disk, so that an empty folder means data loss.
+   */
+  readonly expectsData: boolean;
+  /** Interval between status reports. */
   readonly statusMs: number;
-  /** See `pace.ts`; null: as fast as it goes. */
+  /** Virtual time per message (see `pace.ts`), or null to run at full speed. */
   readonly paceUs: number | null;
 }
 
 export type ToNode =
   | StartNode
   | { readonly kind: 'peers'; readonly addresses: readonly (Address | null)[] }
-  /** Everybody who should be there is. */
+  /** Starts evaluation, normally once all peers are connected. */
   | { readonly kind: 'go' }
-  /** Wants a status now. */
+  /** Requests a status report now. */
   | { readonly kind: 'report' }
   | { readonly kind: 'pace'; readonly paceUs: number | null; readonly timerScale: number }
   | { readonly kind: 'stop' };
 
-/** Why a process gave up. Only `overload` and `bug` are worth another try. */
+/**
+ * The reason why a process stopped itself. After `program`, `disk` or `log` it is not restarted.
+ */
 export type FailureKind =
   | FatalKind
-  /** What is on disk can't be read. */
+  /** Recovery from disk failed. */
   | 'log'
   | 'port'
   | 'bug';
 
 export type FromNode =
   | { readonly kind: 'listening'; readonly address: Address; readonly cut: string | null }
-  /** Every link to another node is open. */
+  /** All links to other nodes are open. */
   | { readonly kind: 'connected' }
   | { readonly kind: 'status'; readonly status: ProcessStatus }
   | { readonly kind: 'failed'; readonly why: FailureKind; readonly message: string };
 
+/**
+ * The status of a node, with the resource usage of its process. The field names appear in
+ * `run --json`.
+ */
 export interface ProcessStatus extends NodeStatus {
-  /** User and system time of the process, in microseconds. */
+  /** User plus system CPU time of the process, in microseconds. */
   readonly cpuUs: number;
   readonly residentBytes: number;
-  /** When this was read: milliseconds of a clock that all processes of the machine share. */
+  /** Time of the reading, in milliseconds on a clock that all processes of the machine share. */
   readonly atMs: number;
 }

@@ -1,45 +1,57 @@
-/** Every bound of the runtime in one place. Hitting one is counted and said, never silent. */
+/** The resource limits of a node. Those that clients share are in `wire/limits.ts`. */
 import { defaultExecLimits, type ExecLimits } from '../exec/node-code.ts';
+import { defaultWireLimits, type WireLimits } from '../wire/limits.ts';
 
-export interface RuntimeLimits {
-  /** A frame with its tag; longer ones end the connection. */
-  readonly frameBytesMax: number;
-  /** The same before a peer has said who it is. */
+export interface RuntimeLimits extends WireLimits {
+  /** Maximum size of a frame before the handshake is complete. */
   readonly handshakeBytesMax: number;
-  /** How long a connection may take to say who it is. */
+  /** Time allowed for the handshake. */
   readonly handshakeMs: number;
-  /** How long a frame may take from its first byte to its last, and a peer that is behind to read anything at all. */
+  /**
+   * Time allowed from the first byte of a frame to its last, and for a backlogged peer to read
+   * anything.
+   */
   readonly frameMs: number;
+  /** Maximum number of inbound connections. */
   readonly connectionsMax: number;
-  /** Messages that one tick takes. */
+  /** Maximum number of inputs in one batch. */
   readonly batchMax: number;
-  /** From this many inputs and ticks on that wait for a tick or for the disk, clients aren't read; from four times as many on, nobody is. */
+  /**
+   * High-water mark for queued inputs plus ticks that wait for the disk. Above it the node stops
+   * reading from clients; above four times as much, from all peers.
+   */
   readonly inboxHigh: number;
-  /** From this many bytes on that wait for one peer, clients aren't read. */
+  /** Backlog for one peer above which the node stops reading from clients. */
   readonly queueHighBytes: number;
-  /** From this many on, messages of lossy channels to that peer are dropped, and it is cut off once it has read nothing for `frameMs`. */
+  /**
+   * Backlog for one peer above which lossy messages are dropped. The peer is disconnected if it
+   * then reads nothing for `frameMs`.
+   */
   readonly queueLossyBytes: number;
-  /** From this many on the process gives up: messages of reliable channels are never dropped. */
+  /**
+   * Backlog for one peer above which the process exits, because reliable messages are never
+   * dropped.
+   */
   readonly queueMaxBytes: number;
-  /** A client connection with this many bytes unread is closed. */
-  readonly clientQueueBytes: number;
-  /** The same for bytes that wait for the disk. */
+  /** High-water mark for bytes that wait for the disk, with the same effect as `inboxHigh`. */
   readonly logHighBytes: number;
-  /** The log is replaced by a snapshot when it is longer than this and than twice the last snapshot. */
+  /**
+   * The log is replaced by a snapshot once it exceeds both this size and twice the last snapshot.
+   */
   readonly logBytesMax: number;
-  /** An acknowledgement goes out after so many messages, or at the next beat. */
+  /**
+   * An acknowledgement is sent after this many reliable messages, or at the next housekeeping
+   * round.
+   */
   readonly ackEvery: number;
-  /** Housekeeping: acknowledgements, time-outs. */
-  readonly beatMs: number;
-  /** First and longest pause before a link is dialled again. */
-  readonly redialMs: number;
-  readonly redialMaxMs: number;
-  /** A stopping process waits so long for what is on its way, at most. */
+  /** Interval between housekeeping rounds, which send acknowledgements and check timeouts. */
+  readonly housekeepingMs: number;
+  /** Maximum time that a stopping process waits for its pending work. */
   readonly drainMs: number;
 }
 
 export const defaultRuntimeLimits: RuntimeLimits = {
-  frameBytesMax: 4 << 20,
+  ...defaultWireLimits,
   handshakeBytesMax: 4096,
   handshakeMs: 5_000,
   frameMs: 10_000,
@@ -49,20 +61,18 @@ export const defaultRuntimeLimits: RuntimeLimits = {
   queueHighBytes: 1 << 20,
   queueLossyBytes: 8 << 20,
   queueMaxBytes: 128 << 20,
-  clientQueueBytes: 8 << 20,
   logHighBytes: 16 << 20,
   logBytesMax: 64 << 20,
   ackEvery: 512,
-  beatMs: 50,
-  redialMs: 20,
-  redialMaxMs: 1_000,
+  housekeepingMs: 50,
   drainMs: 2_000,
 };
 
 /**
- * Bounds of the evaluator in a process that runs in earnest. Settling takes as long as what waited: a replica that executes
- * a slot a tick has thousands to go when a message that was missing comes, and that is no endless loop. Nor is a recursion over
- * all that a relation may hold, as that of a new leader over the logs that it was sent.
+ * The evaluator limits of a real process, which are higher than the simulator's. Settling takes
+ * time proportional to the backlog: a replica that executes one slot per tick needs thousands of
+ * ticks when a missing message arrives. A recursion may also cover a whole relation, as when a new
+ * leader scans the logs that it received.
  */
 export const processExecLimits: ExecLimits = {
   ...defaultExecLimits,

@@ -1,11 +1,13 @@
-/** Folders and those that they lie in. */
+/** Recursive folder creation. */
 
 import { existsSync, mkdirSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 
 /**
- * Makes a folder and what is missing above it; throws what the system says. Step by step, since `mkdirSync` with
- * `recursive` never comes back where a parent exists and nothing can be made in it (`/proc`).
+ * Creates a folder and its missing ancestors. Throws the system error on failure.
+ *
+ * `mkdirSync` with `recursive` is avoided because it hangs if an ancestor exists but allows no new
+ * entries, as in `/proc`.
  */
 export function makeFolder(folder: string): void {
   const missing: string[] = [];
@@ -14,12 +16,12 @@ export function makeFolder(folder: string): void {
     missing.push(path);
     path = dirname(path);
   }
-  // Says that it is a file, where a folder was asked for.
+  // The path is a file, so let `mkdirSync` throw EEXIST.
   if (missing.length === 0 && !statSync(path).isDirectory()) mkdirSync(path);
   for (const each of missing.reverse()) makeOne(each);
 }
 
-/** Another process may have been faster. */
+/** Tolerates another process creating the folder first. */
 function makeOne(folder: string): void {
   try {
     mkdirSync(folder);

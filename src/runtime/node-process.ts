@@ -1,141 +1,156 @@
-/** The process of one node: started by the supervisor, told by it who the others are, gone when it is gone. */
+/**
+ * The entry point of a node process. It connects a `Node` to real sockets, the disk and the clock,
+ * follows the supervisor's control messages, and exits when the supervisor does.
+ */
 import { fileURLToPath } from 'node:url';
 import { setFlagsFromString } from 'node:v8';
 import { defined } from '../base/assert.ts';
 import { Prng } from '../base/prng.ts';
 import { compileRole, defaultCompileOptions } from '../exec/compile.ts';
 import type { NodeCode } from '../exec/node-code.ts';
+import { type Topology, type TopologyNode, topologyOf } from '../exec/topology.ts';
 import type { Program } from '../ir/program.ts';
 import { factCodec } from '../wire/fact-codec.ts';
+import { printAddress } from '../wire/stream.ts';
 import type { FailureKind, FromNode, StartNode, ToNode } from './control.ts';
-import { functionsOf } from './functions-file.ts';
+import { importFunctions } from './functions-file.ts';
 import { processExecLimits } from './limits.ts';
 import { folderDisk } from './log/disk.ts';
 import { DurableLog, type OpenLog } from './log/durable-log.ts';
-import type { MakeReactive } from './machine.ts';
-import { Node } from './node.ts';
-import { dialAddress, listenAt, systemClock } from './sockets.ts';
-import { printAddress } from './stream.ts';
-import { type NodePlace, type Topology, topologyOf } from './topology.ts';
+import type { EvaluatorFactory } from './node/evaluator.ts';
+import { Node } from './node/node.ts';
+import { dialAddress, listenAt, systemClock } from './transport/sockets.ts';
 
-/** Lines of this node's own log in one second; hostile peers could fill the disk with more. */
+/** Rate limit of the diagnostic log, so that hostile peers cannot fill the disk. */
 const linesPerSecond = 20;
 
-/** This module, and the word that tells it that it is the process and not just imported by who starts it. */
+/** The path of this module. */
 export const NODE_ENTRY: string = fileURLToPath(import.meta.url);
-export const NODE_ROLE = '--compart-node';
+/** The argument that makes this module run as a node. Without it, an import has no side effects. */
+export const NODE_FLAG = '--compart-node';
 
-/** Runs this in place of the compiled code: called by another entry, before the process is told to start. */
-export function runInstead(make: MakeReactive): void {
-  makeReactive = make;
+/**
+ * Replaces the compiled code. Another entry module must call this before the `start` message
+ * arrives.
+ */
+export function overrideEvaluator(make: EvaluatorFactory): void {
+  makeEvaluator = make;
 }
 
-let makeReactive: MakeReactive | undefined;
+let makeEvaluator: EvaluatorFactory | undefined;
 let node: Node | null = null;
-let isGoing = false;
-let secondBegan = 0;
-let linesSaid = 0;
+let hasStarted = false;
+let windowStart = 0;
+let linesInWindow = 0;
 
-function say(text: string): void {
+function logLine(text: string): void {
   const now = performance.now();
-  if (now - secondBegan > 1000) {
-    secondBegan = now;
-    linesSaid = 0;
+  if (now - windowStart > 1000) {
+    windowStart = now;
+    linesInWindow = 0;
   }
-  linesSaid += 1;
-  if (linesSaid > linesPerSecond) return;
+  linesInWindow += 1;
+  if (linesInWindow > linesPerSecond) return;
   process.stderr.write(`${(now / 1000).toFixed(3).padStart(9)} s  ${text}\n`);
 }
 
-function tell(message: FromNode): void {
+function sendToSupervisor(message: FromNode): void {
   if (process.connected) process.send?.(message);
 }
 
-/** The last thing that this process says. */
+/** Reports a failure to the supervisor and exits. */
 function fail(why: FailureKind, message: string): void {
-  say(`stops: ${message}`);
-  const leave = (): never => process.exit(1);
-  if (!process.connected || process.send === undefined) leave();
-  process.send?.({ kind: 'failed', why, message } satisfies FromNode, leave);
+  logLine(`stopping: ${message}`);
+  const exit = (): never => process.exit(1);
+  if (!process.connected || process.send === undefined) exit();
+  process.send?.({ kind: 'failed', why, message } satisfies FromNode, exit);
 }
 
-async function start(order: StartNode): Promise<void> {
-  const { program } = order;
-  const functions = await functionsOf(order.functionsFile);
-  const topology = topologyOf(program, { clients: order.clients, functions });
-  const place = defined(topology.nodes[order.index], 'a node of the plan');
-  const role = program.roles.find(({ name }) => name === place.role);
-  const code = compileRole(program, defined(role, 'a role of the plan'), {
+async function start(config: StartNode): Promise<void> {
+  const { program } = config;
+  const functions = await importFunctions(config.functionsFile);
+  const topology = topologyOf(program, { clients: config.clients, functions });
+  const identity = defined(topology.nodes[config.index], 'the plan has this node');
+  const role = program.roles.find(({ name }) => name === identity.role);
+  const code = compileRole(program, defined(role, 'the plan has the role of this node'), {
     ...defaultCompileOptions,
     limits: processExecLimits,
     functions,
     members: topology.members,
   });
-  const opened = openLog(order, topology, place, code);
+  const opened = openLog(config, topology, identity, code);
   if (typeof opened === 'string') {
     fail('log', opened);
     return;
   }
-  const made = new Node({
-    ...order,
+  const created = new Node({
+    ...config,
     topology,
-    place,
+    identity,
     code,
-    makeReactive,
+    makeEvaluator,
     log: opened,
     clock: systemClock,
     dial: dialAddress,
-    prng: Prng.fromSeed(order.seed),
+    prng: Prng.fromSeed(config.seed),
     defer: setImmediate,
     onFatal: fail,
-    onConnected: () => tell({ kind: 'connected' }),
-    say,
+    onConnected: () => sendToSupervisor({ kind: 'connected' }),
+    logLine,
   });
-  const listener = await listenAt(order.address, (stream) => made.accept(stream));
+  const listener = await listenAt(config.address, (stream) => created.accept(stream));
   if (listener.kind === 'err') {
-    fail('port', `${printAddress(order.address)}: ${listener.error}`);
+    fail('port', `${printAddress(config.address)}: ${listener.error}`);
     return;
   }
-  node = made;
+  node = created;
   const { address } = listener.value;
-  say(`${place.name}, incarnation ${order.incarnation}, at ${printAddress(address)}`);
-  if (opened?.cut !== undefined && opened.cut !== null) say(`cut off: ${opened.cut}`);
-  tell({ kind: 'listening', address, cut: opened?.cut ?? null });
-  if (made.isConnected) tell({ kind: 'connected' });
-  setInterval(report, order.statusMs).unref();
+  logLine(`${identity.name}, incarnation ${config.incarnation}, at ${printAddress(address)}`);
+  if (opened?.truncated !== undefined && opened.truncated !== null)
+    logLine(`discarded a torn write: ${opened.truncated}`);
+  sendToSupervisor({ kind: 'listening', address, cut: opened?.truncated ?? null });
+  if (created.isConnected) sendToSupervisor({ kind: 'connected' });
+  setInterval(report, config.statusMs).unref();
 }
 
-/** Null when the role keeps nothing on disk; a sentence when what is there can't be used. */
+/**
+ * Opens the log. Returns null if the role has no durable relation, and an error message if recovery
+ * fails.
+ */
 function openLog(
-  order: StartNode,
+  config: StartNode,
   topology: Topology,
-  place: NodePlace,
+  identity: TopologyNode,
   code: NodeCode,
 ): OpenLog | null | string {
   if (code.durable.length === 0) return null;
-  const { program, limits } = order;
+  const { program, limits } = config;
   const scope = { program, members: topology.members };
   const codecs = code.durable.map(({ slot }) => factCodec(columnsOf(program, code, slot), scope));
   try {
     const opened = DurableLog.open({
-      disk: folderDisk(order.dataFolder),
-      owner: { plan: order.plan, node: place.name },
+      disk: folderDisk(config.dataFolder),
+      owner: { plan: config.plan, node: identity.name },
       codecs,
-      durability: order.durability,
+      durability: config.durability,
       bytesMax: limits.logBytesMax,
     });
     if (opened.kind === 'err') return opened.error;
-    if (order.kept && opened.value.image === null) return lostDisk(order.dataFolder);
+    if (config.expectsData && opened.value.image === null)
+      return lostDiskMessage(config.dataFolder);
     return opened.value;
   } catch (thrown) {
     const reason = thrown instanceof Error ? thrown.message : String(thrown);
-    return `${order.dataFolder} can't be used: ${reason}`;
+    return `cannot use ${config.dataFolder}: ${reason}`;
   }
 }
 
-/** A member that forgot what it promised is no member: an acceptor could vote for two values in one slot. */
-function lostDisk(folder: string): string {
-  return `${folder} is empty, and what this process kept there is lost; restore it from a copy, or begin in another folder`;
+/**
+ * A member that lost its durable state must not rejoin: an acceptor could vote for two values in
+ * one slot.
+ */
+function lostDiskMessage(folder: string): string {
+  return `${folder} is empty, so the durable state of this process is lost; restore it from a copy, or start in another folder`;
 }
 
 function columnsOf(
@@ -154,7 +169,7 @@ function report(): void {
   const residentBytes = process.memoryUsage.rss();
   const atMs = performance.timeOrigin + performance.now();
   const cpuUs = user + system;
-  tell({ kind: 'status', status: { ...node.status(), cpuUs, residentBytes, atMs } });
+  sendToSupervisor({ kind: 'status', status: { ...node.status(), cpuUs, residentBytes, atMs } });
 }
 
 function stop(): void {
@@ -162,12 +177,12 @@ function stop(): void {
   report();
   node.stop(() => {
     report();
-    // Answers that left last are still in the sockets' hands.
+    // Give the sockets time to send the last replies.
     setTimeout(() => process.exit(0), 20);
   });
 }
 
-function take(message: ToNode): void {
+function handleControlMessage(message: ToNode): void {
   switch (message.kind) {
     case 'start':
       void start(message);
@@ -176,8 +191,8 @@ function take(message: ToNode): void {
       node?.setPeers(message.addresses);
       break;
     case 'go':
-      if (!isGoing) node?.start();
-      isGoing = true;
+      if (!hasStarted) node?.start();
+      hasStarted = true;
       break;
     case 'report':
       report();
@@ -191,16 +206,17 @@ function take(message: ToNode): void {
   }
 }
 
-if (process.argv[2] === NODE_ROLE && process.send !== undefined) {
-  // Left alone, the engine lets garbage gather for a few hundred thousand commands, and resident memory grows with it.
+if (process.argv[2] === NODE_FLAG && process.send !== undefined) {
+  // By default V8 lets garbage accumulate for several hundred thousand commands, which inflates
+  // resident memory.
   setFlagsFromString('--heap-growing-percent=20');
-  process.on('message', take);
+  process.on('message', handleControlMessage);
   process.on('disconnect', () => process.exit(0));
   process.on('SIGTERM', stop);
-  // Ctrl-C reaches every process of the terminal; the supervisor says what happens then.
+  // Ctrl-C reaches the whole process group. Only the supervisor acts on it.
   process.on('SIGINT', () => undefined);
-  const bug = (thrown: unknown): void =>
+  const reportBug = (thrown: unknown): void =>
     fail('bug', thrown instanceof Error ? (thrown.stack ?? thrown.message) : String(thrown));
-  process.on('uncaughtException', bug);
-  process.on('unhandledRejection', bug);
+  process.on('uncaughtException', reportBug);
+  process.on('unhandledRejection', reportBug);
 }

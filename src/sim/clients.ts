@@ -1,18 +1,21 @@
-/** Closed-loop clients: each has one command open at a time, and sends it again when no answer comes. */
+/**
+ * Closed-loop clients. Each client has at most one pending command, and retries it at the next
+ * member of the receiving role.
+ */
 import { Prng } from '../base/prng.ts';
+import { memberCount } from '../exec/topology.ts';
 import type { Fact } from '../exec/value.ts';
 import type { Program } from '../ir/program.ts';
-import { memberCount } from './deployment.ts';
 import type { ClientEvent } from './history.ts';
 import { type Command, drawCommand } from './workload.ts';
 
 export interface ClientOptions {
   readonly clients: number;
-  /** Commands of all clients together. */
+  /** Total number of commands, over all clients. */
   readonly commands: number;
 }
 
-/** A message that a client wants sent. */
+/** A client's message, which the caller must put on the network. */
 export interface ClientMessage {
   readonly client: number;
   readonly channel: string;
@@ -21,17 +24,18 @@ export interface ClientMessage {
   readonly command: number;
 }
 
-interface Open {
+interface PendingCommand {
   readonly command: Command;
   attempt: number;
 }
 
+/** Issues the workload's commands, matches answers to them, and records the client history. */
 export class Clients {
   readonly #program: Program;
   readonly #options: ClientOptions;
   #prng: Prng;
-  readonly #open = new Map<number, Open>();
-  /** By client: the member that answered last; a client stays with it. */
+  readonly #pending = new Map<number, PendingCommand>();
+  /** The member that each client sends to. It changes only on a retry or with `targetAll`. */
   readonly #target = new Map<number, number>();
   readonly #history: ClientEvent[] = [];
   #issued = 0;
@@ -59,33 +63,36 @@ export class Clients {
     return this.#history;
   }
 
-  /** Ids of commands that were sent and not answered, in order of sending. */
+  /** Returns the ids of the unanswered commands, in the order in which they were issued. */
   unanswered(): readonly number[] {
-    return [...this.#open.values()].map(({ command }) => command.id).sort((a, b) => a - b);
+    return [...this.#pending.values()].map(({ command }) => command.id).sort((a, b) => a - b);
   }
 
-  /** Members of the largest role that commands go to. */
+  /** The number of members of the largest role that receives commands. */
   get membersMax(): number {
     const commands = this.#program.workload?.commands ?? [];
     const members = commands.map(({ to }) => memberCount(this.#program, to, this.#options.clients));
     return Math.max(0, ...members);
   }
 
-  /** What the next commands are drawn from: `drawFrom` has the same ones drawn again. */
-  get draws(): readonly number[] {
+  /** The state of the command generator. Passing it to `restorePrng` repeats the same draws. */
+  get prngState(): readonly number[] {
     return this.#prng.state();
   }
 
-  drawFrom(draws: readonly number[]): void {
-    this.#prng = Prng.fromState(draws);
+  restorePrng(prngState: readonly number[]): void {
+    this.#prng = Prng.fromState(prngState);
   }
 
-  /** Makes every client go to this member until it has to try the next one. */
-  aim(member: number): void {
+  /** Directs every client to `member` until its next retry. */
+  targetAll(member: number): void {
     for (let client = 0; client < this.#options.clients; client++) this.#target.set(client, member);
   }
 
-  /** Opens the client's next command; null when all commands are given out, or the program has none. */
+  /**
+   * Issues the client's next command. Returns null if all commands have been issued or the workload
+   * has none.
+   */
   issue(client: number, now: number): ClientMessage | null {
     if (this.#issued >= this.#options.commands) return null;
     const command = drawCommand(this.#program, {
@@ -96,22 +103,22 @@ export class Clients {
     });
     if (command === null) return null;
     this.#issued += 1;
-    this.#open.set(client, { command, attempt: 0 });
+    this.#pending.set(client, { command, attempt: 0 });
     return this.#send(client, now);
   }
 
-  /** Sends the open command to the next member, if it is still the one with this id. */
+  /** Resends command `id` to the next member. Returns null if the command is no longer pending. */
   retry(client: number, id: number, now: number): ClientMessage | null {
-    const open = this.#open.get(client);
-    if (open === undefined || open.command.id !== id) return null;
-    this.#target.set(client, (this.#targetOf(client) + 1) % open.command.members);
+    const pending = this.#pending.get(client);
+    if (pending === undefined || pending.command.id !== id) return null;
+    this.#target.set(client, (this.#targetOf(client) + 1) % pending.command.members);
     return this.#send(client, now);
   }
 
-  /** True when the message ends the client's open command. */
+  /** Records a received message. Returns true if it answers the client's pending command. */
   receive(client: number, channel: string, fact: Fact, now: number): boolean {
-    const open = this.#open.get(client);
-    const ends = open?.command.isAnswer(channel, fact) === true;
+    const pending = this.#pending.get(client);
+    const isAnswer = pending?.command.isAnswer(channel, fact) === true;
     this.#history.push({
       kind: 'recv',
       client,
@@ -119,11 +126,11 @@ export class Clients {
       to: null,
       fact,
       at: now,
-      command: ends && open !== undefined ? open.command.id : null,
-      attempt: open?.attempt ?? 0,
+      command: isAnswer && pending !== undefined ? pending.command.id : null,
+      attempt: pending?.attempt ?? 0,
     });
-    if (!ends) return false;
-    this.#open.delete(client);
+    if (!isAnswer) return false;
+    this.#pending.delete(client);
     this.#answered += 1;
     return true;
   }
@@ -133,10 +140,10 @@ export class Clients {
   }
 
   #send(client: number, now: number): ClientMessage | null {
-    const open = this.#open.get(client);
-    if (open === undefined) return null;
-    open.attempt += 1;
-    const { channel, fact, id, members } = open.command;
+    const pending = this.#pending.get(client);
+    if (pending === undefined) return null;
+    pending.attempt += 1;
+    const { channel, fact, id, members } = pending.command;
     const destination = this.#targetOf(client) % members;
     this.#history.push({
       kind: 'send',
@@ -146,7 +153,7 @@ export class Clients {
       fact,
       at: now,
       command: id,
-      attempt: open.attempt,
+      attempt: pending.attempt,
     });
     return { client, channel, destination, fact, command: id };
   }

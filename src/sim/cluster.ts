@@ -1,16 +1,20 @@
-/** The machines of all processes of a deployment, and what happens to them: inputs, crashes, restarts. */
+/**
+ * The state machines of all processes of a deployment. A cluster has no clock or network: its
+ * callers decide which inputs, crashes and restarts each process sees.
+ */
 import { defined } from '../base/assert.ts';
 import type { RuntimeFault } from '../exec/fault.ts';
 import { type ArmedTimer, Machine } from '../exec/machine.ts';
 import { restart } from '../exec/node.ts';
 import type { NodeInput, NodeState, Outgoing, TickStats } from '../exec/node-state.ts';
+import type { FaultDomain } from '../exec/topology.ts';
 import { compareFacts, type Fact, keyOfFact } from '../exec/value.ts';
 import type { Channel } from '../ir/program.ts';
-import type { Address, Deployment, Domain, Process } from './deployment.ts';
+import type { Address, Deployment, Process } from './deployment.ts';
 
-export interface Sent {
+export interface SentMessage {
   readonly channel: Channel;
-  /** The logical id that it is addressed to, and who that is. */
+  /** The member id that the message is addressed to. `address` is the resolved receiver. */
   readonly destination: number;
   readonly address: Exclude<Address, { readonly kind: 'nowhere' }>;
   readonly fact: Fact;
@@ -18,25 +22,26 @@ export interface Sent {
   readonly clause: string;
 }
 
-/** One tick of a reaction, told while the machine is where the tick left it. */
-export interface Ticked {
-  readonly sent: readonly Sent[];
+/** The output of one tick. `stats` is null unless the code was compiled for measurement. */
+export interface TickOutput {
+  readonly sent: readonly SentMessage[];
   readonly stats: TickStats | null;
 }
 
+/** The result of feeding a batch of inputs to a process and ticking it until it settles. */
 export interface Reaction {
   readonly ticks: number;
-  /** Timers that began to run and still do, in canonical order. */
+  /** Per-fact timers that were armed during the reaction and still are, in canonical order. */
   readonly armed: readonly ArmedTimer[];
-  /** What stopped it, after the ticks that went well. */
+  /** The runtime fault that ended the reaction, if any. */
   readonly fault: RuntimeFault | null;
 }
 
 export class Cluster {
   readonly deployment: Deployment;
-  /** Each from when it is first asked for: large roles take long to set up. */
+  /** Machines by process index. They are created lazily, because large roles are slow to set up. */
   readonly #machines: Machine[] = [];
-  /** By domain. */
+  /** The current incarnation of each fault domain. */
   readonly #incarnations: number[];
 
   constructor(deployment: Deployment) {
@@ -48,28 +53,31 @@ export class Cluster {
     return defined(this.deployment.processes[index], 'a process of the deployment');
   }
 
-  domain(index: number): Domain {
+  domain(index: number): FaultDomain {
     return defined(this.deployment.domains[index], 'a domain of the deployment');
   }
 
   machine(index: number): Machine {
-    const known = this.#machines[index];
-    if (known !== undefined) return known;
+    const cached = this.#machines[index];
+    if (cached !== undefined) return cached;
     const { code, member } = this.process(index);
-    const made = new Machine(code, member);
-    this.#machines[index] = made;
-    return made;
+    const machine = new Machine(code, member);
+    this.#machines[index] = machine;
+    return machine;
   }
 
   incarnation(domain: number): number {
     return defined(this.#incarnations[domain], 'a domain of the deployment');
   }
 
-  /** Ticks the process until it is settled, or so many times. */
+  /**
+   * Feeds `inputs` to a process and ticks it until it settles or has run `ticksMax` ticks. `onTick`
+   * is called after each tick, while the machine is still in the state that the tick produced.
+   */
   react(
     index: number,
     inputs: readonly NodeInput[],
-    options: { readonly ticksMax: number | null; readonly seen: (tick: Ticked) => void },
+    options: { readonly ticksMax: number | null; readonly onTick: (tick: TickOutput) => void },
   ): Reaction {
     const process = this.process(index);
     const machine = this.machine(index);
@@ -82,51 +90,57 @@ export class Cluster {
     });
     let inbox = inputs;
     for (let tick = 0; tick !== options.ticksMax; tick++) {
-      if (tick === settleTicksMax) return reaction(tick, neverSettles(process, tick));
+      if (tick === settleTicksMax) return reaction(tick, neverSettlesFault(process, tick));
       const result = machine.tick(inbox);
       if (result.kind === 'fault') return reaction(tick, result.fault);
       inbox = [];
       armed.push(...machine.newlyArmed());
-      const sent = this.#addressed(result.outbox);
-      options.seen({ sent: Array.isArray(sent) ? sent : [], stats: result.stats });
+      const sent = this.#resolveAddresses(result.outbox);
+      options.onTick({ sent: Array.isArray(sent) ? sent : [], stats: result.stats });
       if (!Array.isArray(sent)) return reaction(tick + 1, sent);
       if (machine.settled) return reaction(tick + 1, null);
     }
     return reaction(options.ticksMax ?? 0, null);
   }
 
-  /** Puts the process in the state after a crash that came when it was in `at`. */
+  /** Loads the state that the process recovers after crashing in state `at`. */
   restartProcess(index: number, at: NodeState, lastFlush: 'kept' | 'lost'): void {
     const { code } = this.process(index);
     this.machine(index).load(restart(code, at, { lastFlush }));
   }
 
-  /** What parts of the old incarnation sent each other is void from now on (docs/theory.md#faults). */
+  /**
+   * Starts a new incarnation of a member. Messages in flight between its processes become stale
+   * (docs/theory.md#faults).
+   */
   newIncarnation(domain: number): void {
     this.#incarnations[domain] = this.incarnation(domain) + 1;
   }
 
-  #addressed(outbox: readonly Outgoing[]): Sent[] | RuntimeFault {
-    const sent: Sent[] = [];
+  #resolveAddresses(outbox: readonly Outgoing[]): SentMessage[] | RuntimeFault {
+    const sent: SentMessage[] = [];
     for (const { channel, destination, fact, clause } of outbox) {
       const address = this.deployment.resolve(channel, destination, fact);
       if (address.kind === 'nowhere') return address.fault;
-      const its = defined(this.deployment.channels.get(channel), 'only channels are sent');
-      sent.push({ channel: its, destination, address, fact, clause });
+      const declared = defined(
+        this.deployment.channels.get(channel)?.channel,
+        'every sent channel is declared',
+      );
+      sent.push({ channel: declared, destination, address, fact, clause });
     }
     return sent;
   }
 }
 
-function neverSettles({ code }: Process, ticks: number): RuntimeFault {
+function neverSettlesFault({ code }: Process, ticks: number): RuntimeFault {
   const message = `after ${ticks} ticks without input it still changes or sends`;
-  return { kind: 'never-settles', message, clause: code.restless, node: null };
+  return { kind: 'never-settles', message, clause: code.eventSendClause, node: null };
 }
 
 function stillArmed(machine: Machine, armed: readonly ArmedTimer[]): readonly ArmedTimer[] {
   if (armed.length === 0) return armed;
-  const once = new Map(armed.map((timer) => [`${timer.site} ${keyOfFact(timer.fact)}`, timer]));
-  return [...once.values()]
+  const unique = new Map(armed.map((timer) => [`${timer.site} ${keyOfFact(timer.fact)}`, timer]));
+  return [...unique.values()]
     .filter(({ site, fact }) => machine.isArmed(site, fact))
     .sort((a, b) => a.site - b.site || compareFacts(a.fact, b.fact));
 }

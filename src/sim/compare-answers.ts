@@ -1,4 +1,7 @@
-/** Whether clients get the same answers of a program and of a changed one, in runs of both: evidence, and no proof. */
+/**
+ * Differential testing of a rewritten program against its original: both are simulated, and the
+ * answers that a client receives are compared. Agreement is evidence, not proof.
+ */
 
 import { sortedStrings } from '../base/order.ts';
 import type { ExternalFunctions } from '../exec/functions.ts';
@@ -7,17 +10,21 @@ import { membersOf } from '../ir/size.ts';
 import { defaultFaultRates } from './faults.ts';
 import { defaultSimulationOptions, type SimulationResult, simulate } from './simulate.ts';
 
-/** Commands of a run: one client's, one after the other, so that their answers don't depend on what took how long. */
+/** Commands per run. One client issues them in sequence, so the answers do not depend on timing. */
 const commands = 30;
 
-/** Of each role so many members stop for ever, each in a run of its own. */
+/** The most members of each role that are crashed, each in a separate run. */
 const victimsMax = 3;
 
-/** Soon enough that most commands come after it. */
+/** The crash comes within 20 ms, so that most commands follow it. */
 const rates = { ...defaultFaultRates, betweenUs: 20_000 };
 
-/** What differs, in the names of the program; null when nothing does. */
-export function answersDiffer(
+/**
+ * Describes the first difference between the two programs, or returns null if none is found.
+ * Fault-free runs must give the same answers. With one member crashed, `after` must keep the
+ * invariants that `before` keeps, and answer all commands if `before` does.
+ */
+export function findAnswerDifference(
   before: Program,
   after: Program,
   { seed, functions }: { readonly seed: number; readonly functions: ExternalFunctions },
@@ -33,17 +40,21 @@ export function answersDiffer(
       clients: 1,
       faults: victim === null ? [] : ['crash'],
     });
-  const [old, now] = [answersOf(run(before, null)), answersOf(run(after, null))];
+  const [answersBefore, answersAfter] = [answersOf(run(before, null)), answersOf(run(after, null))];
   const missing =
-    old.find((each) => !now.includes(each)) ?? now.find((each) => !old.includes(each));
-  if (missing !== undefined) return `in one of two runs only, a client gets ${missing}`;
+    answersBefore.find((each) => !answersAfter.includes(each)) ??
+    answersAfter.find((each) => !answersBefore.includes(each));
+  if (missing !== undefined)
+    return `a client receives ${missing} from only one of the two programs`;
   for (const victim of victimsOf(before)) {
-    const [was, is] = [run(before, victim), run(after, victim)];
-    const broken = violated(is).find((name) => !violated(was).includes(name));
+    const [runBefore, runAfter] = [run(before, victim), run(after, victim)];
+    const broken = violatedInvariants(runAfter).find(
+      (name) => !violatedInvariants(runBefore).includes(name),
+    );
     if (broken !== undefined) return `a run violates \`${broken}\``;
-    const { answered } = is.figures;
-    if (answered < commands && was.figures.answered === commands) {
-      return `${commands - answered} of ${commands} commands are not answered after ${victim} has stopped`;
+    const { answered } = runAfter.figures;
+    if (answered < commands && runBefore.figures.answered === commands) {
+      return `${commands - answered} of ${commands} commands are unanswered after ${victim} crashes`;
     }
   }
   return null;
@@ -58,7 +69,7 @@ function victimsOf(program: Program): readonly string[] {
     });
 }
 
-function violated({ invariants }: SimulationResult): readonly string[] {
+function violatedInvariants({ invariants }: SimulationResult): readonly string[] {
   return invariants.filter(({ violation }) => violation !== null).map(({ name }) => name);
 }
 

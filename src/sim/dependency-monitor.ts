@@ -1,24 +1,27 @@
 /**
- * Declared keys and functional dependencies, checked as a run unfolds: proofs assume them, so a program that breaks one
- * may be optimized into something else. A dependency speaks of the facts that one process has in one tick.
+ * Checks declared keys and functional dependencies during a run. Proofs assume them, so optimizing
+ * a program that breaks one may change its behaviour. A dependency constrains the facts that one
+ * process holds in one tick.
  */
 import { defined } from '../base/assert.ts';
 import type { Machine } from '../exec/machine.ts';
 import type { NodeCode } from '../exec/node-code.ts';
 import { compareFacts, equalValues, type Fact, keyOfFact, type Value } from '../exec/value.ts';
-import { dependencyText } from '../ir/print.ts';
+import { dependencyText } from '../ir/print/program.ts';
 import type { Dependency, Program } from '../ir/program.ts';
 import { visibleIn } from '../ir/schema.ts';
 import type { Column } from '../ir/type.ts';
+import type { BrokenDependencyText } from '../plan/document.ts';
 import type { Process } from './deployment.ts';
 import { printFact } from './trace.ts';
 
+/** Two facts that together violate a declared dependency. */
 export interface BrokenDependency {
   /** The relation or channel. */
   readonly relation: string;
   readonly dependency: Dependency;
   readonly columns: readonly Column[];
-  /** The process that had both facts in one tick. */
+  /** The process that held both facts in one tick. */
   readonly node: string;
   readonly facts: readonly [Fact, Fact];
 }
@@ -28,20 +31,12 @@ interface Check {
   readonly relation: string;
   readonly dependency: Dependency;
   readonly columns: readonly Column[];
-  /** Ascending. */
+  /** Positions of the determining columns, ascending. `to` has those of the dependent columns. */
   readonly from: readonly number[];
   readonly to: readonly number[];
 }
 
-/** A broken dependency in the program's words, for people and for documents. */
-export interface BrokenDependencyText {
-  readonly relation: string;
-  /** `key (id)` or `(id) -> (x, y)`. */
-  readonly dependency: string;
-  readonly node: string;
-  readonly facts: readonly [string, string];
-}
-
+/** Prints a broken dependency in source syntax, for reports and plan documents. */
 export function describeBrokenDependency(broken: BrokenDependency): BrokenDependencyText {
   const { relation, dependency, columns, node, facts } = broken;
   const [left, right] = facts;
@@ -53,33 +48,35 @@ export function describeBrokenDependency(broken: BrokenDependency): BrokenDepend
   };
 }
 
-/** Watches one run. Each dependency is reported once. */
+/** Monitors one run. Each dependency is reported at most once. */
 export class DependencyMonitor {
   readonly #program: Program;
   readonly #checks = new Map<NodeCode, readonly Check[]>();
-  readonly #seen = new Map<number, Seen>();
+  readonly #indexes = new Map<number, ProcessIndexes>();
   readonly #broken = new Set<Dependency>();
 
   constructor(program: Program) {
     this.#program = program;
   }
 
-  /** The machine after a tick of the process. */
-  ticked(process: Process, machine: Machine): readonly BrokenDependency[] {
+  /**
+   * Checks the machine after a tick. Returns the dependencies that are broken for the first time.
+   */
+  afterTick(process: Process, machine: Machine): readonly BrokenDependency[] {
     const checks = this.#checksOf(process);
-    let seen = this.#seen.get(process.index);
-    if (seen === undefined || seen.generation !== machine.generation) {
-      seen = { generation: machine.generation, facts: checks.map(() => new Map()) };
-      this.#seen.set(process.index, seen);
+    let indexes = this.#indexes.get(process.index);
+    if (indexes === undefined || indexes.generation !== machine.generation) {
+      indexes = { generation: machine.generation, facts: checks.map(() => new Map()) };
+      this.#indexes.set(process.index, indexes);
     }
     const found: BrokenDependency[] = [];
-    for (const [at, check] of checks.entries()) {
+    for (const [index, check] of checks.entries()) {
       if (this.#broken.has(check.dependency)) continue;
-      const facts = defined(seen.facts[at], 'facts are by check');
+      const facts = defined(indexes.facts[index], 'every check has an index');
       const isEvent = process.code.isEvent[check.slot] === true;
       if (isEvent) facts.clear();
       if (!isEvent && !machine.changed(check.slot)) continue;
-      const pair = update(check, facts, machine, isEvent);
+      const pair = updateIndex(check, facts, machine, isEvent);
       if (pair === null) continue;
       this.#broken.add(check.dependency);
       const { relation, dependency, columns } = check;
@@ -93,35 +90,38 @@ export class DependencyMonitor {
     if (found !== undefined) return found;
     const role = this.#program.roles.find((each) => each.name === process.role);
     const visible = visibleIn(this.#program, defined(role, 'a process has a role'));
-    const made = [...visible.own()].flatMap(({ name, columns, dependencies }) => {
+    const checks = [...visible.own()].flatMap(({ name, columns, dependencies }) => {
       const slot = process.code.names.indexOf(name);
-      const place = (names: readonly string[]): readonly number[] =>
+      const positionsOf = (names: readonly string[]): readonly number[] =>
         names
           .map((each) => columns.findIndex((column) => column.name === each))
           .sort((a, b) => a - b);
       return dependencies.map((dependency): Check => {
-        const [from, to] = [place(dependency.from), place(dependency.to)];
+        const [from, to] = [positionsOf(dependency.from), positionsOf(dependency.to)];
         return { slot, relation: name, dependency, columns, from, to };
       });
     });
-    this.#checks.set(process.code, made);
-    return made;
+    this.#checks.set(process.code, checks);
+    return checks;
   }
 }
 
-/** By the values of `from`, in the tick that was seen last. */
-type ByKey = Map<string, Fact[]>;
+/** The facts of the last observed tick, grouped by the values of the `from` columns. */
+type FactsByKey = Map<string, Fact[]>;
 
-interface Seen {
+interface ProcessIndexes {
   readonly generation: number;
-  /** By check. */
-  readonly facts: readonly ByKey[];
+  /** One index per check. */
+  readonly facts: readonly FactsByKey[];
 }
 
-/** Two facts, at least one of them new, that agree on `from` and not on `to`. */
-function update(
+/**
+ * Applies the last tick's changes to the index. Returns two facts, at least one of them new, that
+ * agree on `from` and differ on `to`, or null if there are none.
+ */
+function updateIndex(
   check: Check,
-  facts: ByKey,
+  facts: FactsByKey,
   machine: Machine,
   isEvent: boolean,
 ): readonly [Fact, Fact] | null {
@@ -136,11 +136,11 @@ function update(
   let pair: readonly [Fact, Fact] | null = null;
   for (const fact of isEvent ? machine.facts(check.slot) : machine.added(check.slot)) {
     const key = keyOf(fact);
-    const there = facts.get(key) ?? [];
-    const other = there.find((each) => !agree(each, fact, check.to));
+    const sameKey = facts.get(key) ?? [];
+    const other = sameKey.find((each) => !agree(each, fact, check.to));
     if (other !== undefined) pair ??= [other, fact];
-    there.push(fact);
-    facts.set(key, there);
+    sameKey.push(fact);
+    facts.set(key, sameKey);
   }
   return pair;
 }

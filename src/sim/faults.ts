@@ -1,33 +1,39 @@
-/** What may go wrong in a simulated world, and how often. Delay is always there; the rest is asked for by name. */
+/**
+ * The simulator's fault model: kinds of faults, their rates, and the filter that is used to
+ * minimize failing runs. Messages are always delayed; all other faults are enabled by name.
+ */
 import { err, ok, type Result } from '../base/result.ts';
 import type { NodeCode } from '../exec/node-code.ts';
 
 export const faultNames = [
-  /** Messages of lossy channels vanish. */
+  /** Messages on lossy channels are dropped. */
   'loss',
-  /** Messages of duplicating channels arrive again. */
+  /** Messages on duplicating channels are delivered twice. */
   'duplicate',
   /** Messages overtake each other, unless their channel is ordered. */
   'reorder',
-  /** A member stops for ever, with all its parts; at most `f` members of the world do. */
+  /** All processes of a member stop permanently. At most `f` members crash in a run. */
   'crash',
-  /** A member stops, and starts again with what is on disk, as a new incarnation. */
+  /** A member stops, then recovers from its durable state as a new incarnation. */
   'restart',
-  /** One process that keeps everything on disk, or nothing at all, restarts alone. */
+  /** A single process restarts, if it has no volatile state (see `restartsAlone`). */
   'part-restart',
-  /** Members are cut into two groups for a while. */
+  /** The network temporarily splits the members into two groups. */
   'partition',
 ] as const;
 
 export type FaultName = (typeof faultNames)[number];
 
-/** `loss,crash`; `none`; `all`. The error is the first name that isn't one. */
+/** Parses a list such as `loss,crash`, `none` or `all`. The error is the first unknown name. */
 export function parseFaults(list: string): Result<readonly FaultName[], string> {
-  return namesIn(list, faultNames);
+  return parseNameList(list, faultNames);
 }
 
-/** Of a list with commas, the names that are known, in their own order. */
-export function namesIn<T extends string>(
+/**
+ * Parses a comma-separated list of names, `none` or `all`, and returns the names in the order of
+ * `known`. The error is the first unknown name.
+ */
+export function parseNameList<T extends string>(
   list: string,
   known: readonly T[],
 ): Result<readonly T[], string> {
@@ -43,18 +49,18 @@ export function namesIn<T extends string>(
   return ok(known.filter((name) => words.includes(name)));
 }
 
-/** Probabilities per message, and mean times in microseconds of simulated time. */
+/** Fault probabilities per message, and durations in microseconds of simulated time. */
 export interface FaultRates {
   readonly loss: number;
   readonly duplicate: number;
-  /** A message takes up to this long; with `reorder`, up to `slowUs`. */
+  /** The longest message delay. With `reorder`, some messages take up to `slowUs`. */
   readonly delayUs: number;
   readonly slowUs: number;
-  /** Between two crashes, restarts or partitions of one kind. */
+  /** Mean time between two crashes, restarts or partitions of the same kind. */
   readonly betweenUs: number;
-  /** How long a member is down, or a partition lasts. */
+  /** Mean duration of a restart or a partition. */
   readonly lastsUs: number;
-  /** Crashes, restarts and partitions of each kind in one run. */
+  /** The most crashes, restarts or partitions of each kind in one run. */
   readonly eachMax: number;
 }
 
@@ -68,7 +74,7 @@ export const defaultFaultRates: FaultRates = {
   eachMax: 4,
 };
 
-/** Trouble comes often and lasts long enough for time-outs, so that short runs see leaders come and go. */
+/** Frequent faults that outlast time-outs, so that even short runs include leader changes. */
 export const harshFaultRates: FaultRates = {
   ...defaultFaultRates,
   loss: 0.1,
@@ -78,8 +84,8 @@ export const harshFaultRates: FaultRates = {
 };
 
 /**
- * A process that may restart alone: whatever it carries from tick to tick is on disk, and it remembers no
- * message and no timer (docs/theory.md#faults).
+ * Returns true if a process may restart without the rest of its member: all state that it carries
+ * between ticks is durable, and it remembers no sent message and no timer (docs/theory.md#faults).
  */
 export function restartsAlone(code: NodeCode): boolean {
   const durable = new Set(code.durable.map(({ slot }) => slot));
@@ -89,4 +95,39 @@ export function restartsAlone(code: NodeCode): boolean {
     code.initial.every(({ slot }) => durable.has(slot)) &&
     [...code.carried].every((slot) => durable.has(slot))
   );
+}
+
+/**
+ * Numbers the faults of a run and suppresses those that are not listed in `keptFaults`. A failing
+ * run is minimized by suppressing most faults, and replayed by listing the rest. Callers still make
+ * the random draws for a suppressed fault, so that the other faults move as little as possible.
+ */
+export class FaultFilter {
+  readonly #names: ReadonlySet<FaultName>;
+  /** Numbers of the faults to admit, or null to admit all. */
+  readonly #kept: ReadonlySet<number> | null;
+  #count = 0;
+
+  constructor(options: {
+    readonly faults: readonly FaultName[];
+    readonly keptFaults: readonly number[] | null;
+  }) {
+    this.#names = new Set(options.faults);
+    this.#kept = options.keptFaults === null ? null : new Set(options.keptFaults);
+  }
+
+  /** The number of faults drawn so far, including suppressed ones. */
+  get count(): number {
+    return this.#count;
+  }
+
+  isEnabled(name: FaultName): boolean {
+    return this.#names.has(name);
+  }
+
+  /** Numbers the next fault. Returns false if it is suppressed. */
+  admitNext(): boolean {
+    const number = this.#count++;
+    return this.#kept === null || this.#kept.has(number);
+  }
 }

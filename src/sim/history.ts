@@ -1,24 +1,29 @@
-/** What the clients of a run saw: sends and receipts in real-time order, and as JSON lines. */
+/** Client histories: the messages that clients sent and received, in real-time order. */
 import type { Fact } from '../exec/value.ts';
 
 export interface ClientEvent {
   readonly kind: 'send' | 'recv';
   readonly client: number;
   readonly channel: string;
-  /** The member that it was sent to; null for a receipt. */
+  /** The receiving member as `role:number`, or null for a receipt. */
   readonly to: string | null;
   readonly fact: Fact;
-  /** Microseconds of simulated time. Events are in this order; equal times are in order of the list. */
+  /** Simulated time in microseconds. Events with equal times happened in list order. */
   readonly at: number;
-  /** The id of the command that was sent or answered; null for a receipt that answers none. */
+  /**
+   * The id of the command that was sent or answered. Null for a receipt that answers no command.
+   */
   readonly command: number | null;
-  /** From 1; above 1 for a retry. */
+  /**
+   * The attempt number of the pending command: 1 at first, more after retries, 0 if none is
+   * pending.
+   */
   readonly attempt: number;
 }
 
 export type History = readonly ClientEvent[];
 
-/** One JSON object a line, keys in a fixed order. */
+/** Prints a history as JSON Lines, with keys in a fixed order. */
 export function printHistory(history: History): string {
   return history
     .map(({ kind, client, channel, to, fact, at, command, attempt }) => {

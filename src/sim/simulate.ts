@@ -1,6 +1,9 @@
-/** One deterministic run of a program, or of a plan as a program, in a world with faults; and what it showed. */
+/**
+ * Deterministic simulation testing: runs a program or a plan under injected faults, monitors its
+ * invariants and dependencies, and reports the outcome.
+ */
 
-import { atOnce, type Turns } from '../base/turns.ts';
+import { runToCompletion, type TimeSliced } from '../base/time-slice.ts';
 import type { RuntimeFault } from '../exec/fault.ts';
 import type { ExternalFunctions } from '../exec/functions.ts';
 import type { Machine } from '../exec/machine.ts';
@@ -10,35 +13,39 @@ import { type BrokenDependency, DependencyMonitor } from './dependency-monitor.t
 import { deploy, type Process } from './deployment.ts';
 import { defaultFaultRates, type FaultName, type FaultRates } from './faults.ts';
 import type { History } from './history.ts';
-import { type InvariantFound, InvariantMonitor, type Violation } from './invariants.ts';
+import { InvariantMonitor, type InvariantOutcome, type Violation } from './invariant-monitor.ts';
+import type { SimulatorCounters } from './simulator.ts';
+import { Simulator } from './simulator.ts';
 import type { TraceEvent } from './trace.ts';
-import { World } from './world.ts';
-import type { WorldFigures } from './world-options.ts';
 
 export interface SimulationOptions {
   readonly seed: number;
   readonly commands: number;
-  /** Null: as many as the workload declares, but no more than 8. */
+  /** The number of clients. Null uses the workload's number, but at most 8. */
   readonly clients: number | null;
   readonly faults: readonly FaultName[];
-  /** Of the faults that come up, those that happen, by number; null: all of them. */
+  /** Numbers of the faults to admit (see `FaultFilter`), or null to admit all. */
   readonly keptFaults: readonly number[] | null;
-  /** The one member that faults may hit, as `role:number`; null: any. */
+  /** The only member that may crash, restart or be isolated, as `role:number`. Null allows any. */
   readonly victim: string | null;
   readonly functions: ExternalFunctions;
   readonly rates: FaultRates;
   readonly limits: SimulationLimits;
-  /** Called after every tick, for observers that invariants can't be. */
+  /** Called after every tick, for checks that invariants cannot express. */
   readonly onTick: ((process: Process, machine: Machine) => void) | null;
 }
 
 export interface SimulationLimits {
   readonly exec: ExecLimits;
+  /** The most ticks, summed over all processes. */
   readonly ticksMax: number;
-  /** Simulated time without an answer to any client after which the run ends. */
+  /** The run ends after this many simulated microseconds without an answer to any client. */
   readonly idleUsMax: number;
-  /** Simulated time after the last answer in which late messages are still delivered. */
+  /**
+   * Late messages are still delivered for this many simulated microseconds after the last answer.
+   */
   readonly drainUsMax: number;
+  /** The number of most recent events that a trace keeps. */
   readonly traceMax: number;
 }
 
@@ -63,32 +70,45 @@ export const defaultSimulationOptions: SimulationOptions = {
   onTick: null,
 };
 
-export interface InvariantVerdict extends InvariantFound {
+export interface InvariantVerdict extends InvariantOutcome {
   readonly violation: Violation | null;
-  /** Microseconds of simulated time. */
+  /** Simulated time of the violation in microseconds, or null if the invariant held. */
   readonly at: number | null;
 }
 
+/**
+ * The reason why a run ended. `ticks` means that `ticksMax` was reached, and `fault` that the
+ * program had a runtime fault.
+ */
 export type SimulationStop =
-  /** Every command was answered and nothing was on its way. */
+  /** Every command was answered, and the system became quiescent or `drainUsMax` passed. */
   | 'done'
-  /** Nothing will ever happen again, but some commands wait. */
+  /** No event is scheduled, but some commands are unanswered. */
   | 'stuck'
-  /** No client was answered for `idleUsMax`. */
+  /** No client received an answer for `idleUsMax`. */
   | 'idle'
   | 'ticks'
-  /** Somebody asked for what there is so far. */
+  /** The caller interrupted the run. */
   | 'interrupted'
   | 'fault';
 
+/** The outcome of one run. */
 export interface SimulationResult {
   readonly seed: number;
   readonly stop: SimulationStop;
   readonly history: History;
+  /** One verdict per declared invariant, in program order. */
   readonly invariants: readonly InvariantVerdict[];
-  /** Declared keys and dependencies that the run broke: what is proved of the program assumes that it doesn't. */
+  /**
+   * Declared keys and dependencies that the run broke. Proofs about the program assume that they
+   * hold.
+   */
   readonly brokenDependencies: readonly BrokenDependency[];
-  readonly figures: WorldFigures & {
+  /**
+   * Event counts; the numbers of commands requested, issued and answered; and the simulated
+   * duration in microseconds.
+   */
+  readonly figures: SimulatorCounters & {
     readonly commands: number;
     readonly issued: number;
     readonly answered: number;
@@ -96,24 +116,31 @@ export interface SimulationResult {
   };
   /** Ids of commands that were sent and never answered. */
   readonly unanswered: readonly number[];
+  /** The runtime fault of the program that ended the run, if any. */
   readonly fault: RuntimeFault | null;
-  /** What led to the first violation or fault; null when there was none. */
+  /**
+   * The events before the first failure (a violation, broken dependency or runtime fault), or null
+   * if there was none.
+   */
   readonly trace: readonly TraceEvent[] | null;
   /** The last events of the run. */
   readonly lastEvents: readonly TraceEvent[];
-  /** Ticks of all processes before that; null when there was none. */
+  /**
+   * The number of ticks, over all processes, up to the first failure, or null if there was none.
+   */
   readonly shownAfter: number | null;
 }
 
+/** Simulates one run. The result depends only on the program and the options. */
 export function simulate(program: Program, options: SimulationOptions): SimulationResult {
-  return atOnce(simulateInTurns(program, options));
+  return runToCompletion(simulateTimeSliced(program, options));
 }
 
-/** The same run, which a signal can end early. */
-export function* simulateInTurns(
+/** The time-sliced form of `simulate`, which can be interrupted. */
+export function* simulateTimeSliced(
   program: Program,
   options: SimulationOptions,
-): Turns<SimulationResult> {
+): TimeSliced<SimulationResult> {
   const clients = options.clients ?? Math.min(program.workload?.clients ?? 1, 8);
   const { limits, functions } = options;
   const deployment = deploy(program, { clients, functions, measure: false, limits: limits.exec });
@@ -123,15 +150,15 @@ export function* simulateInTurns(
   const violations: { readonly violation: Violation; readonly at: number }[] = [];
   let trace: readonly TraceEvent[] | null = null;
   let shownAfter: number | null = null;
-  const shows = (): void => {
-    trace ??= world.trace.last();
-    shownAfter ??= world.ticks;
+  const markFailure = (): void => {
+    trace ??= simulator.trace.last();
+    shownAfter ??= simulator.ticks;
   };
-  const note = (found: readonly Violation[]): void => {
-    for (const violation of found) violations.push({ violation, at: world.now });
-    if (found.length > 0) shows();
+  const recordViolations = (found: readonly Violation[]): void => {
+    for (const violation of found) violations.push({ violation, at: simulator.now });
+    if (found.length > 0) markFailure();
   };
-  const world = new World(
+  const simulator = new Simulator(
     deployment,
     {
       seed: options.seed,
@@ -145,56 +172,58 @@ export function* simulateInTurns(
       traceMax: limits.traceMax,
     },
     {
-      ticked: (process, machine) => {
-        note(monitor.ticked(process, machine));
-        const broken = dependencies.ticked(process, machine);
+      onTick: (process, machine) => {
+        recordViolations(monitor.afterTick(process, machine));
+        const broken = dependencies.afterTick(process, machine);
         brokenDependencies.push(...broken);
-        if (broken.length > 0) shows();
+        if (broken.length > 0) markFailure();
         options.onTick?.(process, machine);
       },
-      sent: (channel, destination, fact) => note(monitor.sent(channel, destination, fact)),
+      onSend: (channel, destination, fact) =>
+        recordViolations(monitor.afterSend(channel, destination, fact)),
     },
   );
-  world.start();
-  const stop = yield* run(world, limits);
-  if (world.fault !== null) shows();
+  simulator.start();
+  const stop = yield* run(simulator, limits);
+  if (simulator.fault !== null) markFailure();
   return {
     seed: options.seed,
     stop,
-    history: world.clients.history,
+    history: simulator.clients.history,
     invariants: program.invariants.map(({ name }) => verdictOf(name, violations)),
     brokenDependencies,
     figures: {
-      ...world.figures,
+      ...simulator.counters,
       commands: options.commands,
-      issued: world.clients.issued,
-      answered: world.clients.answered,
-      simulatedUs: world.now,
+      issued: simulator.clients.issued,
+      answered: simulator.clients.answered,
+      simulatedUs: simulator.now,
     },
-    unanswered: world.clients.unanswered(),
-    fault: world.fault,
+    unanswered: simulator.clients.unanswered(),
+    fault: simulator.fault,
     trace,
-    lastEvents: world.trace.last(),
+    lastEvents: simulator.trace.last(),
     shownAfter,
   };
 }
 
-/** Ticks between two looks at whether somebody asks for an end: some hundredths of a second. */
-const ticksInTurn = 2000;
+/** Ticks between two checks for an interruption, which is a few tens of milliseconds. */
+const ticksPerSlice = 2000;
 
-function* run(world: World, limits: SimulationLimits): Turns<SimulationStop> {
-  let turnEnds = ticksInTurn;
+function* run(simulator: Simulator, limits: SimulationLimits): TimeSliced<SimulationStop> {
+  let sliceEnd = ticksPerSlice;
   for (;;) {
-    if (world.ticks >= turnEnds) {
-      turnEnds = world.ticks + ticksInTurn;
+    if (simulator.ticks >= sliceEnd) {
+      sliceEnd = simulator.ticks + ticksPerSlice;
       if (yield) return 'interrupted';
     }
-    if (world.ticks >= limits.ticksMax) return 'ticks';
-    if (world.clients.isDone && (world.isQuiet || world.idleUs > limits.drainUsMax)) return 'done';
-    if (world.idleUs > limits.idleUsMax) return 'idle';
-    if (world.advance()) continue;
-    if (world.fault !== null) return 'fault';
-    return world.clients.isDone ? 'done' : 'stuck';
+    if (simulator.ticks >= limits.ticksMax) return 'ticks';
+    if (simulator.clients.isDone && (simulator.isQuiescent || simulator.idleUs > limits.drainUsMax))
+      return 'done';
+    if (simulator.idleUs > limits.idleUsMax) return 'idle';
+    if (simulator.advance()) continue;
+    if (simulator.fault !== null) return 'fault';
+    return simulator.clients.isDone ? 'done' : 'stuck';
   }
 }
 

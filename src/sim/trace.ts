@@ -1,8 +1,9 @@
-/** A run as a space-time diagram: what happened at which node, and which message went where. */
+/** Traces of simulated runs: the sends, receipts, timers and faults at each node. */
 import type { Fact } from '../exec/value.ts';
 import { printValue } from '../exec/value.ts';
 import type { Column } from '../ir/type.ts';
 
+/** One event at `node`. `at` is simulated time in microseconds. */
 export type TraceEvent =
   | {
       readonly kind: 'send';
@@ -11,7 +12,7 @@ export type TraceEvent =
       readonly to: string;
       readonly channel: string;
       readonly fact: Fact;
-      /** Shared by a message's send, its receipts and its loss. */
+      /** The message id, shared by its send, its receipts and its loss. */
       readonly message: number;
     }
   | {
@@ -36,7 +37,7 @@ export type TraceEvent =
       readonly node: string;
     };
 
-/** The last events of a run, up to a number. */
+/** A bounded buffer of the last `max` events of a run. */
 export class Trace {
   readonly #events: TraceEvent[] = [];
   readonly #max: number;
@@ -47,7 +48,7 @@ export class Trace {
 
   add(event: TraceEvent): void {
     this.#events.push(event);
-    // Cut rarely: one slice for every `max` events.
+    // Trimming only once per `max` events keeps the amortized cost constant.
     if (this.#events.length >= 2 * this.#max) this.#events.splice(0, this.#max);
   }
 
@@ -56,7 +57,10 @@ export class Trace {
   }
 }
 
-/** One line; `columns` gives the types of a channel's columns, so that ids are printed with their role. */
+/**
+ * Prints an event on one line. `columns` returns a channel's columns, so that member ids can be
+ * printed with their role.
+ */
 export function printTraceEvent(
   event: TraceEvent,
   columns: (channel: string) => readonly Column[],
@@ -78,13 +82,13 @@ export function printTraceEvent(
     case 'restart':
       return `${time}  ${event.node} restarts`;
     case 'isolate':
-      return `${time}  ${event.node} is cut off`;
+      return `${time}  ${event.node} is isolated`;
     case 'heal':
-      return `${time}  ${event.node} is reached again`;
+      return `${time}  ${event.node} is reachable again`;
   }
 }
 
-/** `relation(1, acceptor:2)` */
+/** Prints a fact in the form `relation(1, acceptor:2)`. */
 export function printFact(relation: string, fact: Fact, columns: readonly Column[]): string {
   return `${relation}(${fact.map((value, at) => printValue(value, columns[at]?.type)).join(', ')})`;
 }

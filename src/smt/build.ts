@@ -1,6 +1,6 @@
 /**
- * The constructors of terms. They check sorts, and simplify what is trivially true or false so that
- * a lemma builder may be written without special cases.
+ * Smart constructors for terms. They check sorts and throw on a mismatch. They also simplify
+ * trivial cases, so that code which builds a lemma needs no special cases.
  */
 
 import { defined, invariant } from '../base/assert.ts';
@@ -14,7 +14,7 @@ import {
   type Term,
   type Variable,
 } from './formula.ts';
-import { recentTerm } from './recent-terms.ts';
+import { hashCons } from './hash-cons.ts';
 import {
   boolSort,
   type DatatypeSort,
@@ -34,7 +34,7 @@ export function variable(name: string, sort: Sort): Variable {
 
 export function integer(value: number): Term {
   invariant(Number.isSafeInteger(value), 'integers of obligations are safe integers');
-  // No negative zero: equal integers are one term.
+  // Normalize negative zero, so that equal integers are the same term.
   return { kind: 'integer', value: value === 0 ? 0 : value, sort: intSort };
 }
 
@@ -47,14 +47,14 @@ export function apply(symbol: FunctionSymbol, args: readonly Term[]): Term {
   return compound({ kind: 'apply', function: symbol }, args, symbol.result);
 }
 
-/** The value that the constructor `tag` makes of the fields. */
+/** Applies the datatype constructor `tag` to its fields. */
 export function construct(sort: DatatypeSort, tag: string, args: readonly Term[]): Term {
   const fields = fieldsOf(sort, tag).map((field) => field.sort);
   expectSorts(args, fields, tag);
   return compound({ kind: 'construct', tag }, args, sort);
 }
 
-/** A tuple: the only constructor of its sort. */
+/** Applies the only constructor of a tuple sort. */
 export function tuple(sort: DatatypeSort, args: readonly Term[]): Term {
   const only = defined(sort.constructors[0], 'a datatype has a constructor');
   return construct(sort, only.name, args);
@@ -97,10 +97,12 @@ export function equal(left: Term, right: Term): Formula {
   return compound({ kind: 'equal' }, [left, right], boolSort);
 }
 
-/** Column by column; lists of different length are never equal. */
+/** Compares two lists element by element. Lists of different lengths are unequal. */
 export function equalAll(left: readonly Term[], right: readonly Term[]): Formula {
   if (left.length !== right.length) return falsity;
-  return and(left.map((term, index) => equal(term, defined(right[index], 'of one length'))));
+  return and(
+    left.map((term, index) => equal(term, defined(right[index], 'the lists have the same length'))),
+  );
 }
 
 export function distinct(terms: readonly Term[]): Formula {
@@ -205,10 +207,13 @@ function compound(operator: Operator, args: readonly Term[], sort: Sort): Compou
     operator.kind === 'exists' ||
     args.some((arg) => arg.kind === 'compound' && arg.isQuantified);
   const hash = compoundHash(operator, args);
-  return recentTerm({ kind: 'compound', operator, args, sort, hash, isQuantified });
+  return hashCons({ kind: 'compound', operator, args, sort, hash, isQuantified });
 }
 
-/** Joins formulas by a connective that is `absorbing` as soon as one of them is. */
+/**
+ * Builds a flat conjunction or disjunction without duplicates. `absorbing` is the constant that
+ * decides it.
+ */
 function connect(kind: 'and' | 'or', formulas: readonly Formula[], absorbing: boolean): Formula {
   const parts: Formula[] = [];
   for (const formula of formulas) {
@@ -273,7 +278,9 @@ function fieldsOf(sort: DatatypeSort, tag: string): readonly Field[] {
 function expectSorts(args: readonly Term[], sorts: readonly Sort[], name: string): void {
   invariant(
     args.length === sorts.length &&
-      args.every((arg, index) => sameSort(arg.sort, defined(sorts[index], 'of one length'))),
+      args.every((arg, index) =>
+        sameSort(arg.sort, defined(sorts[index], 'the lists have the same length')),
+      ),
     `${name} is applied to arguments of its own sorts`,
   );
 }

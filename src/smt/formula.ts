@@ -1,14 +1,16 @@
 /**
- * Terms and formulas, independent of any solver: the data types and their traversal. A formula is a
- * term of sort `bool`. Arithmetic is linear by construction: there is no product of two terms, and
- * `div` and `mod` take a positive constant. Terms are made by the functions of `build.ts`.
+ * Solver-independent terms and formulas, with their equality, hashing and traversal. `build.ts` has
+ * the constructors.
+ *
+ * Arithmetic is linear by construction: there is no product of two terms, and `div` and `mod` take
+ * a positive constant.
  */
 
 import { defined } from '../base/assert.ts';
 import type { FunctionSymbol, Sort } from './sort.ts';
 import { sameSymbol, sortKey, symbolKey } from './sort.ts';
 
-/** A constant of an obligation, or the variable of a quantifier around it; told apart by name and sort. */
+/** A free constant or a bound variable, identified by its name and sort. */
 export interface Variable {
   readonly kind: 'variable';
   readonly name: string;
@@ -19,12 +21,12 @@ export type Literal =
   | { readonly kind: 'boolean'; readonly value: boolean; readonly sort: Sort }
   | { readonly kind: 'integer'; readonly value: number; readonly sort: Sort };
 
-/** What stands at the head of a compound term. */
+/** The head of a compound term. */
 export type Operator =
   | { readonly kind: 'apply'; readonly function: FunctionSymbol }
-  /** A value of a datatype, made by the constructor named `tag`. */
+  /** Applies the datatype constructor named `tag`. */
   | { readonly kind: 'construct'; readonly tag: string }
-  /** A field of a value that was made by the constructor `tag`; unspecified for other values. */
+  /** Selects a field of the constructor `tag`. The result is unspecified for other constructors. */
   | { readonly kind: 'field'; readonly tag: string; readonly field: string }
   | { readonly kind: 'has-tag'; readonly tag: string }
   | { readonly kind: 'equal' | 'distinct' }
@@ -40,9 +42,9 @@ export interface Compound {
   readonly operator: Operator;
   readonly args: readonly Term[];
   readonly sort: Sort;
-  /** Equal for equal terms. */
+  /** A structural hash: equal terms have equal hashes. */
   readonly hash: number;
-  /** Whether a quantifier stands in it. */
+  /** Whether the term contains a quantifier. */
   readonly isQuantified: boolean;
 }
 
@@ -51,14 +53,16 @@ export type Term = Literal | Variable | Compound;
 /** A term of sort `bool`. */
 export type Formula = Term;
 
-/** Equal for equal terms, and only for those; equality is syntactic. */
+/**
+ * Returns a canonical string. Two terms have the same key exactly if they are syntactically equal.
+ */
 export function termKey(term: Term): string {
   switch (term.kind) {
     case 'boolean':
     case 'integer':
       return `${term.value}`;
     case 'variable':
-      // Quoted: a name may be any text, a string of the program for one.
+      // Quote the name, because it can be any text, such as a string literal of the program.
       return `${JSON.stringify(term.name)}:${sortKey(term.sort)}`;
     case 'compound':
       return `${operatorKey(term.operator)}(${term.args.map(termKey).join(';')})`;
@@ -87,7 +91,7 @@ function operatorKey(operator: Operator): string {
   }
 }
 
-/** Whether the keys are equal, without making them. */
+/** Tests syntactic equality without building the keys of compound terms. */
 export function sameTerm(left: Term, right: Term): boolean {
   if (left === right) return true;
   if (left.kind !== 'compound' || right.kind !== 'compound') {
@@ -97,11 +101,13 @@ export function sameTerm(left: Term, right: Term): boolean {
     left.hash === right.hash &&
     left.args.length === right.args.length &&
     sameOperator(left.operator, right.operator, sameSymbol) &&
-    left.args.every((arg, index) => sameTerm(arg, defined(right.args[index], 'of one length')))
+    left.args.every((arg, index) =>
+      sameTerm(arg, defined(right.args[index], 'the lists have the same length')),
+    )
   );
 }
 
-/** Whether two operators are the same if their functions are, of which `isSame` decides. */
+/** Compares two operators, using `isSame` for function symbols. */
 export function sameOperator(
   left: Operator,
   right: Operator,
@@ -112,7 +118,7 @@ export function sameOperator(
     : operatorKey(left) === operatorKey(right);
 }
 
-/** The first of each set of equal terms. */
+/** Removes duplicate terms, keeping the first occurrence. */
 export function distinctTerms(terms: readonly Term[]): readonly Term[] {
   if (terms.length < 2) return terms;
   const byHash = new Map<number, Term[]>();
@@ -126,7 +132,7 @@ export function distinctTerms(terms: readonly Term[]): readonly Term[] {
   });
 }
 
-export function termHash(term: Term): number {
+function termHash(term: Term): number {
   switch (term.kind) {
     case 'compound':
       return term.hash;
@@ -158,28 +164,28 @@ function mix(hash: number, value: number): number {
   return mixed ^ (mixed >>> 15);
 }
 
-/** Visits a term and all terms inside it, outermost first; one that stands in several places only once. */
+/** Visits a term and its subterms in preorder. A shared compound term is visited once. */
 export function visit(
   term: Term,
-  see: (term: Term) => void,
+  visitor: (term: Term) => void,
   seen: Set<Compound> = new Set<Compound>(),
 ): void {
   if (term.kind === 'compound') {
     if (seen.has(term)) return;
     seen.add(term);
   }
-  see(term);
-  if (term.kind === 'compound') for (const arg of term.args) visit(arg, see, seen);
+  visitor(term);
+  if (term.kind === 'compound') for (const arg of term.args) visit(arg, visitor, seen);
 }
 
-/** The variables that no quantifier inside the term binds, each once, in order of occurrence. */
+/** Returns the free variables of a term, in order of first occurrence. */
 export function freeVariables(term: Term): readonly Variable[] {
   const found = new Map<string, Variable>();
   collectFree(term, new Set(), found, new Set());
   return [...found.values()];
 }
 
-/** `seen` holds terms outside of all quantifiers that were gone through. */
+/** `seen` holds the terms already visited outside any quantifier. */
 function collectFree(
   term: Term,
   bound: ReadonlySet<string>,

@@ -1,8 +1,10 @@
 /**
- * Which obligations may be sent. Without quantifiers everything that can be built is decidable: equality,
- * functions, datatypes, linear arithmetic, `div` and `mod` by constants. With quantifiers an obligation
- * must be effectively propositional: no variable ranges over integers or datatypes, and the sorts are
- * ordered so that instantiation ends. A solver may still answer a question outside, or never; it isn't asked.
+ * Checks that an obligation lies in a decidable fragment, so that it may be sent to the solver.
+ *
+ * Every quantifier-free formula of `build.ts` is decidable: it uses equality, uninterpreted
+ * functions, datatypes and linear arithmetic. A quantified formula must be effectively
+ * propositional (EPR) with stratified sorts. No variable may range over integers or datatypes, and
+ * the quantifier alternation graph must be acyclic (Padon et al., "Paxos Made EPR", OOPSLA 2017).
  */
 
 import { err, ok, type Result } from '../base/result.ts';
@@ -12,7 +14,9 @@ import { type Sort, sortKey } from './sort.ts';
 
 export type Fragment = 'quantifier-free' | 'effectively-propositional';
 
-/** The fragment that `hypotheses` and the negated `goal` lie in, or why they lie in none. */
+/**
+ * Returns the fragment of `hypotheses` and the negated `goal`, or the reason why they are in none.
+ */
 export function fragmentOf(
   hypotheses: readonly Formula[],
   goal: Formula,
@@ -31,18 +35,19 @@ export function fragmentOf(
 }
 
 interface Walk {
-  /** From a sort to the sorts of the terms that each of its elements may bring about. */
+  /** The quantifier alternation graph: an edge leads from an argument sort to a result sort. */
   readonly edges: Map<string, Set<string>>;
   readonly sorts: Map<string, string>;
   problem: string | null;
 }
 
-/** The variables around a subformula, by key: universal ones, and Skolem functions of these. */
+/** The bound variables in scope, by key. The existential ones stand for Skolem functions. */
 type Scope = ReadonlyMap<string, { readonly variable: Variable; readonly universal: boolean }>;
 
 /**
- * Follows polarity: a `forall` under a negation is an `exists`. An existential variable below universal
- * ones becomes a Skolem function of these, hence an edge from each of their sorts to its own.
+ * Walks a formula and tracks polarity, so that a negated `forall` counts as `exists`. An
+ * existential variable under universal ones is a Skolem function of them, which adds an edge from
+ * each of their sorts to its own.
  */
 function walkFormula(formula: Formula, positive: boolean, scope: Scope, walk: Walk): void {
   if (formula.kind !== 'compound') return;
@@ -75,7 +80,7 @@ function walkAll(formulas: readonly Formula[], positive: boolean, scope: Scope, 
   for (const formula of formulas) walkFormula(formula, positive, scope, walk);
 }
 
-/** Anything else: terms, and formulas inside terms, which occur in both polarities. */
+/** Walks a term or an atomic formula. Formulas nested in it occur in both polarities. */
 function walkAtom(term: Compound, scope: Scope, walk: Walk): void {
   const { kind } = term.operator;
   const makesTerms = kind === 'apply' || kind === 'construct' || kind === 'field';
@@ -121,7 +126,9 @@ function checkBound(variable: Variable, walk: Walk): void {
   }
 }
 
-/** Booleans are finitely many, so they never keep an instantiation going. */
+/**
+ * Edges to or from `bool` are skipped, because a finite sort cannot cause endless instantiation.
+ */
 function addEdge(from: Sort, to: Sort, walk: Walk): void {
   if (from.kind === 'bool' || to.kind === 'bool') return;
   walk.sorts.set(sortKey(from), sortName(from));
@@ -134,7 +141,7 @@ function sortName(sort: Sort): string {
   return sort.kind === 'named' || sort.kind === 'datatype' ? sort.name : sort.kind;
 }
 
-/** A cycle as the list of its members with the first one repeated, or null. */
+/** Returns a cycle with its first node repeated at the end, or null if the graph is acyclic. */
 function findCycle(edges: ReadonlyMap<string, ReadonlySet<string>>): readonly string[] | null {
   const done = new Set<string>();
   const search = (at: string, path: readonly string[]): readonly string[] | null => {

@@ -1,15 +1,15 @@
 /**
- * Counterexamples as values. The solver's names for elements of uninterpreted sorts are replaced by
- * short ones (`key0`, `key1`), so that a caller can print facts of the user's program.
+ * Parses the values of a counterexample. The solver's names for elements of uninterpreted sorts are
+ * replaced by short ones (`key0`, `key1`), so that callers can print facts of the program.
  */
 
 import type { Obligation } from './obligation.ts';
-import { parseSExpressions, type SExpression } from './s-expression.ts';
+import { parseSExpressions, type SExpression } from './smtlib/s-expression.ts';
 
 export type Value =
   | { readonly kind: 'boolean'; readonly value: boolean }
   | { readonly kind: 'integer'; readonly value: number }
-  /** An element of an uninterpreted sort: `slot0`. */
+  /** An element of an uninterpreted sort, such as `slot0`. */
   | { readonly kind: 'element'; readonly name: string }
   | { readonly kind: 'construct'; readonly tag: string; readonly fields: readonly Value[] };
 
@@ -18,7 +18,7 @@ export interface ShownValue {
   readonly value: Value;
 }
 
-/** The answer to `valuesQuery`, or null when it isn't one. */
+/** Parses the response to `valuesQuery`. Returns null if it is malformed. */
 export function parseValues(obligation: Obligation, text: string): readonly ShownValue[] | null {
   if (obligation.show.length === 0) return [];
   const pairs = parseSExpressions(text)?.[0];
@@ -34,7 +34,7 @@ export function parseValues(obligation: Obligation, text: string): readonly Show
   return shown;
 }
 
-/** The value as text of the user's program, as far as it has one. */
+/** Prints a value in the syntax of the protocol language, where there is one. */
 export function printValue(value: Value): string {
   switch (value.kind) {
     case 'boolean':
@@ -75,7 +75,7 @@ function readAtom(text: string, elements: Map<string, string>): Value | null {
     : { kind: 'element', name: shorten(text, element[1], elements) };
 }
 
-/** Elements are numbered by sort in the order in which they are shown. */
+/** Numbers the elements of each sort in order of first appearance. */
 function shorten(text: string, sort: string, elements: Map<string, string>): string {
   const known = elements.get(text);
   if (known !== undefined) return known;

@@ -1,46 +1,49 @@
 /**
- * A proof obligation: named hypotheses, one goal, and the terms that explain a counterexample. It is
- * plain data, solver-independent, and identified by the hash of its own canonical text.
+ * Proof obligations. An obligation has named hypotheses, one goal, and the terms to show in a
+ * counterexample. It is plain data, and is identified by the hash of its canonical SMT-LIB text.
  */
 
 import { invariant } from '../base/assert.ts';
-import { sha256 } from '../base/order.ts';
-import { collectDeclarations, type Declarations } from './declaration.ts';
+import { sha256 } from '../base/digest.ts';
 import type { Formula, Term } from './formula.ts';
-import { canonicalText, printStatement, type Statement } from './script.ts';
+import { collectDeclarations, type Declarations } from './smtlib/declaration.ts';
+import { canonicalText, printStatement, type Statement } from './smtlib/print.ts';
 
 export interface Hypothesis {
-  /** Unique in the obligation; what an unsat core reports. */
+  /** Unique within the obligation. Unsat cores refer to it. */
   readonly name: string;
   readonly formula: Formula;
-  /** The hypothesis in the user's words. */
+  /** A description for reports. */
   readonly text: string;
 }
 
-/** A term whose value belongs to a printed counterexample. */
-export interface Shown {
+/** A term whose value is printed in a counterexample. */
+export interface ShownTerm {
   readonly label: string;
   readonly term: Term;
 }
 
 export interface Obligation {
-  /** `sha256:` and the hash of declarations, hypotheses and goal. */
+  /** `sha256:` followed by the hash of the declarations, hypotheses and goal. */
   readonly id: string;
-  /** The rewrite that asks. */
+  /** The rule or check that needs the obligation. */
   readonly rule: string;
   readonly lemma: string;
-  /** About one match, or about a bounded run of the rule itself. */
+  /** Whether the obligation is about one match, or about a bounded model of the rule. */
   readonly kind: 'instance' | 'bounded';
   readonly title: string;
   readonly declarations: Declarations;
   readonly hypotheses: readonly Hypothesis[];
   readonly goal: Formula;
-  readonly show: readonly Shown[];
-  /** Names of the hypotheses that are conditions of the rule: dropping one must refute the goal. */
+  readonly show: readonly ShownTerm[];
+  /**
+   * The names of the hypotheses that are side conditions of the rule. Dropping any one must refute
+   * the goal.
+   */
   readonly conditions: readonly string[];
   /**
-   * Quantifiers that range over integers, or bring about ever new terms: no solver decides such a question, but one may find a proof by
-   * instantiation. What isn't proved is unknown then.
+   * Whether the obligation is outside the decidable fragments. The solver then tries quantifier
+   * instantiation, which either finds a proof or ends with `unknown`.
    */
   readonly instantiates: boolean;
   readonly statement: Statement;
@@ -54,10 +57,13 @@ export type ObligationParts = Omit<
   readonly instantiates?: boolean;
 };
 
-/** Completes an obligation: its declarations and its id are computed, never written. */
+/**
+ * Builds an obligation, computing its declarations, text and id. Throws if two hypotheses share a
+ * name, or if a condition is not a hypothesis.
+ */
 export function obligation(parts: ObligationParts): Obligation {
   const names = new Set(parts.hypotheses.map((hypothesis) => hypothesis.name));
-  invariant(names.size === parts.hypotheses.length, 'hypotheses have names of their own');
+  invariant(names.size === parts.hypotheses.length, 'hypotheses have distinct names');
   const { conditions = [], instantiates = false } = parts;
   invariant(
     conditions.every((name) => names.has(name)),
@@ -73,8 +79,8 @@ export function obligation(parts: ObligationParts): Obligation {
   return { ...parts, id, declarations, conditions, instantiates, statement };
 }
 
-/** The same obligation without one hypothesis, to see whether that one bears load. */
-export function without(whole: Obligation, name: string): Obligation {
+/** Returns the obligation without one hypothesis, to test whether that hypothesis is necessary. */
+export function withoutHypothesis(whole: Obligation, name: string): Obligation {
   const { id: _id, declarations: _declarations, statement: _statement, ...parts } = whole;
   return obligation({
     ...parts,

@@ -1,28 +1,33 @@
 /**
- * Checking again what was proved, with solvers that share no code with the first one. Every obligation
- * becomes a file of plain SMT-LIB that says what is expected. Who writes the files and runs the solvers
- * is none of this module's business: it makes the texts and reads the answers.
+ * Rechecks verdicts with the native z3 and cvc5. Each obligation becomes a plain SMT-LIB file that
+ * states the expected result. This module builds the texts and parses the output; the caller writes
+ * the files and runs the solvers.
  */
 
 import type { Obligation } from './obligation.ts';
-import { lines } from './script.ts';
+import { lines } from './smtlib/print.ts';
 import type { Verdict } from './verdict.ts';
 
-export interface Answered {
+/** An obligation with the solver's verdict on it. */
+export interface ObligationResult {
   readonly obligation: Obligation;
   readonly verdict: Verdict;
 }
 
-/** `sat` and `unsat` are what a solver should say; null where nothing was claimed. */
+/**
+ * The result that a solver should report; null if the obligation was neither proved nor refuted.
+ */
 export type Expectation = 'sat' | 'unsat' | null;
 
-export function expectationOf(verdict: Verdict): Expectation {
+function expectationOf(verdict: Verdict): Expectation {
   if (verdict.kind === 'proved') return 'unsat';
   return verdict.kind === 'refuted' ? 'sat' : null;
 }
 
-/** The file of one obligation: SMT-LIB 2.6 without options, so that any solver takes it. */
-export function smtFile({ obligation, verdict }: Answered): string {
+/**
+ * Returns the file for one obligation. It is SMT-LIB 2.6 without options, so any solver accepts it.
+ */
+export function smtFile({ obligation, verdict }: ObligationResult): string {
   const { rule, lemma, kind, title, id, hypotheses, statement } = obligation;
   return lines([
     ...[title, `${rule}, ${lemma}, ${kind}`, id].map((text) => `; ${oneLine(text)}`),
@@ -39,26 +44,29 @@ export function smtFile({ obligation, verdict }: Answered): string {
   ]);
 }
 
-/** The file's name: obligations of one text share a file. */
+/** Returns the file name of an obligation. Obligations with the same id share a file. */
 export function smtFileName({ id }: Obligation): string {
   return `${id.replace('sha256:', '')}.smt2`;
 }
 
 export interface NativeSolver {
   readonly command: string;
-  /** Makes it read one text from its standard input. */
+  /** Arguments that make the solver read a script from standard input. */
   readonly arguments: readonly string[];
 }
 
 export const nativeSolvers: readonly NativeSolver[] = [
   { command: 'z3', arguments: ['-in', '-smt2'] },
-  // Without model-based instantiation cvc5 gives up on decidable quantified questions.
+  // Without model-based instantiation, cvc5 gives up on decidable quantified queries.
   { command: 'cvc5', arguments: ['--incremental', '--mbqi', '--lang', 'smt2', '-'] },
 ];
 
-/** Everything that was proved or refuted as one text: starting a process takes longer than a question. */
-export function recheckInput(answered: readonly Answered[]): string {
-  return lines(claimed(answered).flatMap((one) => [smtFile(one).trimEnd(), '(reset)']));
+/**
+ * Concatenates all proved or refuted obligations, because starting a process costs more than a
+ * query.
+ */
+export function recheckInput(answered: readonly ObligationResult[]): string {
+  return lines(decided(answered).flatMap((one) => [smtFile(one).trimEnd(), '(reset)']));
 }
 
 export interface Disagreement {
@@ -73,29 +81,32 @@ export type Recheck =
       readonly count: number;
       readonly disagreements: readonly Disagreement[];
     }
-  /** The output isn't one answer a question. */
+  /** The output does not have exactly one result per query. */
   | { readonly kind: 'failed'; readonly message: string };
 
-/** What a native solver printed for `recheckInput`; `unknown` is a disagreement as well. */
-export function readRecheck(answered: readonly Answered[], output: string): Recheck {
-  const questions = claimed(answered);
+/**
+ * Compares a native solver's output for `recheckInput` with the verdicts. `unknown` is a
+ * disagreement.
+ */
+export function readRecheck(answered: readonly ObligationResult[], output: string): Recheck {
+  const queries = decided(answered);
   const answers = output.split('\n').filter((line) => line !== '');
   const wellFormed = answers.every((answer) => /^(?:sat|unsat|unknown)$/.test(answer));
-  if (!wellFormed || answers.length !== questions.length) {
+  if (!wellFormed || answers.length !== queries.length) {
     return {
       kind: 'failed',
       message: `unexpected output: ${JSON.stringify(output.slice(0, 400))}`,
     };
   }
-  const disagreements = questions.flatMap(({ obligation, verdict }, index) => {
+  const disagreements = queries.flatMap(({ obligation, verdict }, index) => {
     const expected = expectationOf(verdict);
     const answer = answers[index] ?? '';
     return answer === expected ? [] : [{ obligation, expected, answered: answer }];
   });
-  return { kind: 'checked', count: questions.length, disagreements };
+  return { kind: 'checked', count: queries.length, disagreements };
 }
 
-function claimed(answered: readonly Answered[]): readonly Answered[] {
+function decided(answered: readonly ObligationResult[]): readonly ObligationResult[] {
   return answered.filter(({ verdict }) => expectationOf(verdict) !== null);
 }
 

@@ -1,34 +1,40 @@
 /**
- * Asking the solver. Questions wait in one queue; a thread is started by the first of them, a second one
- * only under load. Verdicts are remembered by the hash of engine and script.
+ * The solver interface, backed by Z3 in worker threads. Queries wait in one queue. The first query
+ * starts a thread, and more threads start only under load. Replies are cached.
  */
 
 import { availableParallelism } from 'node:os';
-import { readTableVerdict, readVerdict } from './answer.ts';
 import type { Formula } from './formula.ts';
 import { fragmentOf } from './fragment.ts';
 import type { Hypothesis, Obligation } from './obligation.ts';
-import { createMemo, type Memo } from './reply-memo.ts';
+import { createReplyCache, type ReplyCache } from './reply-cache.ts';
+import { readTableVerdict, readVerdict } from './smtlib/response.ts';
 import {
-  type Depth,
   defaultRlimit,
+  type InstantiationStrategy,
   scriptCharactersMax,
   smtScript,
   valuesQuery,
-} from './script.ts';
+} from './smtlib/script.ts';
 import { type Table, type TableVerdict, tableScript } from './table.ts';
 import { createPool, type Pool } from './thread-pool.ts';
 import type { Verdict } from './verdict.ts';
 import { engineName, type Job, type Reply } from './z3-thread.ts';
 
 export interface SolverOptions {
-  /** Threads at most; the default is the number of cores, two at most. With 0 only the file answers. */
+  /**
+   * The maximum number of threads. The default is the number of cores, up to 2. With 0, only the
+   * cache answers.
+   */
   readonly workersMax?: number;
   /** The solver's deterministic budget for one check. */
   readonly rlimit?: number;
-  /** A safety net for what the budget does not count; running into it is `unknown`, never remembered. */
+  /**
+   * The wall-clock limit per check, in milliseconds. Exceeding it gives `unknown`, which is not
+   * cached.
+   */
   readonly wallMs?: number;
-  /** Verdicts of earlier runs, as one JSON file. */
+  /** The path of a JSON file that caches replies across runs. */
   readonly cacheFile?: string;
 }
 
@@ -37,74 +43,78 @@ export interface CheckOptions {
 }
 
 export interface Solver {
-  /** The engine with its version, as proofs name it. */
+  /** The solver's name and version, as recorded in proofs. */
   readonly engine: string;
   readonly check: (obligation: Obligation, options?: CheckOptions) => Promise<Verdict>;
-  /** The verdicts in the order of the obligations. */
+  /** Checks obligations concurrently, and returns the verdicts in the same order. */
   readonly checkMany: (
     obligations: readonly Obligation[],
     options?: CheckOptions,
   ) => Promise<readonly Verdict[]>;
-  /** Many goals over the same hypotheses in one script. */
+  /** Checks many goals under the same hypotheses in one script. */
   readonly checkTable: (table: Table, options?: CheckOptions) => Promise<TableVerdict>;
-  /** Starts a thread ahead of the first question. */
+  /** Starts a thread before the first query. */
   readonly warm: () => Promise<void>;
-  /** Ends all threads and writes the cache; questions still open are answered `unknown`. */
+  /** Stops all threads and writes the cache. Pending queries end with `unknown`. */
   readonly dispose: () => Promise<void>;
 }
 
+/** Creates a solver. The caller must call `dispose` when it is done. */
 export function createSolver(options: SolverOptions = {}): Solver {
   const engine = engineName();
   const { rlimit = defaultRlimit, wallMs = 60_000 } = options;
-  const memo = createMemo(engine, options.cacheFile ?? null);
+  const cache = createReplyCache(engine, options.cacheFile ?? null);
   const pool = createPool({ threadsMax: options.workersMax ?? coresUsed(), wallMs });
   const check: Solver['check'] = (obligation, { signal } = {}) =>
-    checkOne(obligation, { pool, memo, rlimit, signal });
+    checkOne(obligation, { pool, cache, rlimit, signal });
   return {
     engine,
     check,
     checkMany: (obligations, checkOptions) =>
       Promise.all(obligations.map((obligation) => check(obligation, checkOptions))),
-    checkTable: (table, { signal } = {}) => checkTable(table, { pool, memo, rlimit, signal }),
+    checkTable: (table, { signal } = {}) => checkTable(table, { pool, cache, rlimit, signal }),
     warm: pool.warm,
     dispose: async () => {
       await pool.dispose();
-      await memo.save();
+      await cache.save();
     },
   };
 }
 
 interface Context {
   readonly pool: Pool;
-  readonly memo: Memo;
+  readonly cache: ReplyCache;
   readonly rlimit: number;
   readonly signal: AbortSignal | undefined;
 }
 
 async function checkOne(obligation: Obligation, context: Context): Promise<Verdict> {
-  if (!obligation.instantiates) return checkAt(null, obligation, context);
-  const soon = await checkAt('shallow', obligation, context);
-  if (soon.kind !== 'unknown') return soon;
-  const later = await checkAt('structured', obligation, context);
-  return later.kind === 'unknown' ? checkAt('deep', obligation, context) : later;
+  if (!obligation.instantiates) return checkWithStrategy(null, obligation, context);
+  const shallow = await checkWithStrategy('shallow', obligation, context);
+  if (shallow.kind !== 'unknown') return shallow;
+  const structured = await checkWithStrategy('structured', obligation, context);
+  return structured.kind === 'unknown'
+    ? checkWithStrategy('deep', obligation, context)
+    : structured;
 }
 
-async function checkAt(
-  instantiates: Depth | null,
+async function checkWithStrategy(
+  instantiates: InstantiationStrategy | null,
   obligation: Obligation,
   context: Context,
 ): Promise<Verdict> {
   const { hypotheses, goal } = obligation;
-  // Instantiation finds a proof soon, or goes on for ever.
+  // Instantiation tends to find a proof quickly or to diverge, so each strategy gets part of the
+  // budget.
   const rlimit = context.rlimit / (instantiates === null ? 1 : instantiates === 'deep' ? 2 : 4);
   const job: Job = {
     script: smtScript(obligation, { withCore: true, rlimit, instantiates }),
     onSat: valuesQuery(obligation),
     onUnsat: '(get-unsat-core)\n',
   };
-  const refusal = refuse(hypotheses, instantiates === null ? [goal] : [], job);
-  if (refusal !== null) return { kind: 'unsupported', reason: refusal };
-  const reply = await ask(job, context);
+  const rejection = rejectionReason(hypotheses, instantiates === null ? [goal] : [], job);
+  if (rejection !== null) return { kind: 'unsupported', reason: rejection };
+  const reply = await solve(job, context);
   return reply.kind === 'answered'
     ? readVerdict(obligation, reply.answer, reply.details)
     : withoutAnswer(reply);
@@ -112,18 +122,18 @@ async function checkAt(
 
 async function checkTable(table: Table, context: Context): Promise<TableVerdict> {
   const job: Job = { script: tableScript(table, context.rlimit), onSat: '', onUnsat: '' };
-  const refusal = refuse(table.hypotheses, table.goals, job);
-  if (refusal !== null) return { kind: 'unsupported', reason: refusal };
-  const reply = await ask(job, context);
+  const rejection = rejectionReason(table.hypotheses, table.goals, job);
+  if (rejection !== null) return { kind: 'unsupported', reason: rejection };
+  const reply = await solve(job, context);
   return reply.kind === 'answered' ? readTableVerdict(table, reply.answer) : withoutAnswer(reply);
 }
 
-async function ask(job: Job, { pool, memo, signal }: Context): Promise<Reply> {
-  return memo.recall(job, () => pool.ask(job, signal));
+async function solve(job: Job, { pool, cache, signal }: Context): Promise<Reply> {
+  return cache.lookup(job, () => pool.submit(job, signal));
 }
 
-/** Why a question may not be sent, or null. */
-function refuse(
+/** Returns why a query must not be sent (too long, or undecidable), or null if it may be sent. */
+function rejectionReason(
   hypotheses: readonly Hypothesis[],
   goals: readonly Formula[],
   { script }: Job,
@@ -147,7 +157,7 @@ type Unanswered =
   | { readonly kind: 'unknown'; readonly reason: string }
   | { readonly kind: 'error'; readonly message: string };
 
-/** More threads than two contend for memory bandwidth and gain little. */
+/** More than two threads contend for memory bandwidth and gain little. */
 function coresUsed(): number {
   return Math.min(availableParallelism(), 2);
 }

@@ -1,7 +1,7 @@
 /**
- * Sorts of the solver-independent logic. Ids, keys and values are uninterpreted, tagged messages and
- * tuples are datatypes, integers are for what is counted or compared. Sorts are plain data that carry
- * their own definition, so an obligation can't mention one that it forgot to declare.
+ * Sorts of the solver-independent logic. Ids, keys and values are uninterpreted. Tagged messages
+ * and tuples are datatypes. A sort is plain data that contains its own definition, so declarations
+ * can be derived from the terms.
  */
 
 import { invariant } from '../base/assert.ts';
@@ -9,11 +9,11 @@ import { invariant } from '../base/assert.ts';
 export type Sort =
   | { readonly kind: 'bool' }
   | { readonly kind: 'int' }
-  /** Uninterpreted: equality is all that is known of its elements. */
+  /** An uninterpreted sort, which has only equality. */
   | { readonly kind: 'named'; readonly name: string }
   | DatatypeSort;
 
-/** A sum of products. Never recursive: a recursive sort has no finite counterexample to print. */
+/** A non-recursive algebraic datatype. */
 export interface DatatypeSort {
   readonly kind: 'datatype';
   readonly name: string;
@@ -30,7 +30,10 @@ export interface Field {
   readonly sort: Sort;
 }
 
-/** A function, or with no parameter a constant, or with result `bool` a relation. */
+/**
+ * An uninterpreted function. Without parameters it is a constant, and with result `bool` a
+ * predicate.
+ */
 export interface FunctionSymbol {
   readonly name: string;
   readonly parameters: readonly Sort[];
@@ -49,7 +52,10 @@ export function datatypeSort(name: string, constructors: readonly Constructor[])
   return { kind: 'datatype', name, constructors };
 }
 
-/** One constructor named after its fields' sorts: tuples of equal shape have equal sorts. */
+/**
+ * Returns a datatype with one constructor. It is named after its fields' sorts, so tuples of the
+ * same shape have the same sort.
+ */
 export function tupleSort(items: readonly Sort[]): DatatypeSort {
   const name = `tuple(${items.map(sortKey).join(',')})`;
   return datatypeSort(name, [
@@ -65,7 +71,7 @@ export function functionSymbol(
   return { name, parameters, result };
 }
 
-/** Equal for equal sorts, and only for those. */
+/** Returns a string that identifies a sort. */
 export function sortKey(sort: Sort): string {
   return sort.kind === 'named' || sort.kind === 'datatype'
     ? `${sort.kind}:${sort.name}`
@@ -76,7 +82,7 @@ export function sameSort(left: Sort, right: Sort): boolean {
   return left === right || sortKey(left) === sortKey(right);
 }
 
-/** Equal for equal names with equal signatures: what tells two symbols apart. */
+/** Returns a string that identifies a symbol by its name and signature. */
 export function symbolKey(symbol: FunctionSymbol): string {
   return `${symbol.name}(${symbol.parameters.map(sortKey).join(',')})${sortKey(symbol.result)}`;
 }

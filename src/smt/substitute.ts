@@ -1,4 +1,4 @@
-/** Replacing variables by terms, rebuilding with the simplifying constructors. */
+/** Substitution of terms for variables. The result is rebuilt with the simplifying constructors. */
 
 import { defined } from '../base/assert.ts';
 import {
@@ -25,7 +25,7 @@ import {
 import { type Operator, type Term, termKey, type Variable } from './formula.ts';
 import type { Sort } from './sort.ts';
 
-/** From variables to the terms that replace them. */
+/** Maps the `termKey` of a variable to its replacement. */
 export type Substitution = ReadonlyMap<string, Term>;
 
 export function substitution(pairs: readonly (readonly [Variable, Term])[]): Substitution {
@@ -33,8 +33,8 @@ export function substitution(pairs: readonly (readonly [Variable, Term])[]): Sub
 }
 
 /**
- * Replaces free variables. The caller keeps the variables of quantifiers apart from those inside the
- * replacements: the encoders name every copy of a clause differently.
+ * Replaces free variables. This does not avoid capture, so the replacements must not contain bound
+ * variables of `term`. The encoders ensure that by renaming each copy of a clause.
  */
 export function substitute(term: Term, replacements: Substitution): Term {
   switch (term.kind) {
@@ -60,8 +60,8 @@ function withoutBound(operator: Operator, replacements: Substitution): Substitut
   return new Map([...replacements].filter(([key]) => !bound.has(key)));
 }
 
-/** The same operator over other arguments. */
-export function rebuild(operator: Operator, args: readonly Term[], sort: Sort): Term {
+/** Applies an operator to new arguments. */
+function rebuild(operator: Operator, args: readonly Term[], sort: Sort): Term {
   const arg = (index: number): Term => defined(args[index], `${operator.kind} has its operands`);
   switch (operator.kind) {
     case 'apply':

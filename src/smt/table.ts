@@ -1,21 +1,17 @@
 /**
- * Many small questions over the same hypotheses, asked in one script: a search (which keys, which cut)
- * asks for the table of primitive facts and combines them itself. A check costs a fraction of a
- * millisecond here, against several in a script of its own. A table has no cores and no
- * counterexamples: what a plan relies on is asked again as an obligation.
+ * Batched queries: many small goals under the same hypotheses, in one script. A search over keys or
+ * cuts can get its primitive facts this way and combine them itself. A goal costs a fraction of a
+ * millisecond, against several milliseconds in its own script.
+ *
+ * A table yields no unsat cores or counterexamples. Anything that a plan relies on must be checked
+ * again as an obligation.
  */
 
-import { collectDeclarations } from './declaration.ts';
 import type { Formula } from './formula.ts';
 import type { Hypothesis } from './obligation.ts';
-import {
-  lines,
-  mainMark,
-  printContext,
-  printOptions,
-  printStatement,
-  printVacuity,
-} from './script.ts';
+import { collectDeclarations } from './smtlib/declaration.ts';
+import { lines, printStatement } from './smtlib/print.ts';
+import { mainMark, printContext, printOptions, printVacuity } from './smtlib/script.ts';
 
 export interface Table {
   readonly hypotheses: readonly Hypothesis[];
@@ -25,7 +21,7 @@ export interface Table {
 export type TableAnswer = 'proved' | 'refuted' | 'unknown';
 
 export type TableVerdict =
-  /** One answer a goal, in their order. */
+  /** One answer per goal, in order. */
   | { readonly kind: 'answered'; readonly answers: readonly TableAnswer[] }
   | { readonly kind: 'vacuous' }
   | { readonly kind: 'unknown'; readonly reason: string }

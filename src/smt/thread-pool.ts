@@ -1,13 +1,13 @@
 /**
- * The queue of questions and the threads that take from it. The first question starts a thread; another
- * one is worth its start-up only when several questions wait.
+ * A queue of solver jobs and the threads that serve it. The first job starts a thread. Another
+ * thread is worth its start-up cost only when several jobs are waiting.
  */
 
 import { setMaxListeners } from 'node:events';
 import { interrupted, type Job, type Reply, startThread, type Thread } from './z3-thread.ts';
 
 export interface Pool {
-  readonly ask: (job: Job, signal: AbortSignal | undefined) => Promise<Reply>;
+  readonly submit: (job: Job, signal: AbortSignal | undefined) => Promise<Reply>;
   /** Resolves when a thread is ready. */
   readonly warm: () => Promise<void>;
   readonly dispose: () => Promise<void>;
@@ -18,7 +18,10 @@ export interface PoolOptions {
   readonly wallMs: number;
 }
 
-/** A second thread finds its code compiled, and the first questions of a search are the large ones, about its rules. */
+/**
+ * Waiting jobs per thread before another thread starts. The number is low, because a second thread
+ * reuses the compiled code and the first queries of a search are the largest.
+ */
 const waitingPerThread = 4;
 
 const forbidden: Reply = { kind: 'stopped', reason: 'no solver thread is allowed' };
@@ -37,11 +40,11 @@ export function createPool({ threadsMax, wallMs }: PoolOptions): Pool {
   let disposed = false;
 
   const run = async (thread: Thread, { job, signal, resolve }: Task): Promise<void> => {
-    const reply = await thread.ask(job, wallMs, signal);
+    const reply = await thread.submit(job, wallMs, signal);
     if (thread.isAlive()) idle.push(thread);
     else threads.delete(thread);
     resolve(reply);
-    pump();
+    dispatch();
   };
 
   const start = async (): Promise<void> => {
@@ -54,7 +57,7 @@ export function createPool({ threadsMax, wallMs }: PoolOptions): Pool {
       if (threads.size === 0) for (const { resolve } of waiting.splice(0)) resolve(reply);
     }
     starting = null;
-    pump();
+    dispatch();
   };
 
   const takeIdle = (): Thread | null => {
@@ -65,7 +68,7 @@ export function createPool({ threadsMax, wallMs }: PoolOptions): Pool {
     return null;
   };
 
-  const pump = (): void => {
+  const dispatch = (): void => {
     while (waiting.length > 0) {
       const thread = takeIdle();
       if (thread === null) break;
@@ -77,10 +80,10 @@ export function createPool({ threadsMax, wallMs }: PoolOptions): Pool {
   };
 
   return {
-    ask: (job, signal) => {
+    submit: (job, signal) => {
       if (disposed || signal?.aborted) return Promise.resolve(interrupted);
       if (threadsMax === 0) return Promise.resolve(forbidden);
-      // A whole queue listens to one signal.
+      // Every queued job adds a listener to the same signal.
       if (signal !== undefined) setMaxListeners(0, signal);
       return new Promise((resolve) => {
         const finish = (reply: Reply): void => {
@@ -96,7 +99,7 @@ export function createPool({ threadsMax, wallMs }: PoolOptions): Pool {
         };
         signal?.addEventListener('abort', onAbort);
         waiting.push(task);
-        pump();
+        dispatch();
       });
     },
     warm: async () => {

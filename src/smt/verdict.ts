@@ -1,21 +1,18 @@
-/**
- * What a solver said about an obligation. Three-way verdicts stay three-way: only `proved` counts as
- * proved, whatever the reason was for anything else.
- */
+/** The solver's verdict on an obligation. Only `proved` counts as a proof. */
 
 import { assertNever } from '../base/assert.ts';
 import type { ShownValue } from './model.ts';
 
 export type Verdict =
-  /** The negated goal contradicts the hypotheses, and these do not contradict each other. */
+  /** The hypotheses contradict the negated goal, and are not themselves contradictory. */
   | {
       readonly kind: 'proved';
       /** Names of the hypotheses that the proof used, in the obligation's order. */
       readonly core: readonly string[];
-      /** The solver's own, deterministic measure of work. */
+      /** The work done, in Z3's deterministic resource units. */
       readonly rlimit: number;
     }
-  /** The hypotheses hold and the goal does not: a counterexample, as the values of the terms to show. */
+  /** The hypotheses hold and the goal does not. `values` is the counterexample. */
   | {
       readonly kind: 'refuted';
       readonly values: readonly ShownValue[];
@@ -30,12 +27,12 @@ export type Verdict =
   /** The solver or its driver failed. */
   | { readonly kind: 'error'; readonly message: string };
 
-/** The word for documents: everything that is neither proved nor refuted is unknown. */
+/** Reduces a verdict to the three values used in plan documents. */
 export function verdictWord(verdict: Verdict): 'proved' | 'refuted' | 'unknown' {
   return verdict.kind === 'proved' || verdict.kind === 'refuted' ? verdict.kind : 'unknown';
 }
 
-/** One line for reports; the counterexample of a refutation is printed by the caller. */
+/** Describes a verdict in one line. The caller prints any counterexample. */
 export function describeVerdict(verdict: Verdict): string {
   switch (verdict.kind) {
     case 'proved':

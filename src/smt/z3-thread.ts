@@ -1,10 +1,14 @@
-/** A solver thread seen from outside: started, tried, asked one question at a time, killed when stuck. */
+/**
+ * The parent's handle on a Z3 worker thread. It starts the thread, runs a self-test, sends one job
+ * at a time, and terminates the thread on a timeout or an abort.
+ */
 
 import { createRequire } from 'node:module';
 import { Worker } from 'node:worker_threads';
-import { lines, mainMark, printOptions, printVacuity } from './script.ts';
+import { lines } from './smtlib/print.ts';
+import { mainMark, printOptions, printVacuity } from './smtlib/script.ts';
 
-/** A script, and what to ask in the same context once its last answer is known. */
+/** A script, and the follow-up query to run in the same context after `sat` or `unsat`. */
 export interface Job {
   readonly script: string;
   readonly onSat: string;
@@ -13,23 +17,23 @@ export interface Job {
 
 export type Reply =
   | { readonly kind: 'answered'; readonly answer: string; readonly details: string }
-  /** Killed from outside; asking again may be answered. */
+  /** The job timed out or was aborted. A retry may succeed. */
   | { readonly kind: 'stopped'; readonly reason: string }
   | { readonly kind: 'crashed'; readonly message: string };
 
-/** Somebody lost interest. */
+/** The reply to an aborted job. */
 export const interrupted: Reply = { kind: 'stopped', reason: 'interrupted' };
 
 export interface Thread {
-  /** False once the thread was killed or crashed: it can't be asked again. */
+  /** False once the thread was terminated or has crashed. It then accepts no more jobs. */
   readonly isAlive: () => boolean;
-  readonly ask: (job: Job, wallMs: number, signal: AbortSignal | undefined) => Promise<Reply>;
+  readonly submit: (job: Job, wallMs: number, signal: AbortSignal | undefined) => Promise<Reply>;
   readonly end: () => Promise<void>;
 }
 
 const packages = createRequire(import.meta.url);
 
-/** The engine as proofs name it. */
+/** Returns the solver's name and version, as recorded in proofs. */
 export function engineName(): string {
   const { version } = packages('z3-solver/package.json') as { readonly version: string };
   return `z3-solver ${version}`;
@@ -38,28 +42,29 @@ export function engineName(): string {
 let early: Thread | null = null;
 
 /**
- * Starts a thread for the first solver that will need one. It takes half a second to be ready, and so does a command that loads
- * its modules. A process in which nobody asks ends all the same.
+ * Starts a thread ahead of time for the first solver that needs one. Start-up takes about 0.5 s,
+ * which then overlaps with loading the command's modules. An unused thread does not keep the
+ * process alive.
  */
 export function startEarly(): void {
   early ??= createThread();
 }
 
-/** A thread that has decided a question with a known answer. */
+/** Starts a thread and runs the canary query on it. Throws if the answer is wrong. */
 export async function startThread(): Promise<Thread> {
   const thread = early?.isAlive() === true ? early : createThread();
   early = null;
-  const reply = await thread.ask(canary, 60_000, undefined);
+  const reply = await thread.submit(canary, 60_000, undefined);
   if (reply.kind !== 'answered' || !reply.answer.startsWith(canaryAnswer)) {
     await thread.end();
-    throw new Error(`the solver fails its first question: ${JSON.stringify(reply)}`);
+    throw new Error(`the solver failed its self-test: ${JSON.stringify(reply)}`);
   }
   return thread;
 }
 
 /**
- * A question with a little of everything that obligations are made of. A thread decides it as it starts: what it runs for the first time has to
- * be compiled first, and that takes as long as a large question.
+ * A query with a known answer that uses every theory that obligations use. It also warms up the
+ * thread, because compiling WebAssembly code on first use takes as long as a large query.
  */
 const canary: Job = {
   script: lines([
@@ -88,7 +93,7 @@ const canaryAnswer = '#vacuity\nsat\n#main\nunsat\n';
 function createThread(): Thread {
   const url = new URL('../smt/z3-worker.mjs', import.meta.url);
   const glue = packages.resolve('z3-solver/build/z3-built.js');
-  // The options of the parent, such as a loader for TypeScript, are none of its concern.
+  // Do not inherit the parent's options, such as a TypeScript loader.
   const worker = new Worker(url, { workerData: { glue, canary }, execArgv: [] });
   let alive = true;
   const isAlive = (): boolean => alive;
@@ -101,14 +106,14 @@ function createThread(): Thread {
     alive = false;
     await worker.terminate();
   };
-  const ask: Thread['ask'] = async (job, wallMs, signal) => {
+  const submit: Thread['submit'] = async (job, wallMs, signal) => {
     worker.ref();
     const reply = await exchange(worker, job, wallMs, signal, isAlive);
     if (reply.kind === 'answered') worker.unref();
     else await end();
     return reply;
   };
-  return { isAlive, ask, end };
+  return { isAlive, submit, end };
 }
 
 async function exchange(
@@ -132,7 +137,7 @@ async function exchange(
           : { kind: 'crashed', message: crash },
       );
     const onError = (error: Error): void => finish({ kind: 'crashed', message: error.message });
-    // Not alive any more before the exit: the thread was ended on purpose.
+    // If the thread was marked dead before it exited, it was terminated on purpose.
     const onExit = (code: number): void =>
       finish(isAlive() ? { kind: 'crashed', message: `exit ${code}` } : interrupted);
     const onAbort = (): void => finish(interrupted);

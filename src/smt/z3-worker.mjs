@@ -1,10 +1,10 @@
 /**
- * One instance of the solver in one thread, called synchronously. Plain JavaScript, so that a thread can
- * load it from source and from the build alike.
+ * The worker thread, which calls one Z3 instance synchronously. It is plain JavaScript, so that a
+ * thread can load it both from the sources and from the build.
  *
- * Both asynchronous interfaces of the package are unsafe: one frees memory while the solver runs, the
- * other hands it a string that is gone by then. So the low-level module is called here, and nothing else
- * runs in this thread meanwhile.
+ * Both asynchronous interfaces of the `z3-solver` package are unsafe. One frees memory while the
+ * solver runs, and the other passes a string that is already gone. This file therefore calls the
+ * low-level module, and nothing else runs in the thread.
  */
 
 import { readFile } from 'node:fs/promises';
@@ -26,11 +26,11 @@ parentPort.on('message', async (job) => {
 
 async function start() {
   const instantiate = createRequire(import.meta.url)(glue);
-  // The optimizing compiler never earns back what it costs on a module of this size, of which most never runs. Not said sooner:
-  // once a flag has changed, Node compiles its own modules anew.
+  // V8's optimizing compiler does not pay off for a large module of which little runs. The flags
+  // are set late, because Node recompiles its own modules after a flag changes.
   setFlagsFromString('--liftoff-only');
   setFlagsFromString('--wasm-lazy-validation');
-  // For a second thread the engine remembers what it compiled of the same bytes.
+  // V8 caches compiled modules by their bytes, so a second thread starts faster.
   const module = await WebAssembly.compile(await readFile(glue.replace(/\.js$/, '.wasm')));
   const z3 = await instantiate({
     print() {},
@@ -40,7 +40,7 @@ async function start() {
       return {};
     },
   });
-  // Running out of memory becomes an answer instead of an abort.
+  // With a watermark, running out of memory gives a reply instead of an abort.
   z3.ccall(
     'Z3_global_param_set',
     'void',
@@ -51,7 +51,7 @@ async function start() {
   return z3;
 }
 
-/** A script in a context of its own, then the question that fits its last answer. */
+/** Runs a script in a fresh context, and then the follow-up query for its last result. */
 function run(z3, { script, onSat, onUnsat }) {
   const config = z3._Z3_mk_config();
   const context = z3._Z3_mk_context(config);
@@ -68,7 +68,10 @@ function run(z3, { script, onSat, onUnsat }) {
   }
 }
 
-/** The text goes to the heap: it may be larger than the stack of the WebAssembly module. */
+/**
+ * Evaluates SMT-LIB text. It is copied to the heap, because it may not fit on the WebAssembly
+ * stack.
+ */
 function evaluate(z3, context, text) {
   const bytes = Buffer.from(`${text}\0`, 'utf8');
   const address = z3._malloc(bytes.length);

@@ -1,7 +1,8 @@
 /**
- * What the parser makes: declarations and clauses in the order of the text. Expressions, atoms,
- * literals and heads are the IR's own plain data, with names not yet resolved (every name is a
- * variable, every `f(x)` in a body is an atom); their places stand in a side table.
+ * The abstract syntax tree: declarations (items) and the statements of roles, in source order.
+ *
+ * Expressions, atoms, literals and heads reuse the IR's types, with names still unresolved: every
+ * name is a variable, and every `f(x)` in a body is an atom. Their spans are kept in a side table.
  */
 
 import type { Diagnostic } from '../base/diagnostic.ts';
@@ -18,7 +19,9 @@ export interface Name {
 
 export type TypeConstructor = 'list' | 'max' | 'min' | 'set' | 'map' | 'lex';
 
-/** A type as written; `int`, `or` and user's names alike are `name`. */
+/**
+ * A type as written. Built-in names such as `int` and user-defined names are both of kind `name`.
+ */
 export type SurfaceType =
   | { readonly kind: 'name'; readonly name: string; readonly span: Span }
   | { readonly kind: 'tuple'; readonly items: readonly SurfaceType[]; readonly span: Span }
@@ -34,7 +37,7 @@ export interface SurfaceColumn {
   readonly type: SurfaceType;
 }
 
-/** `key (from)`, where `to` is empty, or `fd (from -> to)`. */
+/** `key (from)`, with an empty `to`, or `fd (from -> to)`. */
 export interface SurfaceDependency {
   readonly kind: 'key' | 'fd';
   readonly from: readonly Name[];
@@ -81,8 +84,8 @@ export interface RoleItem {
   readonly size: Expression | null;
   readonly of: Name | null;
   readonly parts: Expression | null;
-  readonly members: readonly Member[];
-  /** `role .. {`, or all of it where there is no block: what comments can't be moved past. */
+  readonly statements: readonly Statement[];
+  /** The span of `role .. {`, or of the whole declaration if it has no block. */
   readonly header: Span;
   readonly span: Span;
 }
@@ -97,7 +100,7 @@ export interface ChannelItem {
   readonly to: Name;
   readonly flags: readonly { readonly name: FlagName; readonly span: Span }[];
   readonly dependencies: readonly SurfaceDependency[];
-  /** Empty without `by`. */
+  /** The expressions of `by (..)`, or empty if there is none. */
   readonly route: readonly Expression[];
   readonly span: Span;
 }
@@ -108,7 +111,7 @@ export interface InvariantItem {
   readonly scope: 'ever' | 'now';
   readonly body: readonly Literal[];
   readonly conclusion: readonly Literal[];
-  /** `where n = count<a>: ..`, of a lemma. */
+  /** The `where n = count<a>: ..` part of a lemma. */
   readonly counted?: Counted;
   readonly span: Span;
 }
@@ -136,7 +139,7 @@ export type WorkloadEntry =
       readonly send: Atom;
       readonly to: Name;
       readonly until: Atom;
-      /** Null when not written: 1. */
+      /** Null if omitted, which means 1. */
       readonly weight: number | null;
       readonly span: Span;
     }
@@ -153,6 +156,7 @@ export interface WorkloadItem {
   readonly span: Span;
 }
 
+/** A top-level declaration. */
 export type Item =
   | ParameterItem
   | TypeItem
@@ -164,7 +168,7 @@ export type Item =
   | HistoryItem
   | WorkloadItem;
 
-export interface RelationMember {
+export interface RelationStatement {
   readonly kind: 'relation';
   readonly name: Name;
   readonly durable: boolean;
@@ -178,7 +182,7 @@ export interface StaticFact {
   readonly span: Span;
 }
 
-export interface StaticMember {
+export interface StaticStatement {
   readonly kind: 'static';
   readonly name: Name;
   readonly columns: readonly SurfaceColumn[];
@@ -188,30 +192,30 @@ export interface StaticMember {
   readonly span: Span;
 }
 
-export interface TimerMember {
+export interface TimerStatement {
   readonly kind: 'timer';
   readonly name: Name;
   readonly period: Expression;
   readonly span: Span;
 }
 
-export interface InitMember {
+export interface InitStatement {
   readonly kind: 'init';
   readonly name: Name;
   readonly args: readonly Expression[];
   readonly span: Span;
 }
 
-export interface PersistMember {
+export interface PersistStatement {
   readonly kind: 'persist';
   readonly name: Name;
-  /** Null for the plain form, where `until` is empty. */
+  /** Null for a plain `persist r`, whose `until` is empty. */
   readonly args: readonly Expression[] | null;
   readonly until: readonly Literal[];
   readonly span: Span;
 }
 
-export interface ClauseMember {
+export interface ClauseStatement {
   readonly kind: 'clause';
   readonly operator: ClauseKind;
   readonly head: Head;
@@ -219,22 +223,25 @@ export interface ClauseMember {
   readonly span: Span;
 }
 
-export type Member =
-  | RelationMember
-  | StaticMember
-  | TimerMember
-  | InitMember
-  | PersistMember
-  | ClauseMember;
+/** A declaration or clause inside the block of a role. */
+export type Statement =
+  | RelationStatement
+  | StaticStatement
+  | TimerStatement
+  | InitStatement
+  | PersistStatement
+  | ClauseStatement;
 
-/** Where the nodes of the IR's own types stand. Every node the parser makes is in it. */
+/**
+ * The span of every expression, atom, literal and head that the parser created, by object identity.
+ */
 export type NodeSpans = ReadonlyMap<object, Span>;
 
 export interface Ast {
   readonly items: readonly Item[];
   readonly spans: NodeSpans;
   readonly comments: readonly Comment[];
-  /** Names that a declaration with an error in it was about to declare: not reported as unknown. */
-  readonly broken: ReadonlySet<string>;
+  /** Names whose declarations failed to parse. Their uses are not reported as unknown. */
+  readonly unparsedNames: ReadonlySet<string>;
   readonly diagnostics: readonly Diagnostic[];
 }

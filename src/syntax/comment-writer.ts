@@ -1,6 +1,8 @@
 /**
- * Lines of formatted text with the comments of the source between them. A comment stays before the
- * declaration, clause or literal it stood before or inside of, or behind the one it stood behind.
+ * The output buffer of the formatter, which interleaves the source's comments with formatted lines.
+ *
+ * A comment before or inside a declaration, clause or literal is written before it. A trailing
+ * comment stays at the end of its line.
  */
 
 import type { Span } from '../base/source.ts';
@@ -10,9 +12,9 @@ export class CommentWriter {
   readonly text: string;
   readonly #comments: readonly Comment[];
   readonly #lines: string[] = [];
-  /** The next comment to write. */
+  /** The index of the next comment to write. */
   #next = 0;
-  /** Where in the source the last thing written ends; null at the start of a block. */
+  /** The source offset at which the last written element ends. Null at the start of a block. */
   #lastEnd: number | null = null;
 
   constructor(text: string, comments: readonly Comment[]) {
@@ -21,39 +23,39 @@ export class CommentWriter {
   }
 
   /**
-   * Writes lines for what stands at `span`: first the comments before and inside of it, then the
-   * lines, then a comment behind it on its last line.
+   * Writes the `lines` of the element at `span`, preceded by the comments before and inside it, and
+   * followed by its trailing comment.
    */
   write(span: Span, lines: readonly string[], indent: number): void {
-    this.before(span, indent);
+    this.writeCommentsBefore(span, indent);
     this.#lines.push(...lines);
     this.#lastEnd = span.end;
-    this.#behind();
+    this.#writeTrailingComment();
   }
 
-  /** `write` without the blank lines of the source. */
+  /** Like `write`, but drops blank lines before the element. */
   writeInside(span: Span, lines: readonly string[], indent: number): void {
     this.#lastEnd = null;
     this.write(span, lines, indent);
   }
 
-  /** The lines that open a block: blank lines right behind them are dropped. */
+  /** Writes the lines that open a block. Blank lines directly after them are dropped. */
   open(header: Span, lines: readonly string[], indent: number): void {
     this.write(header, lines, indent);
     this.#lastEnd = null;
   }
 
-  /** What is left before the end of a block, and the line that closes it. */
+  /** Writes the remaining comments of a block, then its closing line. */
   close(block: Span, line: string, indent: number): void {
-    this.before({ start: block.end - 1, end: block.end - 1 }, indent);
+    this.writeCommentsBefore({ start: block.end - 1, end: block.end - 1 }, indent);
     if (this.#lines.at(-1) === '') this.#lines.pop();
     this.#lines.push(line);
     this.#lastEnd = block.end;
-    this.#behind();
+    this.#writeTrailingComment();
   }
 
-  /** Comments that stand before the end of `span`, each on a line, with the blank lines around them. */
-  before(span: Span, indent: number): void {
+  /** Writes the pending comments that start before the end of `span`, one per line. */
+  writeCommentsBefore(span: Span, indent: number): void {
     const isBefore = (comment: Comment): boolean =>
       comment.span.start < span.start || comment.span.start < span.end;
     for (
@@ -61,17 +63,17 @@ export class CommentWriter {
       comment !== undefined && isBefore(comment);
       comment = this.#comments[this.#next]
     ) {
-      // One that stood inside comes before it, without a gap between.
-      const place = Math.min(comment.span.start, span.start);
-      this.#gap(place);
+      // A comment from inside the element moves directly before it.
+      const offset = Math.min(comment.span.start, span.start);
+      this.#keepBlankLine(offset);
       this.#lines.push(' '.repeat(indent) + comment.text);
       this.#lastEnd = Math.min(comment.span.end, span.start);
       this.#next += 1;
     }
-    this.#gap(span.start);
+    this.#keepBlankLine(span.start);
   }
 
-  /** Whether a comment that isn't written yet starts between the two places. */
+  /** Returns true if a pending comment starts in the range of offsets `[start, end)`. */
   hasCommentBetween(start: number, end: number): boolean {
     for (let index = this.#next; index < this.#comments.length; index++) {
       const at = this.#comments[index]?.span.start ?? end;
@@ -82,21 +84,24 @@ export class CommentWriter {
   }
 
   finish(): string {
-    this.before({ start: this.text.length, end: this.text.length }, 0);
+    this.writeCommentsBefore({ start: this.text.length, end: this.text.length }, 0);
     while (this.#lines.at(-1) === '') this.#lines.pop();
     return this.#lines.length === 0 ? '' : `${this.#lines.join('\n')}\n`;
   }
 
-  /** A blank line where the source has one or more between the last thing and this place. */
-  #gap(start: number): void {
+  /** Writes one blank line if the source has any between the last element and `start`. */
+  #keepBlankLine(start: number): void {
     if (this.#lastEnd === null) return;
     const between = this.text.slice(this.#lastEnd, start);
     const breaks = between.match(/\r\n|\n|\r/g)?.length ?? 0;
     if (breaks >= 2 && this.#lines.at(-1) !== '') this.#lines.push('');
   }
 
-  /** A comment on the same line, with nothing but a comma or a clause operator between. */
-  #behind(): void {
+  /**
+   * Appends the next comment to the last line if only spaces, `,` or `;` separate it from the
+   * element.
+   */
+  #writeTrailingComment(): void {
     const comment = this.#comments[this.#next];
     const last = this.#lines.at(-1);
     if (comment === undefined || last === undefined || this.#lastEnd === null) return;

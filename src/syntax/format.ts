@@ -1,20 +1,21 @@
-/** The canonical text of a program as it was written: the same words in the same order, laid out anew. */
+/**
+ * The source formatter (`optimize fmt`). It works on the syntax tree, so it keeps comments and the
+ * order of declarations.
+ */
 
 import { match } from 'ts-pattern';
 import { type Diagnostic, hasErrors, inSourceOrder } from '../base/diagnostic.ts';
 import { err, ok, type Result } from '../base/result.ts';
 import type { Source, Span } from '../base/source.ts';
 import type { Literal } from '../ir/clause.ts';
-import { fill, followed, type Pieces } from '../ir/layout.ts';
-import { implicationPieces } from '../ir/print.ts';
 import {
   clauseOperators,
   literalPieces,
   persistPieces,
   printAtom,
   printHead,
-  ruleOf,
-} from '../ir/print-clause.ts';
+  rulePieces,
+} from '../ir/print/clause.ts';
 import {
   channelPieces,
   commandPieces,
@@ -29,37 +30,42 @@ import {
   relationPieces,
   roleHeader,
   timerPieces,
-} from '../ir/print-declaration.ts';
+} from '../ir/print/declaration.ts';
+import { fill, type Pieces, withSuffix } from '../ir/print/layout.ts';
+import { implicationPieces } from '../ir/print/program.ts';
 import type {
   Ast,
   ChannelItem,
-  ClauseMember,
+  ClauseStatement,
   FunctionItem,
-  InitMember,
+  InitStatement,
   InvariantItem,
   Item,
   LatticeItem,
-  Member,
   ParameterItem,
-  PersistMember,
-  RelationMember,
+  PersistStatement,
+  RelationStatement,
   RoleItem,
-  StaticMember,
+  Statement,
+  StaticStatement,
   SurfaceColumn,
   SurfaceDependency,
   SurfaceType,
-  TimerMember,
+  TimerStatement,
   TypeItem,
   WorkloadEntry,
 } from './ast.ts';
 import { CommentWriter } from './comment-writer.ts';
 import { parse } from './parse/parser.ts';
 
-/** The formatted text; a program with errors of grammar isn't formatted. Formatting twice changes nothing. */
+/**
+ * Returns the formatted text, or the diagnostics if there are syntax errors. Formatting is
+ * idempotent.
+ */
 export function format(source: Source): Result<string, readonly Diagnostic[]> {
   const ast = parse(source);
-  const findings = inSourceOrder(ast.diagnostics);
-  if (hasErrors(findings)) return err(findings);
+  const diagnostics = inSourceOrder(ast.diagnostics);
+  if (hasErrors(diagnostics)) return err(diagnostics);
   const layout: Layout = { writer: new CommentWriter(source.text, ast.comments), ast };
   for (const item of ast.items) writeItem(item, layout);
   return ok(layout.writer.finish());
@@ -133,8 +139,8 @@ function itemPieces(item: PlainItem): Pieces {
         route,
       }),
     )
-    .with({ kind: 'invariant' }, { kind: 'lemma' }, ({ kind, name, ...said }) =>
-      implicationPieces(kind, { ...said, name: name.text }),
+    .with({ kind: 'invariant' }, { kind: 'lemma' }, ({ kind, name, ...implication }) =>
+      implicationPieces(kind, { ...implication, name: name.text }),
     )
     .exhaustive();
 }
@@ -146,20 +152,20 @@ function roleLine(role: RoleItem): string {
 
 function writeRole(role: RoleItem, layout: Layout): void {
   layout.writer.open(role.header, [roleLine(role)], 0);
-  for (const member of role.members) writeMember(member, layout);
+  for (const statement of role.statements) writeStatement(statement, layout);
   layout.writer.close(role.span, '}', 2);
 }
 
-function writeMember(member: Member, layout: Layout): void {
-  if (member.kind === 'clause') writeClause(member, layout);
-  else if (member.kind === 'static') writeStatic(member, layout);
-  else layout.writer.write(member.span, fill(memberPieces(member), 2), 2);
+function writeStatement(statement: Statement, layout: Layout): void {
+  if (statement.kind === 'clause') writeClause(statement, layout);
+  else if (statement.kind === 'static') writeStatic(statement, layout);
+  else layout.writer.write(statement.span, fill(statementPieces(statement), 2), 2);
 }
 
-type PlainMember = RelationMember | TimerMember | InitMember | PersistMember;
+type PlainStatement = RelationStatement | TimerStatement | InitStatement | PersistStatement;
 
-function memberPieces(member: PlainMember): Pieces {
-  return match(member)
+function statementPieces(statement: PlainStatement): Pieces {
+  return match(statement)
     .with({ kind: 'relation' }, ({ name, durable, columns, dependencies }) =>
       relationPieces({
         kind: durable ? 'durable relation' : 'relation',
@@ -176,35 +182,35 @@ function memberPieces(member: PlainMember): Pieces {
     .exhaustive();
 }
 
-function writeStatic(member: StaticMember, layout: Layout): void {
+function writeStatic(statement: StaticStatement, layout: Layout): void {
   const head = relationPieces({
     kind: 'static',
-    name: member.name.text,
-    columns: member.columns.map(columnText),
-    dependencies: member.dependencies.map(dependencyText),
+    name: statement.name.text,
+    columns: statement.columns.map(columnText),
+    dependencies: statement.dependencies.map(dependencyText),
   });
-  layout.writer.open(member.header, fill([...head, '{'], 2), 2);
-  for (const [index, fact] of member.facts.entries()) {
-    const comma = index === member.facts.length - 1 ? '' : ',';
+  layout.writer.open(statement.header, fill([...head, '{'], 2), 2);
+  for (const [index, fact] of statement.facts.entries()) {
+    const comma = index === statement.facts.length - 1 ? '' : ',';
     layout.writer.write(fact.span, [`    ${factText(fact.args)}${comma}`], 4);
   }
-  layout.writer.close(member.span, '  }', 4);
+  layout.writer.close(statement.span, '  }', 4);
 }
 
-/** Filled lines; with a comment inside of the body, a line for each literal. */
-function writeClause(member: ClauseMember, layout: Layout): void {
+/** Writes a clause as filled lines, or with one literal per line if its body contains a comment. */
+function writeClause(statement: ClauseStatement, layout: Layout): void {
   const { writer, ast } = layout;
-  const { head, operator, body, span } = member;
+  const { head, operator, body, span } = statement;
   const first = ast.spans.get(body[0] ?? head) ?? span;
   const headEnd = ast.spans.get(head)?.end ?? span.start;
   if (!writer.hasCommentBetween(headEnd, span.end)) {
-    writer.write(span, fill(ruleOf(head, operator, body), 2), 2);
+    writer.write(span, fill(rulePieces(head, operator, body), 2), 2);
     return;
   }
-  const sign = clauseOperators[operator];
-  // The sign belongs to the head: a comment behind it stays behind it.
-  const signEnd = headEnd + Math.max(0, textBetween(layout, headEnd, first).indexOf(sign)) + 2;
-  writer.write({ start: span.start, end: signEnd }, [`  ${printHead(head)} ${sign}`], 2);
+  const symbol = clauseOperators[operator];
+  // Treat the clause operator as part of the head, so that a comment after it stays there.
+  const symbolEnd = headEnd + Math.max(0, textBetween(layout, headEnd, first).indexOf(symbol)) + 2;
+  writer.write({ start: span.start, end: symbolEnd }, [`  ${printHead(head)} ${symbol}`], 2);
   for (const [index, literal] of body.entries()) {
     writeLiteral(literal, index === body.length - 1, span, layout);
   }
@@ -216,7 +222,7 @@ function textBetween(layout: Layout, start: number, next: Span): string {
 
 function writeLiteral(literal: Literal, isLast: boolean, clause: Span, layout: Layout): void {
   const span = layout.ast.spans.get(literal) ?? clause;
-  const pieces = isLast ? literalPieces(literal) : followed(literalPieces(literal), ',');
+  const pieces = isLast ? literalPieces(literal) : withSuffix(literalPieces(literal), ',');
   layout.writer.writeInside(span, fill(pieces, 4), 4);
 }
 

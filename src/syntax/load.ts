@@ -1,32 +1,35 @@
-/** The way in: a text to a checked program, or to everything that is wrong with it. */
+/** The entry point of the front end: parses, lowers and checks a source text. */
 
 import { type Diagnostic, hasErrors, inSourceOrder } from '../base/diagnostic.ts';
 import { err, ok, type Result } from '../base/result.ts';
 import type { Source, Span } from '../base/source.ts';
 import type { Program } from '../ir/program.ts';
 import { validateProgram } from '../ir/validate.ts';
-import { checkProgram } from './check/check.ts';
+import { checkProgram } from './check/program.ts';
 import { expandPatterns } from './lower/expand-patterns.ts';
-import { lower } from './lower/lower.ts';
+import { lower } from './lower/program.ts';
 import { collectScope } from './lower/scope.ts';
 import { parse } from './parse/parser.ts';
 
 export interface LoadOptions {
-  /** Values in place of the definitions of parameters (`--set f=2`). */
+  /** Values that override the definitions of parameters (`--set f=2`). */
   readonly set?: Readonly<Record<string, number>>;
 }
 
-/** Where the parts of a program stand in its text; undefined for what lowering made up. */
+/**
+ * Source spans of a program's elements. Each lookup returns undefined if the element has no span.
+ */
 export interface ProgramSpans {
   readonly clause: (id: string) => Span | undefined;
   readonly role: (name: string) => Span | undefined;
   readonly relation: (role: string, name: string) => Span | undefined;
   readonly channel: (name: string) => Span | undefined;
   readonly invariant: (name: string) => Span | undefined;
-  /** Any node of the program: an atom, a literal, an expression, a declaration. */
+  /** Looks up any IR node by identity: an atom, a literal, an expression or a declaration. */
   readonly node: (node: object) => Span | undefined;
 }
 
+/** A program without errors, with its source and warnings. */
 export interface Checked {
   readonly program: Program;
   readonly source: Source;
@@ -34,7 +37,7 @@ export interface Checked {
   readonly warnings: readonly Diagnostic[];
 }
 
-/** All findings in source order when there is an error among them. */
+/** Loads a program. If there is any error, returns all errors and warnings in source order. */
 export function loadProgram(
   source: Source,
   options: LoadOptions = {},
@@ -42,34 +45,34 @@ export function loadProgram(
   const ast = parse(source);
   const { scope, diagnostics } = collectScope(ast);
   const { program, lowering } = lower(source, ast, scope, options.set ?? {});
-  const spans = spansOf(lowering.places, lowering.names.spans);
-  const found: Diagnostic[] = [...ast.diagnostics, ...diagnostics, ...lowering.diagnostics];
-  found.push(...checkProgram({ program, scope, lowering, isWhole: found.length === 0 }));
-  const findings = inSourceOrder(found);
-  if (hasErrors(findings)) return err(findings);
+  const spans = spansOf(lowering.declarations, lowering.names.spans);
+  const reported: Diagnostic[] = [...ast.diagnostics, ...diagnostics, ...lowering.diagnostics];
+  reported.push(...checkProgram({ program, scope, lowering, isErrorFree: reported.length === 0 }));
+  const ordered = inSourceOrder(reported);
+  if (hasErrors(ordered)) return err(ordered);
   const { spans: nodes } = lowering.names;
   const expanded = expandPatterns(program, (from, to) => {
-    const place = nodes.get(from);
-    if (place !== undefined) nodes.set(to, place);
+    const span = nodes.get(from);
+    if (span !== undefined) nodes.set(to, span);
   });
   validateProgram(expanded);
-  return ok({ program: expanded, source, spans, warnings: findings });
+  return ok({ program: expanded, source, spans, warnings: ordered });
 }
 
 function spansOf(
-  places: ReadonlyMap<string, Span>,
+  declarations: ReadonlyMap<string, Span>,
   nodes: ReadonlyMap<object, Span>,
 ): ProgramSpans {
   const local = (role: string, name: string): Span | undefined =>
-    places.get(`relation ${role} ${name}`) ??
-    places.get(`static ${role} ${name}`) ??
-    places.get(`timer ${role} ${name}`);
+    declarations.get(`relation ${role} ${name}`) ??
+    declarations.get(`static ${role} ${name}`) ??
+    declarations.get(`timer ${role} ${name}`);
   return {
-    clause: (id) => places.get(`clause ${id}`),
-    role: (name) => places.get(`role ${name}`),
+    clause: (id) => declarations.get(`clause ${id}`),
+    role: (name) => declarations.get(`role ${name}`),
     relation: local,
-    channel: (name) => places.get(`channel ${name}`),
-    invariant: (name) => places.get(`invariant ${name}`),
+    channel: (name) => declarations.get(`channel ${name}`),
+    invariant: (name) => declarations.get(`invariant ${name}`),
     node: (node) => nodes.get(node),
   };
 }

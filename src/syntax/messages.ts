@@ -1,7 +1,6 @@
 /**
- * Every finding about a program's text, with its code. Bands: IR00xx characters, 01xx grammar,
- * 02xx names, 03xx types and arity, 04xx strata and time, 05xx placement, 06xx invariants, history
- * and workload, 07xx unused.
+ * The table of all diagnostics about program text. Each file in `messages/` defines one or two
+ * ranges of codes, and docs/language.md lists them all.
  */
 
 import { defineMessages, type Messages } from '../base/diagnostic.ts';

@@ -1,85 +1,96 @@
-/** A run that shows what is wrong, in the program's names: its events, a space-time diagram, and how to replay it. */
+/**
+ * Turns a run of the model checker into a readable counterexample: a list of events, a space-time
+ * diagram, and the data needed to replay it.
+ */
 
 import { printValue } from '../exec/value.ts';
+import type { GlobalState } from './model/global-state.ts';
 import type { HistoryEvent } from './model/history-event.ts';
 import type { System } from './model/system.ts';
 import type { Trail } from './model/trail.ts';
 import type { Transition } from './model/transitions.ts';
-import type { WorldState } from './model/world-state.ts';
-import { drawSpaceTime, type Happening } from './space-time.ts';
+import { type DiagramEvent, drawSpaceTime } from './space-time.ts';
 
 export interface Counterexample {
   readonly kind: 'violated' | 'stalls' | 'unknown';
   /** What is wrong, in one sentence. */
   readonly claim: string;
-  /** What clients saw, in order. */
+  /** The events that clients observed, in order. */
   readonly history: readonly string[];
-  /** Every step of the plan. */
+  /** Every step of the run, one line each. */
   readonly events: readonly string[];
-  /** The same as a space-time diagram, line by line. */
+  /** The steps as a space-time diagram, line by line. */
   readonly diagram: readonly string[];
-  /** The search that finds it again: the pool of commands, the faults, and which transition was taken at each step. */
   readonly replay: Replay;
 }
 
+/**
+ * The inputs that reproduce a counterexample: the commands and the faults, plus the seed of a
+ * random run.
+ */
 export interface Replay {
   readonly commands: readonly string[];
   readonly faults: string;
-  /** Seed of a random run; absent for a run of the exhaustive search, which needs none. */
+  /** The seed of a random run. Absent for a run found by model checking. */
   readonly seed?: number;
-  /** The flags of `sim` that make a random run again. */
+  /** The flags of `sim` that reproduce a random run. */
   readonly flags?: readonly string[];
-  /** Which program a random run is one of. */
+  /** The program that a random run executed. */
   readonly of?: 'plan' | 'original';
 }
 
 const claims = {
-  violated: 'The plan shows clients a history that the original never does.',
-  stalls: 'The plan comes to rest with a history with which the original never does.',
-  unknown: 'The original does not show this history within its bounds.',
+  violated: 'The plan produces a client history that the original cannot produce.',
+  stalls: 'The plan becomes quiescent after a history that the original always continues.',
+  unknown: 'The original does not produce this history within its bounds.',
 } as const;
 
+/** Describes `trail`, a run of `system` from `start`. The default claim depends on `kind`. */
 export function counterexampleOf(
   kind: Counterexample['kind'],
   system: System,
-  start: WorldState,
+  start: GlobalState,
   trail: Trail,
   { replay, claim = claims[kind] }: { readonly replay: Replay; readonly claim?: string },
 ): Counterexample {
-  const happenings = happeningsOf(system, start, trail);
+  const diagramEvents = diagramEventsOf(system, start, trail);
   return {
     kind,
     claim,
     history: trail.events.map((event) => printEvent(system, event)),
-    events: happenings.map((each, at) => `${at + 1}. ${each.text}`),
-    diagram: drawSpaceTime(happenings),
+    events: diagramEvents.map((each, at) => `${at + 1}. ${each.text}`),
+    diagram: drawSpaceTime(diagramEvents),
     replay,
   };
 }
 
-export function printEvent(system: System, event: HistoryEvent): string {
+function printEvent(system: System, event: HistoryEvent): string {
   return event.kind === 'send'
     ? system.clients.printSend(event.send)
     : system.clients.printOutput(event.output);
 }
 
-function happeningsOf(system: System, start: WorldState, trail: Trail): readonly Happening[] {
+function diagramEventsOf(
+  system: System,
+  start: GlobalState,
+  trail: Trail,
+): readonly DiagramEvent[] {
   const senders = new Map<number, string>();
   let before = start;
-  const happenings: Happening[] = [];
+  const diagramEvents: DiagramEvent[] = [];
   for (const transition of trail.transitions) {
-    happenings.push(happeningOf(system, before, transition, senders));
+    diagramEvents.push(diagramEventOf(system, before, transition, senders));
     before = transition.next;
   }
-  return happenings;
+  return diagramEvents;
 }
 
-function happeningOf(
+function diagramEventOf(
   system: System,
-  before: WorldState,
+  before: GlobalState,
   transition: Transition,
   senders: Map<number, string>,
-): Happening {
+): DiagramEvent {
   const { move, sends, next } = transition;
   if (move.kind === 'lose') {
     const at = placeOf(system, move.input);
@@ -87,7 +98,7 @@ function happeningOf(
   }
   if (move.kind === 'crash') {
     const labels = move.target.processes.map((process) => system.place(process).label);
-    const verb = move.target.how === 'stop' ? 'stops for ever' : 'restarts';
+    const verb = move.target.how === 'stop' ? 'stops permanently' : 'restarts';
     return { at: labels[0] ?? '', from: [], text: `${labels.join(', ')} ${verb}` };
   }
   const at = system.place(move.process).label;
@@ -98,11 +109,9 @@ function happeningOf(
   const took = move.inputs.map((input) => printInput(system, input));
   const parts = [`${at} takes ${took.length === 0 ? 'nothing' : took.join(' and ')}`];
   if (sends.length > 0) parts[0] += ` from ${[...new Set(clients)].join(' and ')}`;
-  if (move.duplicated >= 0) parts.push('of which a copy stays on its way');
+  if (move.duplicated >= 0) parts.push('leaves a duplicate in flight');
   if (move.crash !== null) {
-    parts.push(
-      move.crash.how === 'stop' ? 'stops in the midst of it' : 'crashes in the midst of it',
-    );
+    parts.push(move.crash.how === 'stop' ? 'stops in mid-step' : 'crashes in mid-step');
   }
   const counts = [...before.emitted];
   for (const output of next.emitted) {
@@ -116,8 +125,8 @@ function happeningOf(
   return { at, from: [...new Set(from)].filter((name) => name !== at), text: parts.join(', ') };
 }
 
-/** On their way after the step and not before. */
-function newMessages(before: WorldState, after: WorldState): readonly number[] {
+/** Returns the messages that are in flight after a step and were not before it. */
+function newMessages(before: GlobalState, after: GlobalState): readonly number[] {
   const left = [...before.flight, ...before.queued];
   return [...after.flight, ...after.queued].filter((input) => {
     const known = left.indexOf(input);

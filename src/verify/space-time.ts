@@ -1,21 +1,23 @@
 /**
- * A run as text: a column for each client and process that takes part, time running down, an arrow where something
- * arrives, and what happened beside it.
+ * Draws a run as a textual space-time diagram (Lamport, "Time, Clocks, and the Ordering of Events
+ * in a Distributed System", CACM 1978). Each client and process has a column, time runs downward,
+ * and an arrow marks each message at its arrival.
  */
 
-/** Something that happens at one place. */
-export interface Happening {
-  /** Where; a name of the diagram's columns. */
+/** One row of the diagram: an event at one client or process. */
+export interface DiagramEvent {
+  /** The name of the event's column. */
   readonly at: string;
-  /** Where what arrives here comes from. */
+  /** The columns of the senders of the messages that arrive in this event. */
   readonly from: readonly string[];
   readonly text: string;
 }
 
 const gap = 2;
 
-export function drawSpaceTime(happenings: readonly Happening[]): readonly string[] {
-  const names = columnsOf(happenings);
+/** Returns a header line followed by one line per event. */
+export function drawSpaceTime(diagramEvents: readonly DiagramEvent[]): readonly string[] {
+  const names = columnsOf(diagramEvents);
   const width = new Map(names.map((name) => [name, name.length + gap]));
   const centre = new Map<string, number>();
   let left = 0;
@@ -29,20 +31,20 @@ export function drawSpaceTime(happenings: readonly Happening[]): readonly string
       .join('')
       .trimEnd(),
   ];
-  for (const happening of happenings) {
+  for (const event of diagramEvents) {
     const row = Array.from({ length: left }, () => ' ');
     for (const at of centre.values()) row[at] = '|';
-    const to = centre.get(happening.at) ?? 0;
-    for (const source of happening.from) drawArrow(row, centre.get(source) ?? to, to);
+    const to = centre.get(event.at) ?? 0;
+    for (const source of event.from) drawArrow(row, centre.get(source) ?? to, to);
     row[to] = '*';
-    lines.push(`${row.join('')}  ${happening.text}`.trimEnd());
+    lines.push(`${row.join('')}  ${event.text}`.trimEnd());
   }
   return lines;
 }
 
-/** Clients first, then places in order of their first appearance. */
-function columnsOf(happenings: readonly Happening[]): readonly string[] {
-  const names = new Set(happenings.flatMap((each) => [...each.from, each.at]));
+/** Orders the columns: clients first, then processes in order of first appearance. */
+function columnsOf(diagramEvents: readonly DiagramEvent[]): readonly string[] {
+  const names = new Set(diagramEvents.flatMap((each) => [...each.from, each.at]));
   const isClient = (name: string): boolean => name.startsWith('client:');
   const all = [...names];
   return [...all.filter(isClient).sort(), ...all.filter((name) => !isClient(name))];

@@ -1,68 +1,68 @@
 /**
- * Is a plan correct? Judged against its original by running both, without anything that made the plan.
+ * Verifies that a plan refines its original program (ADR 1), by model checking and random testing.
+ * Both programs are executed; no code of the optimizer is involved.
  *
- * A *history* is what clients see: `send(c, fact)` by a client and `recv(c, fact)` at a client, with the pairs
- * recv-before-send across all clients. Clients are the most general ones: they send any fact of the workload at any
- * time, also after any output, and one of them twice. Timers, ticks and internal messages are hidden; output facts
- * count by their first arrival, unless their channel is a `bag`. A plan P' of P is correct when
+ * A *history* is what clients observe: `send(c, fact)` and `recv(c, fact)` events, with the
+ * receive-before-send pairs across all clients. Clients are the most general ones: they send any
+ * command of the workload at any time, and may retry one. Timers, ticks and internal messages are
+ * hidden. An output counts only at its first arrival, unless its channel is a `bag`. A plan P' of P
+ * is correct when both of these hold:
  *
- * - (S) every history of P' under faults F is a history of P under `origin(F)`: faults fall on logical members, and the
- *   parts of a member share its incarnation (faults.ts);
- * - (L) every complete history of P' (fair, nothing left to do that clients could ever see), without faults or with
- *   faults in one logical member, is a complete history of P. A plan that fails only (L) `stalls`: the empty
- *   plan satisfies (S).
+ * - Safety (trace inclusion): every history of P' under faults F is a history of P under the
+ *   corresponding faults. Faults hit logical members, and the processes of a member share its
+ *   incarnation (model/faults.ts).
+ * - Liveness: every complete history of P' is a complete history of P, without faults or with
+ *   faults in one member. A history is complete when its run is fair and can produce no further
+ *   output. Safety alone would accept the plan that sends nothing.
  *
- * A recv that arrives later and a send that is taken later only loosen the order, so P' is run with commands sent when
- * they are taken and outputs seen when they are sent. The searches (exhaustive.ts) are exhaustive within `Scope`:
- * pools of commands, one fault, timers of one member, few firings of per-fact timers, batches up to a size; from the first states, after a warm-up
- * that settles a leader, and where another member is about to stand. `complete` says that all of it was searched.
- * What P doesn't show within its bounds is looked for with higher ones, until raising them changes nothing; only
- * then it is `violated`, before that `unknown`.
+ * Model checking is exhaustive within a `Scope`. A history that P lacks is searched again with
+ * higher bounds. The verdict is `violated` only once raising the bounds changes nothing, and
+ * `unknown` before that. See docs/verification.md.
  */
 import type { ExternalFunctions } from '../exec/functions.ts';
 import type { Program } from '../ir/program.ts';
-import type { InvariantFound } from '../sim/invariants.ts';
+import type { InvariantOutcome } from '../sim/invariant-monitor.ts';
 import type { Counterexample } from './counterexample.ts';
-import type { ClientPool } from './model/client-pool.ts';
+import type { CommandSet } from './model/command-set.ts';
 import { defaultScope, type Scope } from './model/scope.ts';
-import { judgeRandomly, type RandomReport } from './random/random.ts';
 import { randomCounterexample } from './random/random-counterexample.ts';
-import {
-  type ExhaustiveJudgement,
-  type ExhaustiveReport,
-  judgeExhaustively,
-} from './search/exhaustive.ts';
+import { type RandomReport, testRandomly } from './random/random-testing.ts';
+import { type ExhaustiveReport, type ModelCheckResult, modelCheck } from './search/model-check.ts';
 
-export const VERDICT_SCHEMA = 'compart/verdict@1';
+const VERDICT_SCHEMA = 'compart/verdict@1';
 
 export type Verdict =
-  /** Every run of the scope was searched, and each is one of the original; random runs found nothing either. */
+  /**
+   * The whole scope was searched, the plan refines the original in it, and random testing found
+   * nothing.
+   */
   | 'refines'
   | 'stalls'
   | 'violated'
-  /** Nothing was found, and the scope wasn't searched to its end. */
+  /** No violation was found, but the scope was not searched completely. */
   | 'no-violation-found'
-  /** Something was found that the original doesn't show within its bounds, and it isn't sure that it never does. */
+  /** The plan has a history that the original lacks within its bounds, but may have beyond them. */
   | 'unknown';
 
+/** The outcome of `verify`, and the document that `verify --json` prints. */
 export interface VerificationResult {
   readonly schema: typeof VERDICT_SCHEMA;
   readonly verdict: Verdict;
-  /** Null when it wasn't asked for. */
+  /** Null if model checking was not requested. */
   readonly exhaustive: ExhaustiveReport | null;
   readonly random: RandomReport | null;
-  /** Declared ones, over all that ran. */
-  readonly invariants: readonly InvariantFound[];
+  /** The declared invariants, with their verdicts over both model checking and random testing. */
+  readonly invariants: readonly InvariantOutcome[];
   readonly counterexample: Counterexample | null;
 }
 
 export interface VerifyOptions {
-  /** Null: no exhaustive search. */
+  /** The bounds of model checking. Null skips model checking. */
   readonly scope: Scope | null;
-  /** Commands to search in place of the workload's. */
-  readonly pools: readonly ClientPool[] | null;
+  /** The command sets to check. Null derives them from the workload. */
+  readonly commandSets: readonly CommandSet[] | null;
   readonly functions: ExternalFunctions;
-  /** Random runs; 0 for none. */
+  /** The number of random runs. See `RandomOptions` for this field and the following ones. */
   readonly seeds: number;
   readonly seed: number;
   readonly commands: number;
@@ -72,7 +72,7 @@ export interface VerifyOptions {
 
 export const defaultVerifyOptions: VerifyOptions = {
   scope: defaultScope,
-  pools: null,
+  commandSets: null,
   functions: {},
   seeds: 60,
   seed: 0,
@@ -81,35 +81,43 @@ export const defaultVerifyOptions: VerifyOptions = {
   comparedCommands: 3,
 };
 
-/** A violation of the scope wins over one of random runs, a violation over a stall. */
+/**
+ * Model-checks the plan against the original, then tests it with random runs. Random testing is
+ * skipped if model checking finds a violation. A safety violation takes precedence over a liveness
+ * violation.
+ */
 export function verify(
   original: Program,
   plan: Program,
   options: VerifyOptions = defaultVerifyOptions,
 ): VerificationResult {
-  const { functions, pools } = options;
+  const { functions, commandSets } = options;
   const exhaustive =
     options.scope === null
       ? null
-      : judgeExhaustively(original, plan, { scope: options.scope, functions, pools });
+      : modelCheck(original, plan, { scope: options.scope, functions, commandSets });
   const random =
     exhaustive?.verdict === 'violated' || options.seeds + options.comparedSeeds === 0
       ? null
-      : judgeRandomly(original, plan, { ...options, scope: options.scope ?? defaultScope });
+      : testRandomly(original, plan, { ...options, scope: options.scope ?? defaultScope });
   const finding = random?.finding ?? null;
   const subject = { original, plan, functions };
   const shown = finding === null ? null : randomCounterexample(subject, finding);
-  return concluded(exhaustive, random === null ? null : { report: random.report, shown });
+  return combineResults(exhaustive, random === null ? null : { report: random.report, shown });
 }
 
-/** What random runs came to, with the counterexample that they found. */
+/** The report of random testing, with its counterexample if it found one. */
 export interface RandomConclusion {
   readonly report: RandomReport;
   readonly shown: Counterexample | null;
 }
 
-export function concluded(
-  exhaustive: ExhaustiveJudgement | null,
+/**
+ * Combines model checking and random testing into one verdict. Null stands for a phase that did not
+ * run.
+ */
+export function combineResults(
+  exhaustive: ModelCheckResult | null,
   random: RandomConclusion | null,
 ): VerificationResult {
   const isViolated = exhaustive?.verdict === 'violated';
@@ -126,11 +134,13 @@ export function concluded(
   };
 }
 
-/** An invariant is violated when either of them saw that; an empty list where nothing ran. */
+/**
+ * An invariant is violated if either phase saw a violation. The list is empty if neither phase ran.
+ */
 function invariantsOf(
-  exhaustive: readonly InvariantFound[],
-  random: readonly InvariantFound[],
-): readonly InvariantFound[] {
+  exhaustive: readonly InvariantOutcome[],
+  random: readonly InvariantOutcome[],
+): readonly InvariantOutcome[] {
   const violated = [...exhaustive, ...random].filter((each) => each.verdict === 'violated');
   const names = new Set(violated.map((each) => each.name));
   const all = random.length > 0 ? random : exhaustive;
@@ -138,7 +148,7 @@ function invariantsOf(
 }
 
 function verdictOf(
-  exhaustive: ExhaustiveJudgement['verdict'] | null,
+  exhaustive: ModelCheckResult['verdict'] | null,
   random: Counterexample['kind'] | null,
 ): Verdict {
   if (exhaustive === 'violated' || random === 'violated') return 'violated';

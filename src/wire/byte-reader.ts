@@ -1,14 +1,15 @@
-/** A window of bytes that are read once, from the left; reading past its end is a fault of whoever sent them. */
+/** A bounds-checked cursor for decoding little-endian data. */
 import { viewOf } from './byte-writer.ts';
 import { WireFault } from './wire-fault.ts';
 
+/** Reads the bytes in [at, end). Every read throws `WireFault` on truncated or invalid input. */
 export class ByteReader {
   bytes: Buffer = Buffer.alloc(0);
   view: DataView = viewOf(this.bytes);
   at = 0;
   end = 0;
 
-  /** Looks at other bytes, from their start. */
+  /** Starts reading `bytes` from the beginning. */
   open(bytes: Buffer): void {
     this.bytes = bytes;
     this.view = viewOf(bytes);
@@ -16,7 +17,7 @@ export class ByteReader {
     this.end = bytes.length;
   }
 
-  /** Steps over `count` bytes, and says where they are; fails unless they are there. */
+  /** Advances by `count` bytes and returns their offset. */
   claim(count: number): number {
     if (this.at + count > this.end) throw new WireFault('truncated');
     this.at += count;
@@ -35,7 +36,7 @@ export class ByteReader {
     return this.view.getFloat64(this.claim(8), true);
   }
 
-  /** At most 2^32 - 1, in the shortest form. */
+  /** Reads an unsigned LEB128 integer below 2^32. Only the shortest encoding is accepted. */
   varint(): number {
     let value = 0;
     for (let shift = 0; shift <= 28; shift += 7) {
@@ -48,13 +49,17 @@ export class ByteReader {
     throw new WireFault('bad-value');
   }
 
-  /** A number of things that take at least one byte each, so no count makes more room than it fills. */
+  /**
+   * Reads the length of a collection. Each item takes at least one byte, so a forged length cannot
+   * cause a large allocation.
+   */
   count(): number {
     const count = this.varint();
     if (count > this.end - this.at) throw new WireFault('truncated');
     return count;
   }
 
+  /** Checks that all bytes were read. */
   finish(): void {
     if (this.at !== this.end) throw new WireFault('trailing-bytes');
   }

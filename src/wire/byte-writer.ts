@@ -1,43 +1,50 @@
 /**
- * Bytes that are about to leave: grows by doubling, and is used again once they have left. All numbers are little-endian.
+ * A growable, reusable output buffer. All numbers are little-endian.
  *
- * A frame is `[u32 length][u16 tag][payload]`; the length counts tag and payload.
+ * A frame is `[u32 length][u16 tag][payload]`, where the length covers the tag and the payload.
  */
 import { EncodeFault } from './wire-fault.ts';
 
+/** Size in bytes of the length prefix of a frame. */
 export const FRAME_HEADER = 4;
-const startBytes = 1 << 12;
+const initialBytes = 1 << 12;
 
 export class ByteWriter {
-  bytes: Buffer = Buffer.allocUnsafeSlow(startBytes);
+  bytes: Buffer = Buffer.allocUnsafeSlow(initialBytes);
   view: DataView = viewOf(this.bytes);
   at = 0;
 
-  /** Makes room for `count` more bytes. */
+  /** Ensures capacity for `count` more bytes. */
   ensure(count: number): void {
     if (this.at + count > this.bytes.length) this.#grow(this.at + count);
   }
 
-  /** Steps over `count` bytes that the caller fills, and says where they are. `bytes` and `view` may be new ones then. */
+  /**
+   * Reserves `count` bytes for the caller to fill, and returns their offset. This may replace
+   * `bytes` and `view`.
+   */
   claim(count: number): number {
     this.ensure(count);
     this.at += count;
     return this.at - count;
   }
 
-  /** Begins a frame; what it returns is given to `endFrame`. */
+  /** Starts a frame, and returns its offset for `endFrame`. */
   beginFrame(tag: number): number {
     const start = this.claim(6);
     this.view.setUint16(start + FRAME_HEADER, tag, true);
     return start;
   }
 
-  /** Takes the frame back when it is longer than allowed. */
+  /**
+   * Fills in the frame's length. If it exceeds `bytesMax`, removes the frame and throws
+   * `EncodeFault`.
+   */
   endFrame(start: number, bytesMax: number): void {
     const length = this.at - start - FRAME_HEADER;
     if (length > bytesMax) {
       this.at = start;
-      throw new EncodeFault(`a message of ${length} bytes; at most ${bytesMax} are allowed`);
+      throw new EncodeFault(`the message has ${length} bytes, but at most ${bytesMax} are allowed`);
     }
     this.view.setUint32(start, length, true);
   }
@@ -52,13 +59,13 @@ export class ByteWriter {
     this.view.setUint32(at, value, true);
   }
 
-  /** A whole number up to 2^53, or any other double. */
+  /** Writes a double, which represents integers up to 2^53 exactly. */
   f64(value: number): void {
     const at = this.claim(8);
     this.view.setFloat64(at, value, true);
   }
 
-  /** Seven bits a byte, low ones first; up to 2^32 - 1. */
+  /** Writes an unsigned LEB128 integer below 2^32. */
   varint(value: number): void {
     this.ensure(5);
     let rest = value;
@@ -75,28 +82,34 @@ export class ByteWriter {
     this.at += bytes.length;
   }
 
-  /** What was written; the buffer is still this writer's. */
+  /** Returns the written bytes without copying them. */
   written(): Buffer {
     return this.bytes.subarray(0, this.at);
   }
 
-  /** Starts again in the same buffer: nobody else looks at it any more. */
+  /**
+   * Empties the writer and reuses its buffer. Earlier results of `written` must no longer be in
+   * use.
+   */
   reset(): void {
     this.at = 0;
-    // One burst must not keep its memory for ever.
-    if (this.bytes.length > 1 << 20) this.#replace(startBytes);
+    // Release the memory of a large burst.
+    if (this.bytes.length > 1 << 20) this.#replace(initialBytes);
   }
 
-  /** Gives the buffer away and starts in a new one. */
+  /**
+   * Empties the writer and switches to a new buffer, so that earlier results of `written` stay
+   * valid.
+   */
   detach(): void {
     this.at = 0;
     this.#replace(Math.min(this.bytes.length, 1 << 16));
   }
 
-  #grow(least: number): void {
+  #grow(sizeMin: number): void {
     const before = this.bytes;
     let size = before.length;
-    while (size < least) size *= 2;
+    while (size < sizeMin) size *= 2;
     this.#replace(size);
     before.copy(this.bytes, 0, 0, this.at);
   }

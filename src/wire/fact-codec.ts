@@ -1,20 +1,21 @@
 /**
- * The codec of the facts of one channel or relation, written as JavaScript from the types of its columns and
- * compiled once: straight-line code, five to ten times as fast as walking a schema for every message. Numbers that lie side by
- * side share one check of bounds.
+ * Generates the codec for the facts of one channel or relation from its column types. The generated
+ * JavaScript is straight-line code, five to ten times as fast as interpreting a schema for each
+ * message. Adjacent fixed-width fields share one bounds check.
  *
- * Only numbers and names of this module go into the text, never a name of the program.
+ * No name from the program appears in the generated text, so a program cannot inject code.
  */
 import type { Fact } from '../exec/value.ts';
-import { elementOf, latticeType } from '../ir/lattice-element.ts';
 import type { Program } from '../ir/program.ts';
 import type { Column, Type } from '../ir/type.ts';
+import { latticeType } from '../ir/type.ts';
+import { elementOf } from '../ir/typing.ts';
 import type { ByteReader } from './byte-reader.ts';
 import type { ByteWriter } from './byte-writer.ts';
 import * as values from './value-codec.ts';
 
 export interface FactCodec {
-  /** Throws `EncodeFault` when the fact isn't of the columns' types. */
+  /** Throws `EncodeFault` if the fact does not match the column types. */
   readonly encode: (fact: Fact, to: ByteWriter) => void;
   /** Throws `WireFault`. */
   readonly decode: (from: ByteReader) => Fact;
@@ -22,10 +23,11 @@ export interface FactCodec {
 
 export interface CodecScope {
   readonly program: Program;
-  /** Logical members of a role: ids are below. */
+  /** Returns the number of members of a role, which bounds its ids. */
   readonly members: (role: string) => number;
 }
 
+/** Compiles the codec for facts with these columns. */
 export function factCodec(columns: readonly Column[], scope: CodecScope): FactCodec {
   const types = columns.map(({ type }) => type);
   const layout = itemsLayout(types, 'v', scope);
@@ -39,38 +41,45 @@ return {
   return make(...helpers.map(([, value]) => value)) as FactCodec;
 }
 
-/** A value as it lies on the wire: tuples are their items, each in a variable of its own. */
+/** The wire layout of a value. Tuples are flattened, with one variable per item. */
 interface Layout {
-  /** Statements that take the value apart. */
-  readonly apart: readonly string[];
+  /** Statements that destructure the value into its fields. */
+  readonly destructure: readonly string[];
   readonly fields: readonly Field[];
-  /** An expression that puts it together again. */
-  readonly whole: string;
+  /** An expression that rebuilds the value from its fields. */
+  readonly rebuild: string;
 }
 
 interface Field {
   readonly name: string;
-  /** Of a number, which is at `place` in `view`; null for what finds its own room. */
+  /**
+   * Size of a fixed-width field, which is accessed at `offset` in `view`. Null for a field that
+   * does its own bounds check.
+   */
   readonly bytes: number | null;
-  readonly put: (place: string) => string;
-  readonly get: (place: string) => string;
+  readonly put: (offset: string) => string;
+  readonly get: (offset: string) => string;
 }
 
-function putText({ apart, fields }: Layout): string {
-  const puts = placed(fields, 'to', ({ put }, place) => `${put(place)};`);
-  return [...apart, ...puts].join(' ');
+function putText({ destructure, fields }: Layout): string {
+  const puts = fieldStatements(fields, 'to', ({ put }, offset) => `${put(offset)};`);
+  return [...destructure, ...puts].join(' ');
 }
 
-function getText({ fields, whole }: Layout): string {
-  const gets = placed(fields, 'from', ({ name, get }, place) => `const ${name} = ${get(place)};`);
-  return [...gets, `return ${whole};`].join(' ');
+function getText({ fields, rebuild }: Layout): string {
+  const gets = fieldStatements(
+    fields,
+    'from',
+    ({ name, get }, offset) => `const ${name} = ${get(offset)};`,
+  );
+  return [...gets, `return ${rebuild};`].join(' ');
 }
 
-/** A statement for each field; before each run of numbers, one that claims the bytes of all of them. */
-function placed(
+/** Emits one statement per field, with a single `claim` before each run of fixed-width fields. */
+function fieldStatements(
   fields: readonly Field[],
   cursor: 'to' | 'from',
-  statement: (field: Field, place: string) => string,
+  statement: (field: Field, offset: string) => string,
 ): readonly string[] {
   const runs: Field[][] = [[]];
   for (const field of fields) {
@@ -84,7 +93,7 @@ function placed(
       statements.push(statement(field, `at + ${bytes}`));
       bytes += field.bytes ?? 0;
     }
-    // A writer that grows has another view.
+    // Reload the view, because a writer replaces it when it grows.
     const claim = `at = ${cursor}.claim(${bytes}); view = ${cursor}.view;`;
     return bytes === 0 ? statements : [claim, ...statements];
   });
@@ -94,21 +103,27 @@ function placed(
 function itemsLayout(types: readonly Type[], name: string, scope: CodecScope): Layout {
   const items = types.map((type, at) => layoutOf(type, `${name}_${at}`, scope));
   return {
-    apart: items.flatMap(({ apart }, at) => [`const ${name}_${at} = ${name}[${at}];`, ...apart]),
+    destructure: items.flatMap(({ destructure }, at) => [
+      `const ${name}_${at} = ${name}[${at}];`,
+      ...destructure,
+    ]),
     fields: items.flatMap(({ fields }) => fields),
-    whole: `[${items.map(({ whole }) => whole).join(', ')}]`,
+    rebuild: `[${items.map(({ rebuild }) => rebuild).join(', ')}]`,
   };
 }
 
-/** Of the value in the variable `name`. */
+/** Returns the layout of the value in the variable `name`. */
 function layoutOf(type: Type, name: string, scope: CodecScope): Layout {
   const single = (field: Omit<Field, 'name'>): Layout => ({
-    apart: [],
+    destructure: [],
     fields: [{ ...field, name }],
-    whole: name,
+    rebuild: name,
   });
-  /** By `put..` and `get..` of value-codec.ts, which are given a function for each inner type. */
-  const by = (helper: string, ...inner: readonly Type[]): Layout => {
+  /**
+   * Delegates to `put<helper>` and `get<helper>` of `value-codec.ts`, which take one function per
+   * inner type.
+   */
+  const viaHelper = (helper: string, ...inner: readonly Type[]): Layout => {
     const layouts = inner.map((each) => layoutOf(each, 'v', scope));
     const puts = layouts.map((each) => `(to, v) => { ${putText(each)} }`);
     const gets = layouts.map((each) => `(from) => { ${getText(each)} }`);
@@ -122,33 +137,33 @@ function layoutOf(type: Type, name: string, scope: CodecScope): Layout {
     case 'int':
       return single({
         bytes: 8,
-        put: (place) => `view.setFloat64(${place}, asInt(${name}), true)`,
-        get: (place) => `intAt(view, ${place})`,
+        put: (offset) => `view.setFloat64(${offset}, asInt(${name}), true)`,
+        get: (offset) => `intAt(view, ${offset})`,
       });
     case 'id':
       return single({
         bytes: 4,
-        put: (place) => `view.setUint32(${place}, asId(${name}), true)`,
-        get: (place) => `idAt(view, ${place}, ${scope.members(type.role)})`,
+        put: (offset) => `view.setUint32(${offset}, asId(${name}), true)`,
+        get: (offset) => `idAt(view, ${offset}, ${scope.members(type.role)})`,
       });
     case 'bool':
-      return by('Bool');
+      return viaHelper('Bool');
     case 'string':
-      return by('String');
+      return viaHelper('String');
     case 'opaque':
-      return by('Any');
+      return viaHelper('Any');
     case 'list':
-      return by('List', type.item);
+      return viaHelper('List', type.item);
     case 'tuple': {
       const { length } = type.items;
-      const items = length === 0 ? by('Unit') : itemsLayout(type.items, name, scope);
-      return { ...items, apart: [`needItems(${name}, ${length});`, ...items.apart] };
+      const items = length === 0 ? viaHelper('Unit') : itemsLayout(type.items, name, scope);
+      return { ...items, destructure: [`needItems(${name}, ${length});`, ...items.destructure] };
     }
     case 'lattice': {
       const { lattice } = type;
-      if (lattice.kind === 'or') return by('Bool');
-      if (lattice.kind === 'set') return by('Set', lattice.of);
-      if (lattice.kind === 'map') return by('Map', lattice.key, latticeType(lattice.value));
+      if (lattice.kind === 'or') return viaHelper('Bool');
+      if (lattice.kind === 'set') return viaHelper('Set', lattice.of);
+      if (lattice.kind === 'map') return viaHelper('Map', lattice.key, latticeType(lattice.value));
       return layoutOf(elementOf(lattice, scope.program), name, scope);
     }
   }

@@ -1,21 +1,22 @@
 /**
- * Cuts a stream of bytes into frames. A frame that lies whole in a chunk is read where it is; only one that is
- * spread over chunks is put together, once, so a peer that sends byte by byte costs no more than its bytes.
+ * Splits a byte stream into frames. A frame within one chunk is decoded in place. A frame that
+ * spans chunks is reassembled once, so the cost stays linear even if a peer sends one byte at a
+ * time.
  */
 import { ByteReader } from './byte-reader.ts';
 import { FRAME_HEADER } from './byte-writer.ts';
 import { WireFault } from './wire-fault.ts';
 
-const nothing = Buffer.alloc(0);
+const emptyBuffer = Buffer.alloc(0);
 
 export class FrameReader {
   readonly #reader = new ByteReader();
-  /** The beginning of a frame that isn't whole: its first `#held` bytes. */
-  #store: Buffer = nothing;
-  #held = 0;
-  /** Bytes until the frame that began is whole; its length first. */
+  /** The first `#buffered` bytes are the start of an incomplete frame. */
+  #buffer: Buffer = emptyBuffer;
+  #buffered = 0;
+  /** The bytes needed to make progress: the length prefix at first, then the whole frame. */
   #needed = FRAME_HEADER;
-  /** Grows with each frame that is taken, so that a watcher sees whether one is stuck. */
+  /** The number of frames read so far, which lets the caller detect a stuck frame. */
   frames = 0;
   bytesMax: number;
 
@@ -23,29 +24,29 @@ export class FrameReader {
     this.bytesMax = bytesMax;
   }
 
-  /** A frame has begun and isn't whole. */
-  get isInside(): boolean {
-    return this.#held > 0;
+  /** True if a frame has started but is incomplete. */
+  get hasPartialFrame(): boolean {
+    return this.#buffered > 0;
   }
 
   /**
-   * Calls `onFrame` for each frame that is whole; the reader stands behind the tag and ends with the frame. Stops early
-   * when `onFrame` gives false. Throws `WireFault`.
+   * Calls `onFrame` for each complete frame, with a reader limited to its payload. Stops early if
+   * `onFrame` returns false. Throws `WireFault`.
    */
   push(chunk: Buffer, onFrame: (tag: number, payload: ByteReader) => boolean): void {
-    if (this.#held === 0) {
-      this.#cut(chunk, onFrame);
+    if (this.#buffered === 0) {
+      this.#split(chunk, onFrame);
       return;
     }
     this.#append(chunk);
-    if (this.#held < this.#needed) return;
-    const whole = this.#store.subarray(0, this.#held);
-    this.#store = nothing;
-    this.#held = 0;
-    this.#cut(whole, onFrame);
+    if (this.#buffered < this.#needed) return;
+    const whole = this.#buffer.subarray(0, this.#buffered);
+    this.#buffer = emptyBuffer;
+    this.#buffered = 0;
+    this.#split(whole, onFrame);
   }
 
-  #cut(bytes: Buffer, onFrame: (tag: number, payload: ByteReader) => boolean): void {
+  #split(bytes: Buffer, onFrame: (tag: number, payload: ByteReader) => boolean): void {
     const reader = this.#reader;
     reader.open(bytes);
     const { view } = reader;
@@ -55,7 +56,7 @@ export class FrameReader {
       if (length < 2 || length > this.bytesMax) throw new WireFault('frame-length');
       const end = start + FRAME_HEADER + length;
       if (end > bytes.length) {
-        this.#keep(bytes, start, FRAME_HEADER + length);
+        this.#bufferRest(bytes, start, FRAME_HEADER + length);
         return;
       }
       reader.at = start + FRAME_HEADER + 2;
@@ -64,23 +65,23 @@ export class FrameReader {
       if (!onFrame(view.getUint16(start + FRAME_HEADER, true), reader)) return;
       start = end;
     }
-    if (start < bytes.length) this.#keep(bytes, start, FRAME_HEADER);
+    if (start < bytes.length) this.#bufferRest(bytes, start, FRAME_HEADER);
   }
 
-  #keep(bytes: Buffer, start: number, needed: number): void {
+  #bufferRest(bytes: Buffer, start: number, needed: number): void {
     this.#append(bytes.subarray(start));
     this.#needed = needed;
   }
 
-  /** Grows by doubling with what has arrived, never with what a length only promises. */
+  /** Grows with the bytes received and not with the declared length, which a peer could forge. */
   #append(chunk: Buffer): void {
-    const size = this.#held + chunk.length;
-    if (size > this.#store.length) {
-      const before = this.#store;
-      this.#store = Buffer.allocUnsafeSlow(Math.max(size, 2 * before.length));
-      before.copy(this.#store, 0, 0, this.#held);
+    const size = this.#buffered + chunk.length;
+    if (size > this.#buffer.length) {
+      const before = this.#buffer;
+      this.#buffer = Buffer.allocUnsafeSlow(Math.max(size, 2 * before.length));
+      before.copy(this.#buffer, 0, 0, this.#buffered);
     }
-    chunk.copy(this.#store, this.#held);
-    this.#held = size;
+    chunk.copy(this.#buffer, this.#buffered);
+    this.#buffered = size;
   }
 }

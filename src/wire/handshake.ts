@@ -1,127 +1,151 @@
 /**
- * What two peers say before anything else. Who dials sends a hello; the other end answers with a welcome, or with a
- * refusal and closes. The control messages of an open connection are here as well.
+ * The control frames of the wire protocol (ADR 7).
  *
- * The texts are JSON in a frame of at most `handshakeBytesMax`.
+ * The connecting side sends `hello`. The node replies with `welcome`, or with `refused` and closes
+ * the connection. These three frames carry JSON of at most `handshakeBytesMax` bytes. Between
+ * nodes, `resume` and `ack` then carry sequence numbers of reliable messages.
  */
-import type { Refusal } from '../runtime/counters.ts';
 import type { ByteReader } from './byte-reader.ts';
 import type { ByteWriter } from './byte-writer.ts';
 import { WireFault } from './wire-fault.ts';
 
-export const PROTOCOL = 1;
+export const PROTOCOL_VERSION = 1;
 
-/** Tags of frames; a message of the channel at place n of the program has `CHANNEL_0 + n`. */
+/** Tags of the control frames. */
 export const TAG = { hello: 0, welcome: 1, refused: 2, resume: 3, ack: 4 } as const;
+/** A message on the channel with index n has the tag `CHANNEL_0 + n`. */
 export const CHANNEL_0 = 16;
 
+/** Identifies a node that connects to another. */
 export interface NodeSender {
   readonly kind: 'node';
   readonly role: string;
   readonly member: number;
   readonly part: number;
-  /** Of its member. */
+  /** The incarnation of the member, which increases when all of its processes restart together. */
   readonly incarnation: number;
-  /** Of the process: no two processes of a run have the same. */
+  /**
+   * Serial number of the process, unique and increasing within a deployment. Unlike `incarnation`,
+   * it also changes when one process restarts alone.
+   */
   readonly life: number;
 }
 
+/** Identifies a group of logical clients that share a connection. */
 export interface ClientSender {
   readonly kind: 'client';
   readonly role: string;
-  /** The logical clients `first` to `first + count - 1`. */
+  /** The group consists of the clients `first` to `first + count - 1`. */
   readonly first: number;
   readonly count: number;
-  /** Whoever comes again with it takes the place of the connection before. */
+  /** A new connection with the same token replaces the old one. */
   readonly token: string;
 }
 
 export interface Hello {
+  /** The protocol version. */
   readonly compart: number;
-  /** Hash of the plan that both must run. */
+  /** The plan hash, which must be equal on both sides. */
   readonly plan: string;
   readonly from: NodeSender | ClientSender;
-  /** Name of the node. */
+  /** The name of the node that the sender expects to reach. */
   readonly to: string;
 }
 
 export interface Welcome {
   readonly incarnation: number;
   readonly life: number;
-  /** Messages of reliable channels that came from this sender's process. */
+  /** Sequence number of the last reliable message received from the sender's process, or 0. */
   readonly received: number;
 }
+
+/** The reasons for which a node refuses a connection. */
+export type Refusal =
+  | 'not-compart'
+  | 'protocol-version'
+  | 'plan-hash'
+  | 'wrong-node'
+  | 'unknown-sender'
+  | 'stale-incarnation'
+  | 'stale-process'
+  | 'clients-taken'
+  | 'too-many-connections';
 
 export interface Refused {
   readonly reason: Refusal;
   readonly detail: string;
 }
 
-export function writeText(to: ByteWriter, tag: number, body: Hello | Welcome | Refused): void {
+export function writeJsonFrame(to: ByteWriter, tag: number, body: Hello | Welcome | Refused): void {
   const start = to.beginFrame(tag);
   to.raw(Buffer.from(JSON.stringify(body)));
   to.endFrame(start, 0xffff);
 }
 
-/** `resume`: the number of the first reliable message that follows. `ack`: that of the last one received. */
-export function writeNumber(to: ByteWriter, tag: number, value: number): void {
+/**
+ * Writes a `resume` frame (the number of the next reliable message) or an `ack` frame (the number
+ * of the last one received).
+ */
+export function writeSequenceFrame(to: ByteWriter, tag: number, value: number): void {
   const start = to.beginFrame(tag);
   to.f64(value);
   to.endFrame(start, 0xffff);
 }
 
-export function readNumber(from: ByteReader): number {
+export function readSequence(from: ByteReader): number {
   const value = from.f64();
   from.finish();
   if (!Number.isSafeInteger(value) || value < 0) throw new WireFault('bad-value');
   return value;
 }
 
+/** Decodes a hello. Like all readers in this module, throws `WireFault` on malformed input. */
 export function readHello(payload: ByteReader): Hello {
-  const body = readText(payload);
+  const body = readJson(payload);
   const from = fieldOf(body, 'from');
   if (!isRecord(from)) throw new WireFault('bad-value');
   return {
-    compart: whole(body, 'compart'),
-    plan: text(body, 'plan'),
-    to: text(body, 'to'),
+    compart: naturalField(body, 'compart'),
+    plan: stringField(body, 'plan'),
+    to: stringField(body, 'to'),
     from:
       fieldOf(from, 'kind') === 'node'
         ? {
             kind: 'node',
-            role: text(from, 'role'),
-            member: whole(from, 'member'),
-            part: whole(from, 'part'),
-            incarnation: whole(from, 'incarnation'),
-            life: whole(from, 'life'),
+            role: stringField(from, 'role'),
+            member: naturalField(from, 'member'),
+            part: naturalField(from, 'part'),
+            incarnation: naturalField(from, 'incarnation'),
+            life: naturalField(from, 'life'),
           }
         : {
             kind: 'client',
-            role: text(from, 'role'),
-            first: whole(from, 'first'),
-            count: whole(from, 'count'),
-            token: text(from, 'token'),
+            role: stringField(from, 'role'),
+            first: naturalField(from, 'first'),
+            count: naturalField(from, 'count'),
+            token: stringField(from, 'token'),
           },
   };
 }
 
 export function readWelcome(payload: ByteReader): Welcome {
-  const body = readText(payload);
+  const body = readJson(payload);
   return {
-    incarnation: whole(body, 'incarnation'),
-    life: whole(body, 'life'),
-    received: whole(body, 'received'),
+    incarnation: naturalField(body, 'incarnation'),
+    life: naturalField(body, 'life'),
+    received: naturalField(body, 'received'),
   };
 }
 
+/** Returns the refusal as `reason: detail`. */
 export function readRefused(payload: ByteReader): string {
-  const body = readText(payload);
-  return `${text(body, 'reason')}: ${text(body, 'detail')}`;
+  const body = readJson(payload);
+  return `${stringField(body, 'reason')}: ${stringField(body, 'detail')}`;
 }
 
-type Body = Readonly<Record<string, unknown>>;
+type JsonObject = Readonly<Record<string, unknown>>;
 
-function readText({ bytes, at, end }: ByteReader): Body {
+function readJson({ bytes, at, end }: ByteReader): JsonObject {
   let body: unknown;
   try {
     body = JSON.parse(bytes.toString('utf8', at, end));
@@ -132,15 +156,15 @@ function readText({ bytes, at, end }: ByteReader): Body {
   return body;
 }
 
-function isRecord(value: unknown): value is Body {
+function isRecord(value: unknown): value is JsonObject {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
-function fieldOf(body: Body, field: string): unknown {
+function fieldOf(body: JsonObject, field: string): unknown {
   return body[field];
 }
 
-function whole(body: Body, field: string): number {
+function naturalField(body: JsonObject, field: string): number {
   const value = fieldOf(body, field);
   if (typeof value !== 'number' || !Number.isSafeInteger(value) || value < 0) {
     throw new WireFault('bad-value');
@@ -148,7 +172,7 @@ function whole(body: Body, field: string): number {
   return value;
 }
 
-function text(body: Body, field: string): string {
+function stringField(body: JsonObject, field: string): string {
   const value = fieldOf(body, field);
   if (typeof value !== 'string' || value.length > 1024) throw new WireFault('bad-value');
   return value;

@@ -1,40 +1,47 @@
-/** The codecs of all channels of a program, by the numbers that the wire calls them. */
+/** The codecs of all channels of a program, and the framing of messages. */
+
+import type { Topology, TopologyChannel } from '../exec/topology.ts';
 import type { Fact } from '../exec/value.ts';
-import type { ChannelPlace, Topology } from '../runtime/topology.ts';
 import type { ByteWriter } from './byte-writer.ts';
 import { type FactCodec, factCodec } from './fact-codec.ts';
 import { CHANNEL_0 } from './handshake.ts';
 
 export interface ChannelCodec {
-  readonly place: ChannelPlace;
-  /** Of the channel, as code has it: see `interned`. */
+  readonly info: TopologyChannel;
+  /** The channel name, interned so that it compares quickly with literals in generated code. */
   readonly name: string;
   readonly codec: FactCodec;
 }
 
-/** By place in the program's channels. */
+/** Returns the codecs by channel index. */
 export function programCodecs(topology: Topology): readonly ChannelCodec[] {
   const { program, members } = topology;
-  return Array.from(topology.channels.values(), (place) => ({
-    place,
-    name: interned(place.channel.name),
-    codec: factCodec(place.channel.columns, { program, members }),
+  return Array.from(topology.channels.values(), (info) => ({
+    info,
+    name: interned(info.channel.name),
+    codec: factCodec(info.channel.columns, { program, members }),
   }));
 }
 
-/** The engine keeps one copy of each key and literal, and compares those by address; other texts letter by letter. */
+/**
+ * V8 interns property keys and literals and compares them by address. Other strings are compared by
+ * content.
+ */
 function interned(name: string): string {
   return Object.keys({ [name]: true })[0] ?? name;
 }
 
-/** A whole frame; `client` is the receiver of an answer. Throws `EncodeFault` and leaves nothing behind. */
+/**
+ * Writes one message as a frame. `client` is the recipient of a reply, or null for a message to a
+ * node. On `EncodeFault`, the writer is left unchanged.
+ */
 export function writeMessage(
   to: ByteWriter,
-  { place, codec }: ChannelCodec,
+  { info, codec }: ChannelCodec,
   fact: Fact,
   options: { readonly client: number | null; readonly bytesMax: number },
 ): void {
-  const start = to.beginFrame(CHANNEL_0 + place.index);
+  const start = to.beginFrame(CHANNEL_0 + info.index);
   try {
     if (options.client !== null) to.u32(options.client);
     codec.encode(fact, to);

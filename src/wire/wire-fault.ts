@@ -1,21 +1,24 @@
-/**
- * What a peer may do wrong on the wire. Thrown by codecs deep inside of a frame and caught where the connection
- * is: it ends that connection and nothing else.
- */
+/** The errors of decoding and encoding. */
 
 export type WireProblem =
-  /** A length of 0, or more than allowed. */
+  /** The length is too small for a tag, or exceeds the limit. */
   | 'frame-length'
   | 'unknown-tag'
-  /** The frame ends before its fields do. */
+  /** The frame ends in the middle of a field. */
   | 'truncated'
   | 'trailing-bytes'
-  /** A field that no sender writes: no integer, no UTF-8, a set out of order, an id of nobody. */
+  /**
+   * No encoder produces this value: a fraction, invalid UTF-8, an unsorted set, an id out of range.
+   */
   | 'bad-value'
   | 'too-deep'
-  /** A frame that doesn't belong here, such as data before the handshake. */
+  /** The frame is not allowed in this state, for example data before the handshake. */
   | 'out-of-turn';
 
+/**
+ * Malformed input from a peer. The owner of the connection catches it and closes only that
+ * connection.
+ */
 export class WireFault extends Error {
   override readonly name: string = 'WireFault';
   readonly problem: WireProblem;
@@ -26,7 +29,10 @@ export class WireFault extends Error {
   }
 }
 
-/** A value that its column's type doesn't have; a bug of a function that the user bound, as a rule. */
+/**
+ * A value does not match its column type, or a message is too large. The usual cause is a bug in an
+ * external function.
+ */
 export class EncodeFault extends Error {
   override readonly name: string = 'EncodeFault';
 }

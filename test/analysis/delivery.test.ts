@@ -1,3 +1,5 @@
+/** Tests delivery guarantees, duplicate insensitivity, and whether a head determines its fact. */
+
 import { expect, test } from 'vitest';
 import {
   deliveries,
@@ -5,7 +7,7 @@ import {
   headDeterminesFact,
 } from '../../src/analysis/delivery.ts';
 import type { Program } from '../../src/ir/program.ts';
-import { node, protocol, told, whole } from './support.ts';
+import { node, protocol, summarize, whole } from './support.ts';
 
 const channels = `channel v(x: int): client -> node
   channel q(x: int): client -> node
@@ -14,58 +16,60 @@ const channels = `channel v(x: int): client -> node
 
 function insensitive(program: Program, name: string): readonly string[] {
   const channel = program.channels.find((each) => each.name === name);
-  return channel === undefined ? ['no such channel'] : told(duplicateInsensitive(program, channel));
+  return channel === undefined
+    ? ['no such channel']
+    : summarize(duplicateInsensitive(program, channel));
 }
 
-function judge(members: string): readonly string[] {
+function check(members: string): readonly string[] {
   return insensitive(node(members, channels), 'v');
 }
 
-test('a counter counts every copy', () => {
-  expect(judge('relation n(k: int)\nn(k + 1) :+ n(k), v(_)\nn(k) :+ n(k), !v(_)')).toEqual([
+test('a counter is sensitive to duplicates', () => {
+  expect(check('relation n(k: int)\nn(k + 1) :+ n(k), v(_)\nn(k) :+ n(k), !v(_)')).toEqual([
     'not-idempotent: v',
     'not-idempotent: v',
   ]);
 });
 
-test('what is kept for ever is there already, if it is on disk', () => {
+test('a persisted relation absorbs duplicates if it is durable', () => {
   const kept = (relation: string): string =>
     `${relation}\nr(x) :- v(x)\npersist r\nrelation n(k: int)\nn(count<x>) :- r(x)`;
-  expect(judge(`${kept('durable relation r(x: int)')}\nout@c(k) :~ n(k), client(c)`)).toEqual([
+  expect(check(`${kept('durable relation r(x: int)')}\nout@c(k) :~ n(k), client(c)`)).toEqual([
     'holds',
   ]);
-  // Counted, lost in a restart, and counted again: the original's one message counts once.
-  expect(judge(`${kept('relation r(x: int)')}\nout@c(k) :~ n(k), client(c)`)).toEqual([
+  // A restart loses the fact and the duplicate is counted again. The original counts it once.
+  expect(check(`${kept('relation r(x: int)')}\nout@c(k) :~ n(k), client(c)`)).toEqual([
     'forgets: r',
   ]);
-  // What clients are told once more tells them nothing.
-  const told = 'relation r(x: int)\nr(x) :- v(x)\npersist r\nout@c(x) :~ r(x), client(c)';
-  expect(judge(told)).toEqual(['holds']);
+  // A duplicate output is unobservable for clients.
+  const echoed = 'relation r(x: int)\nr(x) :- v(x)\npersist r\nout@c(x) :~ r(x), client(c)';
+  expect(check(echoed)).toEqual(['holds']);
 });
 
-test('what was forgotten comes anew', () => {
-  expect(judge('relation r(x: int)\nr(x) :- v(x)\npersist r(x) until q(x)')).toEqual([
+test('a duplicate of a deleted fact is observable', () => {
+  expect(check('relation r(x: int)\nr(x) :- v(x)\npersist r(x) until q(x)')).toEqual([
     'forgets: r',
   ]);
 });
 
-test('unless nobody can tell', () => {
+test('a duplicate of a deleted fact is absorbed if the deletion is unobservable', () => {
   expect(insensitive(protocol('voting'), 'vote')).toEqual(['holds']);
 });
 
-test('a message made of one message repeats with it', () => {
-  expect(judge('out@c(x) :~ v(x), client(c)')).toEqual(['holds']);
-  expect(judge('counted@c(x) :~ v(x), client(c)')).toEqual(['duplicate-visible: counted']);
-  expect(judge('out@c(x) :~ v(x), !q(x), client(c)')).toEqual(['not-idempotent: v']);
+test('a duplicate input produces a duplicate output, which a bag channel exposes', () => {
+  expect(check('out@c(x) :~ v(x), client(c)')).toEqual(['holds']);
+  expect(check('counted@c(x) :~ v(x), client(c)')).toEqual(['duplicate-visible: counted']);
+  expect(check('out@c(x) :~ v(x), !q(x), client(c)')).toEqual(['not-idempotent: v']);
 });
 
-test('it does so over several steps', () => {
-  expect(judge('relation a(x: int)\na(x) :+ v(x)\ncounted@c(x) :~ a(x), client(c)')).toEqual([
+test('duplicates propagate through intermediate relations', () => {
+  expect(check('relation a(x: int)\na(x) :+ v(x)\ncounted@c(x) :~ a(x), client(c)')).toEqual([
     'duplicate-visible: counted',
   ]);
 });
 
-test('flags and ends of the channels', () => {
+test('the delivery report reflects the flags and endpoints of each channel', () => {
   const [first, , , last] = deliveries(
     node(
       'out@c(x) :~ v(x), client(c)',
@@ -94,10 +98,10 @@ function repeats(members: string): readonly string[] {
     node(members, `${channels}\nchannel pair(k: int, x: int): client -> node key (k)`),
   );
   const sends = component.clauses.filter((clause) => clause.kind === 'send');
-  return sends.flatMap((clause) => told(headDeterminesFact(component, clause)));
+  return sends.flatMap((clause) => summarize(headDeterminesFact(component, clause)));
 }
 
-test('two facts of one tick that send one message are told apart', () => {
+test('the head must determine the fact that the clause reads', () => {
   expect(
     repeats('relation r(x: int, y: int)\nr(x, y) :- pair(x, y)\nout@c(y) :~ r(_, y), client(c)'),
   ).toEqual(['repeats: r']);
@@ -107,7 +111,7 @@ test('two facts of one tick that send one message are told apart', () => {
   expect(repeats('out@c(k + 1) :~ pair(k, x), client(c)')).toEqual(['holds']);
 });
 
-test('a key of one tick does not tell kept facts apart', () => {
+test('a per-tick key does not determine facts that are carried over', () => {
   const kept = 'relation n(k: int, x: int)\nn(x, count<k>) :- pair(k, x)\n';
   expect(repeats(`${kept}out@c(x) :~ n(x, _), client(c)`)).toEqual(['holds']);
   const later = 'relation m(k: int, x: int)\nm(x, k) :+ n(x, k)\n';

@@ -1,6 +1,12 @@
+/** Tests the inference of functional dependencies. */
+
 import { expect, test } from 'vitest';
-import { termKey } from '../../src/analysis/congruence.ts';
-import { determines, equationsOf, inferDependencies } from '../../src/analysis/dependencies.ts';
+import { termKey } from '../../src/analysis/dependencies/congruence.ts';
+import {
+  determines,
+  equationsOf,
+  inferDependencies,
+} from '../../src/analysis/dependencies/inference.ts';
 import type { Program } from '../../src/ir/program.ts';
 import { node, programOf, protocol } from './support.ts';
 
@@ -12,7 +18,7 @@ function program(members: string): Program {
   return node(members, channels);
 }
 
-/** `from -> to` by column index among the facts of one tick, and over all time. */
+/** Returns the scopes (`tick`, `ever`) in which the dependency `from -> to` is inferred. */
 function holds(
   of: Program,
   relation: string,
@@ -25,13 +31,13 @@ function holds(
   );
 }
 
-test('a key of a message is inherited by what is derived from it, kept or not', () => {
+test('a derived relation inherits the key of a message, even when persisted', () => {
   const of = program('relation r(v: int, k: int)\nr(v, k) :- a(k, v)\npersist r');
   expect(holds(of, 'r', [1], 0)).toEqual(['tick', 'ever']);
   expect(holds(of, 'r', [0], 1)).toEqual([]);
 });
 
-test('two clauses share a key only if one function gives the value', () => {
+test('two clauses share a key only if the same function computes the value', () => {
   const both = program('relation r(k: int, v: int)\nr(k, v) :- a(k, v)\nr(k, v) :- b(k, v)');
   expect(holds(both, 'r', [0], 1)).toEqual([]);
   const twice = program(
@@ -51,7 +57,7 @@ test('columns that share a variable, a value or an equation determine each other
   expect(holds(of, 'r', [], 5)).toEqual(['tick', 'ever']);
 });
 
-test('declared dependencies of functions go both ways', () => {
+test('a declared dependency of a function can determine an argument from the result', () => {
   const of = programOf(
     `function seal(x: int, y: int): int extern fd (result -> x)
      role client external
@@ -63,13 +69,13 @@ test('declared dependencies of functions go both ways', () => {
   expect(holds(of, 'r', [0, 1], 2)).toEqual(['tick', 'ever']);
 });
 
-test('parts of a tuple are determined by it', () => {
+test('a tuple determines its components', () => {
   const of = program('relation r(t: (int, int), k: int)\nr((k, v), k) :- plain(k, v)');
   expect(holds(of, 'r', [0], 1)).toEqual(['tick', 'ever']);
   expect(holds(of, 'r', [1], 0)).toEqual([]);
 });
 
-test('an aggregate has one value a group in a tick, not over time', () => {
+test('an aggregate has one value per group within a tick, but not across ticks', () => {
   const counted = 'relation n(c: int, k: int)\nn(count<v>, k) :- plain(k, v)\n';
   expect(holds(program(counted), 'n', [1], 0)).toEqual(['tick']);
   const next = 'relation last(c: int, k: int)\nlast(c, k) :+ n(c, k)\n';
@@ -77,33 +83,33 @@ test('an aggregate has one value a group in a tick, not over time', () => {
   expect(holds(program(`${counted}${next}persist last`), 'last', [1], 0)).toEqual([]);
 });
 
-test('two aggregates of one group agree with themselves only', () => {
+test('two different aggregates into one relation give it no key', () => {
   const of = program(
     `relation m(x: int, k: int)\nm(min<v>, k) :- plain(k, v)\nm(max<v>, k) :- plain(k, v)`,
   );
   expect(holds(of, 'm', [1], 0)).toEqual([]);
 });
 
-test('a lexicographic maximum fills columns that its group determines together', () => {
+test('the group of a lexicographic maximum determines all of its columns', () => {
   const of = program('relation m(k: int, v: int)\nm(max<k, v>) :- plain(k, v)');
   expect(holds(of, 'm', [], 0)).toEqual(['tick']);
   expect(holds(of, 'm', [], 1)).toEqual(['tick']);
 });
 
-test('a rank and what it ranks determine each other in a tick', () => {
+test('an index and the indexed value determine each other within a tick', () => {
   const of = program('relation r(k: int, n: int)\nr(k, index<k>) :- plain(k, _)');
   expect(holds(of, 'r', [0], 1)).toEqual(['tick']);
   expect(holds(of, 'r', [1], 0)).toEqual(['tick']);
 });
 
-test('the other columns determine a lattice column, whatever its clauses derive', () => {
+test('the plain columns determine a lattice column', () => {
   const of = program('relation r(k: int, v: max<int>)\nr(k, v) :- plain(k, v)\npersist r');
   expect(holds(of, 'r', [0], 1)).toEqual(['tick']);
   const merged = program('relation r(k: int, v: max<int>, w: int)\nr(k, v, v) :- plain(k, v)');
   expect(holds(merged, 'r', [2], 1)).toEqual([]);
 });
 
-test('recursion keeps what every round gives', () => {
+test('a recursive relation keeps the dependencies that every clause preserves', () => {
   const of = program(
     `relation reach(k: int, v: int, x: int)
      reach(k, v, 0) :- a(k, v)
@@ -114,14 +120,14 @@ test('recursion keeps what every round gives', () => {
   expect(holds(of, 'reach', [0], 2)).toEqual([]);
 });
 
-test('a fact from the start counts as one more clause', () => {
+test('an initial fact counts as another clause', () => {
   const of = program('relation r(k: int)\ninit r(0)\nr(k) :+ r(k)');
   expect(holds(of, 'r', [], 0)).toEqual(['tick', 'ever']);
   const changed = program('relation r(k: int)\ninit r(0)\nr(k) :- plain(k, _)');
   expect(holds(changed, 'r', [], 0)).toEqual([]);
 });
 
-test('dependencies cross roles on channels, except on the own id and what one tick has', () => {
+test('dependencies propagate over channels, except those on the node id or a single tick', () => {
   const voting = inferDependencies(protocol('voting'), 'environment');
   const vote = equationsOf(voting, 'leader', 'vote', 'ever');
   expect(vote.map(({ column, term }) => `${column} = ${termKey(term)}`)).toEqual([
@@ -132,7 +138,7 @@ test('dependencies cross roles on channels, except on the own id and what one ti
   expect(determines(voting, at, [1], [2])).toBe(false);
 });
 
-test('declarations inside are hypotheses, and used only if trusted', () => {
+test('internal declarations are used only when trusted', () => {
   const declared = program('relation r(k: int, v: int) key (k)\nr(k, v) :- plain(k, v)');
   const at = { role: 'node', relation: 'r', scope: 'tick' } as const;
   expect(determines(inferDependencies(declared), at, [0], [1])).toBe(true);

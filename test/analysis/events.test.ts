@@ -1,7 +1,14 @@
+/** Tests the existence, no-change and state machine analyses. */
+
 import { expect, test } from 'vitest';
-import { eventClause, existence, noChange, roleEvents } from '../../src/analysis/events.ts';
-import { stateMachine } from '../../src/analysis/state-machine.ts';
-import { node, part, protocol, told, whole } from './support.ts';
+import {
+  eventClause,
+  existence,
+  noChange,
+  roleEvents,
+  stateMachine,
+} from '../../src/analysis/events.ts';
+import { componentWithHeads, node, protocol, summarize, whole } from './support.ts';
 
 const channels = `channel in(x: int): client -> node
   channel out(x: int): node -> client
@@ -33,7 +40,7 @@ const program = node(
   channels,
 );
 
-test('events are what only holds in a tick in which something arrives', () => {
+test('events are the relations that hold only in ticks with input', () => {
   expect([...roleEvents(whole(program))].sort()).toEqual([
     'anyway',
     'in',
@@ -44,10 +51,10 @@ test('events are what only holds in a tick in which something arrives', () => {
   ]);
 });
 
-test('why a relation is no event', () => {
+test('a relation that is not an event has a reason', () => {
   const found = existence(whole(program));
   const kinds = ['kept', 'later', 'default0', 'absent', 'other'].map((name) =>
-    told(found.get(name) ?? { kind: 'holds' }).join(),
+    summarize(found.get(name) ?? { kind: 'holds' }).join(),
   );
   expect(kinds).toEqual([
     'next-tick: kept',
@@ -58,7 +65,7 @@ test('why a relation is no event', () => {
   ]);
 });
 
-test('a clause sends in each tick with an event, and else when it becomes true', () => {
+test('a sending clause is an event clause only if its body has an event', () => {
   const sends = whole(program).clauses.filter((clause) => clause.kind === 'send');
   expect(sends.map((clause) => eventClause(whole(program), clause))).toEqual([
     true,
@@ -68,15 +75,15 @@ test('a clause sends in each tick with an event, and else when it becomes true',
   ]);
 });
 
-test('an input of a part counts as an event for the part, not for when it sends', () => {
-  const reader = part(program, 'node', ['other']);
+test('an input of a component is an event for that component, but does not change when it sends', () => {
+  const reader = componentWithHeads(program, 'node', ['other']);
   expect(existence(reader).get('other')?.kind).toBe('holds');
   expect(reader.clauses.map((clause) => eventClause(reader, clause))).toEqual([false, true]);
 });
 
-test('a fact from the start is no event', () => {
+test('a relation with an initial fact is not an event', () => {
   const started = node('relation r(x: int)\ninit r(1)\nr(x) :- in(x)', channels);
-  expect(told(existence(whole(started)).get('r') ?? { kind: 'holds' })).toEqual([
+  expect(summarize(existence(whole(started)).get('r') ?? { kind: 'holds' })).toEqual([
     'initial-fact: r',
   ]);
 });
@@ -87,30 +94,30 @@ const machine = (members: string): ReturnType<typeof stateMachine> =>
 test('a counter of messages is a state machine, a counter of ticks is not', () => {
   const count = `relation n(k: int)\nrelation got(k: int)\ngot(count<x>) :- in(x)
     n(k + j) :+ n(k), got(j)\nn(k) :+ n(k), !got(_)\nout@c(k) :~ in(_), n(k), client(c)`;
-  expect(told(machine(count))).toEqual(['holds']);
+  expect(summarize(machine(count))).toEqual(['holds']);
   const ticks = `relation n(k: int)\nn(k + 1) :+ n(k)\nout@c(k) :~ in(_), n(k), client(c)`;
-  expect(told(machine(ticks))).toEqual(['next-tick: n']);
+  expect(summarize(machine(ticks))).toEqual(['next-tick: n']);
 });
 
-test('what lives for one tick changes in a tick without input', () => {
+test('an ephemeral relation changes in a tick without input', () => {
   const short = 'relation l(x: int)\nl(x) :+ in(x)\nout@c(x) :~ in(x), l(x), client(c)';
-  expect(told(machine(short))).toEqual(['ephemeral: l']);
+  expect(summarize(machine(short))).toEqual(['ephemeral: l']);
 });
 
-test('what speaks without input is no state machine', () => {
+test('a component that sends without input is not a state machine', () => {
   const alarm =
     'relation seen(x: int)\npersist seen\nseen(x) :- in(x)\nout@c(1) :~ !seen(_), client(c)';
-  expect(told(machine(alarm))).toEqual(['no-event: out']);
+  expect(summarize(machine(alarm))).toEqual(['no-event: out']);
 });
 
-test('a guard that is an event keeps the state as it is, one that is state leaves a question', () => {
+test('an event guard leaves the state unchanged, while a state guard leaves an open question', () => {
   const guard = (condition: string): string => `relation r(x: int)\nrelation g(x: int)
     r(x) :- in(x)\npersist r(x) until g(x)\ng(x) :- ${condition}\nout@c(x) :~ in(x), r(x), client(c)`;
-  expect(told(machine(guard('in(x), x > 3')))).toEqual(['holds']);
-  expect(told(machine(guard('r(x), x > 3')))).toEqual(['settles? r', 'settles? r']);
+  expect(summarize(machine(guard('in(x), x > 3')))).toEqual(['holds']);
+  expect(summarize(machine(guard('r(x), x > 3')))).toEqual(['settles? r', 'settles? r']);
 });
 
-test('no change is asked of state only', () => {
+test('the no-change analysis covers only relations that are not events', () => {
   const found = noChange(whole(protocol('kvs'), 'server'));
   expect([...found].map(([name, finding]) => `${name} ${finding.kind}`)).toEqual([
     'cell holds',

@@ -1,8 +1,10 @@
+/** Tests the monotonicity of expressions, relations and components. */
+
 import { expect, test } from 'vitest';
-import { directionOf } from '../../src/analysis/direction.ts';
-import { monotoneRelations } from '../../src/analysis/monotone-relations.ts';
-import { logicallyPersisted, monotone } from '../../src/analysis/monotonicity.ts';
-import { node, part, programOf, protocol, told, whole } from './support.ts';
+import { directionOf } from '../../src/analysis/monotonicity/direction.ts';
+import { logicallyPersisted, monotone } from '../../src/analysis/monotonicity/monotonicity.ts';
+import { monotoneRelations } from '../../src/analysis/monotonicity/relations.ts';
+import { componentWithHeads, node, programOf, protocol, summarize, whole } from './support.ts';
 
 const channels = `channel vote(a: int, x: int): client -> node
   channel q(x: int): client -> node
@@ -17,15 +19,15 @@ const count = `relation votes(a: int, x: int)
   n(count<a>, x) :- votes(a, x)
 `;
 
-function judge(members: string): readonly string[] {
-  return told(monotone(whole(node(members, channels))).finding);
+function check(members: string): readonly string[] {
+  return summarize(monotone(whole(node(members, channels))).finding);
 }
 
 function counting(condition: string): readonly string[] {
-  return judge(`${count}out@c(x) :~ n(k, x), ${condition}, client(c)`);
+  return check(`${count}out@c(x) :~ n(k, x), ${condition}, client(c)`);
 }
 
-test('a quorum is a threshold', () => {
+test('a threshold on a count is monotonic', () => {
   for (const threshold of [
     'k >= 2',
     'k > 2',
@@ -39,7 +41,7 @@ test('a quorum is a threshold', () => {
   }
 });
 
-test('what can turn back is none', () => {
+test('a condition that can become false again is not monotonic', () => {
   expect(counting('k == 2')).toEqual(['equality-with-aggregate: n']);
   expect(counting('k != 2')).toEqual(['equality-with-aggregate: n']);
   expect(counting('k < 2')).toEqual(['aggregate: n']);
@@ -48,71 +50,71 @@ test('what can turn back is none', () => {
   expect(counting('vote(k, _)')).toEqual(['equality-with-aggregate: n']);
 });
 
-test('a pattern is an equality too', () => {
-  expect(judge(`${count}out@c(x) :~ n(2, x), client(c)`)).toEqual(['equality-with-aggregate: n']);
+test('matching a count against a constant is an equality test', () => {
+  expect(check(`${count}out@c(x) :~ n(2, x), client(c)`)).toEqual(['equality-with-aggregate: n']);
 });
 
-test('the count itself must not leave, unless the receiver takes the largest', () => {
-  expect(judge(`${count}out@c(k) :~ n(k, _), client(c)`)).toEqual(['aggregate: out']);
-  expect(judge(`${count}top@c(k) :~ n(k, _), client(c)`)).toEqual(['holds']);
+test('a count may be sent only into a max lattice column', () => {
+  expect(check(`${count}out@c(k) :~ n(k, _), client(c)`)).toEqual(['aggregate: out']);
+  expect(check(`${count}top@c(k) :~ n(k, _), client(c)`)).toEqual(['holds']);
 });
 
-test('a minimum goes down, a lexicographic second column anywhere', () => {
+test('a minimum moves down, and a second lexicographic column moves either way', () => {
   const least = `relation m(a: int, x: int)\nm(min<a>, x) :- vote(a, x)\n`;
-  expect(judge(`${least}out@c(x) :~ m(a, x), a <= 3, client(c)`)).toEqual(['holds']);
-  expect(judge(`${least}out@c(x) :~ m(a, x), a >= 3, client(c)`)).toEqual(['aggregate: m']);
+  expect(check(`${least}out@c(x) :~ m(a, x), a <= 3, client(c)`)).toEqual(['holds']);
+  expect(check(`${least}out@c(x) :~ m(a, x), a >= 3, client(c)`)).toEqual(['aggregate: m']);
   const pair = `relation m(a: int, x: int)\nm(max<a, x>) :- vote(a, x)\n`;
-  expect(judge(`${pair}out@c(1) :~ m(a, _), a > 3, client(c)`)).toEqual(['holds']);
-  expect(judge(`${pair}out@c(1) :~ m(_, x), x > 3, client(c)`)).toEqual(['aggregate: m']);
+  expect(check(`${pair}out@c(1) :~ m(a, _), a > 3, client(c)`)).toEqual(['holds']);
+  expect(check(`${pair}out@c(1) :~ m(_, x), x > 3, client(c)`)).toEqual(['aggregate: m']);
 });
 
-test('the fact with the largest value changes', () => {
+test('joining on a maximum is not monotonic', () => {
   const largest = `relation m(a: int)\nm(max<a>) :- vote(a, _)\n`;
-  expect(judge(`${largest}out@c(x) :~ m(a), vote(a, x), client(c)`)).toEqual([
+  expect(check(`${largest}out@c(x) :~ m(a), vote(a, x), client(c)`)).toEqual([
     'equality-with-aggregate: m',
   ]);
 });
 
-test('ranks, lists and choices change', () => {
+test('the results of index and choose are not monotonic', () => {
   const ranked = 'relation r(x: int, n: int)\nr(x, index<x>) :- q(x)\n';
-  expect(judge(`${ranked}out@c(n) :~ r(_, n), client(c)`)).toEqual(['aggregate: out']);
-  expect(judge(`${ranked}out@c(x) :~ r(x, n), n < 3, client(c)`)).toEqual(['aggregate: r']);
+  expect(check(`${ranked}out@c(n) :~ r(_, n), client(c)`)).toEqual(['aggregate: out']);
+  expect(check(`${ranked}out@c(x) :~ r(x, n), n < 3, client(c)`)).toEqual(['aggregate: r']);
   const chosen = 'relation m(a: int, x: int)\nm(choose<a>, x) :- vote(a, x)\n';
-  expect(judge(`${chosen}out@c(a) :~ m(a, _), client(c)`)).toEqual(['aggregate: out']);
-  expect(judge(`${chosen}out@c(x) :~ m(_, x), client(c)`)).toEqual(['holds']);
+  expect(check(`${chosen}out@c(a) :~ m(a, _), client(c)`)).toEqual(['aggregate: out']);
+  expect(check(`${chosen}out@c(x) :~ m(_, x), client(c)`)).toEqual(['holds']);
 });
 
-test('absence takes back', () => {
+test('negation is not monotonic', () => {
   expect(
-    judge('relation s(x: int)\ns(x) :- gc(x)\npersist s\nout@c(x) :~ q(x), !s(x), client(c)'),
+    check('relation s(x: int)\ns(x) :- gc(x)\npersist s\nout@c(x) :~ q(x), !s(x), client(c)'),
   ).toEqual(['negation: s']);
 });
 
-test('lattice columns move as their lattice does', () => {
+test('a lattice column moves in the direction of its lattice', () => {
   const largest = 'relation m(x: int, a: max<int>)\nm(x, a) :- vote(a, x)\npersist m\n';
-  expect(judge(`${largest}out@c(x) :~ m(x, a), a > 3, client(c)`)).toEqual(['holds']);
-  expect(judge(`${largest}out@c(a) :~ m(_, a), client(c)`)).toEqual(['aggregate: out']);
+  expect(check(`${largest}out@c(x) :~ m(x, a), a > 3, client(c)`)).toEqual(['holds']);
+  expect(check(`${largest}out@c(a) :~ m(_, a), client(c)`)).toEqual(['aggregate: out']);
 });
 
-test('what depends on something that takes back does so too, for the same reason', () => {
+test('a relation inherits the non-monotonicity of what it reads', () => {
   const program = node(
     `relation a(x: int)\nrelation b(x: int)\na(x) :- q(x), !gc(x)\nb(x) :- a(x)`,
     channels,
   );
   const found = monotoneRelations(whole(program));
-  expect(told(found.get('b')?.finding ?? { kind: 'holds' })).toEqual(['negation: gc']);
+  expect(summarize(found.get('b')?.finding ?? { kind: 'holds' })).toEqual(['negation: gc']);
 });
 
-test('forgetting is judged as keeping, and leaves its question', () => {
+test('a deletion is ignored for monotonicity and checked separately', () => {
   const acc = 'relation acc(x: int)\nacc(x) :- vote(_, x)\npersist acc(x) until gone(x)\n';
   const out = 'out@c(x) :~ q(x), acc(x), client(c)\nrelation gone(x: int)\n';
-  expect(judge(`${acc}${out}gone(x) :- acc(x), x > 5`)).toEqual(['forgetting? acc']);
-  expect(judge(`${acc.replace('gone', 'gc')}${out}gone(x) :- q(x)`)).toEqual([
+  expect(check(`${acc}${out}gone(x) :- acc(x), x > 5`)).toEqual(['forgetting? acc']);
+  expect(check(`${acc.replace('gone', 'gc')}${out}gone(x) :- q(x)`)).toEqual([
     'forgets-elsewhere: acc gc',
   ]);
 });
 
-test('inputs that last need no care, those of one tick must not meet others', () => {
+test('persistent inputs may be joined, but transient and shared inputs may not', () => {
   const program = node(
     `relation acks(x: int)\nrelation fresh(x: int)\ntimer t every 10
      acks(x) :- vote(_, x)\npersist acks\nfresh(x) :- vote(_, x), x > 1
@@ -135,25 +137,29 @@ test('inputs that last need no care, those of one tick must not meet others', ()
     inputs: [{ relation: 'acks', feed: 'kept' }],
   });
   expect(only(4).inputs).toEqual([{ relation: 'fresh', feed: 'forward' }]);
-  expect(told(only(5).finding)).toEqual(['input-not-persisted: fresh']);
-  expect(told(only(6).finding)).toEqual(['timer: t']);
-  expect(told(only(7).finding)).toEqual(['input-read-elsewhere: q']);
+  expect(summarize(only(5).finding)).toEqual(['input-not-persisted: fresh']);
+  expect(summarize(only(6).finding)).toEqual(['timer: t']);
+  expect(summarize(only(7).finding)).toEqual(['input-read-elsewhere: q']);
 });
 
-test('the store for inconsistent answers is monotone, certificates are not', () => {
+test('in verified-kvs, detecting inconsistency is monotonic and building certificates is not', () => {
   const program = protocol('verified-kvs');
-  expect(told(monotone(part(program, 'leader', ['inconsistent'])).finding)).toEqual(['holds']);
-  expect(told(monotone(part(program, 'leader', ['certified', 'certs', 'tally'])).finding)[0]).toBe(
-    'equality-with-aggregate: tally',
-  );
+  expect(
+    summarize(monotone(componentWithHeads(program, 'leader', ['inconsistent'])).finding),
+  ).toEqual(['holds']);
+  expect(
+    summarize(
+      monotone(componentWithHeads(program, 'leader', ['certified', 'certs', 'tally'])).finding,
+    )[0],
+  ).toBe('equality-with-aggregate: tally');
 });
 
-test('only what never shrinks lasts', () => {
+test('only relations that never shrink are logically persisted', () => {
   const found = logicallyPersisted(whole(protocol('2pc'), 'coordinator'));
   expect([...found].sort()).toEqual(['decided', 'ended']);
 });
 
-test('functions move as their bodies do', () => {
+test('a function has the direction of its body', () => {
   const program = programOf(
     `function above(n: int, m: int): bool = n > m
      role client external

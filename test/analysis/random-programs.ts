@@ -1,4 +1,4 @@
-/** Small random programs of one role and random runs of them, for what must hold of every program. */
+/** Generators of small single-role programs and their inputs, for property tests. */
 import fc from 'fast-check';
 import type { NodeInput } from '../../src/exec/node-state.ts';
 import type { Clause } from '../../src/ir/clause.ts';
@@ -22,7 +22,7 @@ const negative = fc
   .map(([name, a, b]) => `!${name}(${a}, ${b})`);
 const condition = fc.constantFrom('x > 0', 'x == 1', 'x <= 1', 'x + 1 > 1');
 
-/** Every body binds x and y, so that every head is bound. */
+/** Every body binds x and y, so every head is range-restricted. */
 const body = fc
   .tuple(
     fc.tuple(read, fc.constantFrom('x, y', 'y, x', 'x, x')),
@@ -48,7 +48,7 @@ const headArguments = fc.constantFrom(
   'x, (x + y) % 3',
 );
 
-/** Something is always filled from a channel, else most clauses would never fire. */
+/** The first clause fills `r0` from a channel. Otherwise most clauses would never fire. */
 const first = fc
   .tuple(fc.constantFrom(':-', ':-', ':+'), fc.constantFrom(...inputs))
   .map(([arrow, input]) => `  r0(x, y) ${arrow} ${input}(x, y)`);
@@ -92,7 +92,7 @@ const message: fc.Arbitrary<NodeInput> = fc
     fact: channel === 'in0' ? [a, 1 - a] : [a, b],
   }));
 
-/** The same program without the clauses that don't pass. */
+/** Returns the program with only the clauses that satisfy `passes`. */
 export function withClauses(program: Program, passes: (clause: Clause) => boolean): Program {
   const roles = program.roles.map((role) => ({ ...role, clauses: role.clauses.filter(passes) }));
   return { ...program, roles };

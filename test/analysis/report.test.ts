@@ -1,16 +1,18 @@
+/** Tests the analysis report and the points of coordination. */
+
 import { expect, test } from 'vitest';
-import { coordinationPoints } from '../../src/analysis/coordination.ts';
+import { coordinationPoints } from '../../src/analysis/monotonicity/coordination.ts';
 import { analyzeProgram } from '../../src/analysis/report.ts';
-import { node, protocol, told } from './support.ts';
+import { node, protocol, summarize } from './support.ts';
 
 const voting = analyzeProgram(protocol('voting'));
 const [leader, participant] = voting.roles;
 
-test('clients have no clauses and no report', () => {
+test('external roles are omitted from the report', () => {
   expect(voting.roles.map((role) => role.name)).toEqual(['leader', 'participant']);
 });
 
-test('keys and dependencies of a relation, with their scope and what they rest on', () => {
+test('a relation reports its keys and dependencies with their scope and origin', () => {
   const votes = leader?.relations.find((relation) => relation.name === 'votes');
   expect(votes?.keys).toEqual([['src', 'c', 'id']]);
   expect(votes?.dependencies).toEqual([
@@ -20,7 +22,7 @@ test('keys and dependencies of a relation, with their scope and what they rest o
   expect(votes?.lasts).toBe('until forgotten');
 });
 
-test('a count is monotone with a column that moves', () => {
+test('a count is monotonic with a moving column', () => {
   const tally = leader?.relations.find((relation) => relation.name === 'tally');
   expect(tally).toMatchObject({
     monotone: { kind: 'holds' },
@@ -28,14 +30,14 @@ test('a count is monotone with a column that moves', () => {
   });
 });
 
-test('what holds of the roles of voting', () => {
+test('the report lists the properties of each role of voting', () => {
   expect(leader).toMatchObject({
     stutterInsensitive: { kind: 'holds' },
     monotone: { finding: { kind: 'fails' } },
     recoverable: { kind: 'fails' },
     eventClauses: ['leader.1'],
   });
-  expect(leader?.forgettings.map((each) => told(each.finding))).toEqual([['holds']]);
+  expect(leader?.forgettings.map((each) => summarize(each.finding))).toEqual([['holds']]);
   expect(participant).toMatchObject({
     functional: { kind: 'holds' },
     monotone: { finding: { kind: 'holds' } },
@@ -44,26 +46,26 @@ test('what holds of the roles of voting', () => {
   });
 });
 
-test('voting waits in one place: for the last vote', () => {
+test('voting has one point of coordination, at the last vote', () => {
   expect(
     voting.coordination.map(({ clause, relations, channels }) => ({ clause, relations, channels })),
   ).toEqual([{ clause: 'leader.5', relations: ['tally'], channels: ['vote'] }]);
 });
 
-test('what a node says only to itself needs no coordination', () => {
+test('a negation needs coordination only if it depends on messages', () => {
   const alone = node(
     'relation a()\nrelation b()\ntimer t every 10\na() :- t()\nb() :- t(), !a()',
     'channel in(x: int): client -> node',
   );
   expect(coordinationPoints(alone)).toEqual([]);
-  const asked = node(
+  const withChannels = node(
     'relation b(x: int)\nb(x) :- in(x), !other(x)',
     'channel in(x: int): client -> node\nchannel other(x: int): client -> node',
   );
-  expect(coordinationPoints(asked).map((each) => each.channels)).toEqual([['other']]);
+  expect(coordinationPoints(withChannels).map((each) => each.channels)).toEqual([['other']]);
 });
 
-test('every protocol is reported, twice the same', () => {
+test('the report of each protocol is deterministic', () => {
   for (const name of ['voting', '2pc', '2pc-recovery', 'paxos', 'kvs', 'verified-kvs']) {
     const program = protocol(name);
     const report = analyzeProgram(program);

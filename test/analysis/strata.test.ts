@@ -1,17 +1,19 @@
+/** Tests stratification. */
+
 import { expect, test } from 'vitest';
 import { componentOfRole } from '../../src/analysis/component.ts';
 import { strata } from '../../src/analysis/strata.ts';
 import type { Clause } from '../../src/ir/clause.ts';
 import { node, protocol, whole } from './support.ts';
 
-test('a folded relation is complete before its reader starts', () => {
+test('an aggregated relation is in a lower stratum than its reader', () => {
   expect(strata(whole(protocol('voting'), 'leader'))).toEqual({
     kind: 'stratified',
     strata: [['votes'], ['tally', 'done']],
   });
 });
 
-test('a cycle over negation within a tick has no meaning', () => {
+test('a cycle through negation is rejected only within one tick', () => {
   const program = node(
     'relation a(x: int)\nrelation b(x: int)\na(x) :- in(x), !b(x)\nb(x) :+ a(x)',
     'channel in(x: int): client -> node',

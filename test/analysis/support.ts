@@ -1,4 +1,4 @@
-/** Programs and components for the tests of the analyses. */
+/** Builds programs and components for the analysis tests. */
 import { readFileSync } from 'node:fs';
 import { type Component, componentOf, componentOfRole } from '../../src/analysis/component.ts';
 import type { Finding } from '../../src/analysis/finding.ts';
@@ -17,7 +17,7 @@ export function protocol(name: string): Program {
   return programOf(readFileSync(new URL(`../../protocols/${name}.ir`, import.meta.url), 'utf8'));
 }
 
-/** A role `node` with these members, and a client that speaks and listens over the channels given. */
+/** Builds a program with an external `client` and a role `node` that has the given body. */
 export function node(members: string, channels: string): Program {
   return programOf(`role client external\nrole node {\n${members}\n}\n${channels}\n`);
 }
@@ -26,8 +26,12 @@ export function whole(program: Program, role: string = 'node'): Component {
   return componentOfRole(program, role);
 }
 
-/** The clauses whose heads are among these relations and channels. */
-export function part(program: Program, role: string, heads: readonly string[]): Component {
+/** Returns the component of the clauses that have one of the given heads. */
+export function componentWithHeads(
+  program: Program,
+  role: string,
+  heads: readonly string[],
+): Component {
   const clauses = componentOfRole(program, role).clauses.filter((clause) =>
     heads.includes(clause.head.relation),
   );
@@ -38,8 +42,8 @@ export function part(program: Program, role: string, heads: readonly string[]): 
   );
 }
 
-/** `holds`, or the kinds of the reasons or questions with the relations that they name. */
-export function told(finding: Finding): readonly string[] {
+/** Summarizes a finding as `holds`, or as the kind and relations of each reason or question. */
+export function summarize(finding: Finding): readonly string[] {
   if (finding.kind === 'holds') return ['holds'];
   if (finding.kind === 'open')
     return finding.questions.map((each) => `${each.kind}? ${each.relation}`);

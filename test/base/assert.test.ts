@@ -1,3 +1,5 @@
+/** Tests of the internal assertions. */
+
 import { expect, test } from 'vitest';
 import { assertNever, defined, InvariantError, invariant } from '../../src/base/assert.ts';
 
@@ -9,14 +11,14 @@ test('invariant throws only when the condition fails', () => {
   );
 });
 
-test('defined returns falsy values that are not missing', () => {
+test('defined returns falsy values and throws on null and undefined', () => {
   expect(defined(0, 'present')).toBe(0);
   expect(defined('', 'present')).toBe('');
   expect(() => defined(undefined, 'present')).toThrow('present');
   expect(() => defined(null, 'present')).toThrow('present');
 });
 
-test('assertNever names the value that was not expected', () => {
+test('assertNever reports the unexpected value', () => {
   const call = assertNever as (value: unknown) => never;
   expect(() => call({ kind: 'new' })).toThrow('unreachable case: {"kind":"new"}');
   expect(() => call(undefined)).toThrow('unreachable case: undefined');

@@ -1,3 +1,5 @@
+/** Tests of message tables and of the ordering of diagnostics. */
+
 import { expect, test } from 'vitest';
 import {
   type Diagnostic,
@@ -16,7 +18,7 @@ const messages = defineMessages<{ A1: { name: string }; A2: { count: number } }>
   },
 });
 
-test('a report is complete data', () => {
+test('report fills in every field of a diagnostic', () => {
   expect(messages.report('A1', span(1, 3), { name: 'x' })).toEqual({
     code: 'A1',
     severity: 'error',
@@ -35,7 +37,7 @@ test('a report is complete data', () => {
   ]);
 });
 
-test('what is said of a very long name is short', () => {
+test('a message that quotes a very long name is truncated', () => {
   const { message } = messages.report('A1', undefined, { name: `${'x'.repeat(1e6)} ends` });
   expect(message.length).toBeLessThan(2100);
   expect(message).toMatch(/^name x+ … x+ ends$/);
@@ -57,16 +59,18 @@ test('mistakes in a table or a report do not compile', () => {
   expect(messages.report('A1', undefined, { count: 1 }).message).toBe('name undefined');
 });
 
-test('source order: no place first, then by place; one error a place, nothing twice', () => {
+test('inSourceOrder sorts by span, keeps one error per span and drops duplicates', () => {
   const early = messages.report('A1', span(1, 3), { name: 'early' });
   const late = messages.report('A1', span(7, 9), { name: 'late' });
   const follow = messages.report('A1', span(1, 3), { name: 'follow-on' });
   const warning = messages.report('A2', span(1, 3), { count: 1 });
-  const placeless = messages.report('A1', undefined, { name: 'whole' });
+  const withoutSpan = messages.report('A1', undefined, { name: 'whole' });
   const other = messages.report('A1', undefined, { name: 'other' });
   const summary = (found: readonly Diagnostic[]) => found.map((d) => d.message);
   expect(
-    summary(inSourceOrder([late, early, follow, warning, warning, placeless, other, placeless])),
+    summary(
+      inSourceOrder([late, early, follow, warning, warning, withoutSpan, other, withoutSpan]),
+    ),
   ).toEqual(['name whole', 'name other', 'name early', '1 things', 'name late']);
   expect(hasErrors([warning])).toBe(false);
   expect(hasErrors([warning, early])).toBe(true);

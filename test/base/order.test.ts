@@ -1,28 +1,29 @@
+/** Tests of sorting, grouping, canonical JSON and hashing. */
+
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { groupBy } from '../../src/base/collections.ts';
+import { canonicalJson, sha256 } from '../../src/base/digest.ts';
 import {
   by,
-  canonicalJson,
   compareArrays,
   compareBooleans,
   compareNumbers,
   compareStrings,
-  groupBy,
   inOrder,
   reversed,
-  sha256,
   sorted,
   sortedBy,
   sortedStrings,
 } from '../../src/base/order.ts';
 
-test('strings compare by code unit, not by language', () => {
+test('strings compare by code unit, not by locale', () => {
   expect(sortedStrings(['ä', 'a', 'Z', 'z', 'a'])).toEqual(['Z', 'a', 'z', 'ä']);
   expect(compareStrings('a', 'a')).toBe(0);
   expect(sorted([true, false], compareBooleans)).toEqual([false, true]);
 });
 
-test('sorting keeps equal items in order and leaves its input alone', () => {
+test('sorting is stable and does not mutate its input', () => {
   const items = [
     { key: 2, tag: 'a' },
     { key: 1, tag: 'b' },
@@ -37,7 +38,7 @@ test('sorting keeps equal items in order and leaves its input alone', () => {
   expect(items.map((item) => item.tag)).toEqual(['a', 'b', 'c']);
 });
 
-test('arrays compare element by element, prefixes first', () => {
+test('arrays compare lexicographically, with prefixes first', () => {
   const rows = [[2], [1, 5], [1], [], [1, 4, 9]];
   expect(sorted(rows, compareArrays(compareNumbers))).toEqual([[], [1], [1, 4, 9], [1, 5], [2]]);
 });
@@ -63,7 +64,7 @@ test('canonical JSON does not depend on the order of insertion', () => {
   );
 });
 
-test('canonical JSON refuses what JSON would change', () => {
+test('canonical JSON rejects values that JSON.stringify would change', () => {
   for (const value of [Number.NaN, new Map(), undefined, () => 1, [undefined], 1n]) {
     expect(() => canonicalJson(value), String(value)).toThrow('canonical JSON');
   }

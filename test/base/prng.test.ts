@@ -1,10 +1,12 @@
+/** Tests of the seeded random number generator. */
+
 import { expect, test } from 'vitest';
 import { Prng } from '../../src/base/prng.ts';
 
 const draws = (prng: Prng, count: number, bound: number = 1000) =>
   Array.from({ length: count }, () => prng.below(bound));
 
-test('a seed fixes the sequence, for all time', () => {
+test('a seed determines the sequence', () => {
   expect(draws(Prng.fromSeed(0), 6)).toEqual(draws(Prng.fromSeed(0), 6));
   expect(draws(Prng.fromSeed(0), 6)).toMatchInlineSnapshot(`
     [
@@ -28,7 +30,7 @@ test('a saved state continues the sequence', () => {
   expect(draws(Prng.fromState(state), 8)).toEqual(draws(prng, 8));
 });
 
-test('a split part is not shifted by what the other draws', () => {
+test('a split generator is not affected by draws from its parent', () => {
   const first = Prng.fromSeed(3);
   const second = Prng.fromSeed(3);
   const [one, two] = [first.split(), second.split()];
@@ -37,23 +39,25 @@ test('a split part is not shifted by what the other draws', () => {
   expect(draws(Prng.fromSeed(3).split(), 5)).not.toEqual(draws(Prng.fromSeed(3), 5));
 });
 
-test('draws are uniform, also the first ones of neighbouring seeds', () => {
-  const spread = (values: readonly number[]) => {
+test('draws are uniform, including the first draws of adjacent seeds', () => {
+  const bucketRange = (values: readonly number[]) => {
     const counts = Array.from(
       { length: 8 },
       (_, n) => values.filter((value) => value === n).length,
     );
     return { low: Math.min(...counts), high: Math.max(...counts) };
   };
-  const along = spread(draws(Prng.fromSeed(11), 8000, 8));
-  const across = spread(Array.from({ length: 8000 }, (_, seed) => Prng.fromSeed(seed).below(8)));
+  const along = bucketRange(draws(Prng.fromSeed(11), 8000, 8));
+  const across = bucketRange(
+    Array.from({ length: 8000 }, (_, seed) => Prng.fromSeed(seed).below(8)),
+  );
   for (const { low, high } of [along, across]) {
     expect(low).toBeGreaterThan(900);
     expect(high).toBeLessThan(1100);
   }
 });
 
-test('chance, between, pick and shuffle keep to their ranges', () => {
+test('chance, between, pick and shuffle stay within their ranges', () => {
   const prng = Prng.fromSeed(5);
   expect(Array.from({ length: 50 }, () => prng.chance(0))).not.toContain(true);
   expect(Array.from({ length: 50 }, () => prng.chance(1))).not.toContain(false);

@@ -1,10 +1,12 @@
+/** Tests of the `Result` combinators. */
+
 import { expect, test } from 'vitest';
 import { all, andThen, err, isOk, map, mapErr, ok, type Result } from '../../src/base/result.ts';
 
 const parse = (text: string): Result<number, readonly string[]> =>
   /^\d+$/.test(text) ? ok(Number(text)) : err([`not a number: ${text}`]);
 
-test('map and mapErr touch only their own side', () => {
+test('map transforms only values, and mapErr only errors', () => {
   expect(map(parse('2'), (n) => n + 1)).toEqual(ok(3));
   expect(map(parse('x'), (n) => n + 1)).toEqual(err(['not a number: x']));
   expect(mapErr(parse('2'), (e) => e.length)).toEqual(ok(2));

@@ -1,3 +1,5 @@
+/** Tests of line indexes, positions and spans. */
+
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
@@ -28,7 +30,7 @@ test('columns count code points', () => {
   expect(positionAt(index, -1)).toEqual({ line: 1, column: 1 });
 });
 
-test('a place past the last text is shown right after that text', () => {
+test('shownSpan clamps a span and moves it back over trailing whitespace', () => {
   const index = lineIndex('a;\n b \n');
   expect(shownSpan(index, span(7, 7))).toEqual(span(5, 5));
   expect(shownSpan(index, span(4, 99))).toEqual(span(4, 7));
@@ -36,7 +38,7 @@ test('a place past the last text is shown right after that text', () => {
   expect(cover(span(3, 4), span(1, 2))).toEqual(span(1, 4));
 });
 
-test('line and column lead back to the offset', () => {
+test('an offset can be recovered from its line and column', () => {
   const texts = fc.string({ unit: fc.constantFrom('a', '\n', '\r', '\t', '提') });
   fc.assert(
     fc.property(texts, fc.nat(), (text, seed) => {

@@ -1,8 +1,10 @@
+/** Tests of "did you mean" suggestions. */
+
 import { expect, test } from 'vitest';
 import { defaultLimits } from '../../src/base/limits.ts';
 import { didYouMean, nearestName, nearestNames } from '../../src/base/suggest.ts';
 
-test('the nearest name within a third of the length', () => {
+test('the nearest name is suggested if its distance is at most a third of the length', () => {
   expect(nearestName('acceptd', ['rejected', 'accepted', 'accept'])).toBe('accept');
   expect(nearestName('p2bb', ['p2a', 'p2b', 'p1b'])).toBe('p2b');
   expect(nearestName('x', ['y'])).toBe('y');
@@ -10,12 +12,12 @@ test('the nearest name within a third of the length', () => {
   expect(nearestName('votes', [])).toBeUndefined();
 });
 
-test('two letters in the wrong order are one mistake', () => {
+test('a transposition of adjacent letters counts as one edit', () => {
   expect(nearestName('tarce', ['trace', 'check'])).toBe('trace');
   expect(nearestName('tacre', ['trace', 'check'])).toBe(undefined);
 });
 
-test('letter case alone is the nearest of all; the name itself is never suggested', () => {
+test('a difference in case ranks first, and the name itself is never suggested', () => {
   expect(nearestNames('ACCEPTED', ['accept', 'accepted'])).toEqual(['accepted']);
   expect(nearestName('vote', ['vote'])).toBeUndefined();
 });
@@ -25,12 +27,12 @@ test('ties are broken by name, whatever the order of the candidates', () => {
   expect(nearestNames('p2', ['q2', 'p1', 'p3'], 2)).toEqual(['p1', 'p3']);
 });
 
-test('the help line is there only with a name to suggest', () => {
+test('didYouMean returns a help line only if there is a suggestion', () => {
   expect(didYouMean('relatoin', ['relation'])).toEqual(['did you mean `relation`?']);
   expect(didYouMean('relatoin', ['channel'])).toEqual([]);
 });
 
-test('only so many candidates are looked at', () => {
+test('the number of candidates examined is bounded', () => {
   const far = Array.from({ length: defaultLimits.suggestionCandidatesMax }, (_, n) => `far${n}`);
   expect(nearestName('close', [...far, 'closes'])).toBeUndefined();
   expect(nearestName('close', ['closes', ...far])).toBe('closes');

@@ -1,18 +1,22 @@
-/** `analyze`: what is legal is said with its place, what isn't with its reason. */
+/**
+ * `analyze` names the legal rewrites with their roles, and the rejected ones with their reasons.
+ */
 import { writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { freshFolder, run } from './support.ts';
+import { expectOneScreen, freshFolder, run } from './support.ts';
 
-test('each legal rule is named with the roles that it is proved for, each other one with why not', async () => {
+test('each legal rule is listed with its roles, and each rejected rule with its reason', async () => {
   freshFolder();
-  const { status, out } = await run('analyze', 'voting.ir');
+  const { status, out } = await run('analyze', 'voting.ir', '--verbose');
   expect(status).toBe(0);
   expect(out).toMatch(/\n {2}legal: partition\/co-hashing on participant \(\d+ ways\), leader/);
-  expect(out).toContain('not: decouple/monotonic on leader (not-applicable): inputs-last: `done`');
-  expect(out).not.toContain('cut short');
+  expect(out).toContain(
+    'rejected: decouple/monotonic on leader (not-applicable): inputs-last: `done`',
+  );
+  expect(out).not.toContain('stopped early');
 });
 
-test('the document has the same, and how the search for it ended', async () => {
+test('the JSON document lists the same rewrites and why the search stopped', async () => {
   freshFolder();
   const { out } = await run('analyze', 'voting.ir', '--json');
   const { legal, declined, applied, search } = JSON.parse(out);
@@ -21,8 +25,8 @@ test('the document has the same, and how the search for it ended', async () => {
   expect(search.stop).toBe('saturated');
 });
 
-test('clauses are named by their lines, each once with all its reasons', async () => {
-  const { out } = await run('analyze', 'voting.ir');
+test('clauses are identified by source line, each once with all its reasons', async () => {
+  const { out } = await run('analyze', 'voting.ir', '--verbose');
   expect(out).toContain('leader, voting.ir:21: it compares `n`');
   expect(out).not.toMatch(/leader\.\d/);
 });
@@ -55,7 +59,7 @@ workload {
 }
 `;
 
-test('a cut where a definition was put in the place of its relation is not called refuted', async () => {
+test('a cut through an inlined definition is not applicable rather than refuted', async () => {
   freshFolder();
   writeFileSync('numbering.ir', numbering);
   const { declined, legal } = JSON.parse((await run('analyze', 'numbering.ir', '--json')).out);
@@ -68,29 +72,39 @@ test('a cut where a definition was put in the place of its relation is not calle
     verdict: 'not-applicable',
     counterexample: [],
   });
-  // The clause as it stands can be cut.
+  // The clause as written can be cut.
   expect(legal).toContainEqual(
     expect.objectContaining({ rule: 'decouple/functional', at: 'server' }),
   );
 });
 
-test('of many reasons three are printed, and all of one role with their clauses', async () => {
+test('--verbose prints three reasons per finding, and --role prints all with their clauses', async () => {
   freshFolder();
-  const all = await run('analyze', 'voting.ir');
+  const all = await run('analyze', 'voting.ir', '--verbose');
   expect(all.out).toContain('`count`; and 2 more');
   expect(all.out).toContain('--role leader');
   const { status, out } = await run('analyze', 'voting.ir', '--role', 'leader');
   expect(status).toBe(0);
   expect(out.replaceAll(/\s+/g, ' ')).toContain(
-    '`tally` folds a group of facts with `count` (voting.ir:20)',
+    '`tally` aggregates a group of facts with `count` (voting.ir:20)',
   );
   expect(out).not.toMatch(/and \d+ more|role participant|on participant/);
 });
 
-test('a role that the program lacks is an error before anything is searched', async () => {
+test('an unknown role is an error before the search starts', async () => {
   freshFolder();
   const { status, out, err } = await run('analyze', 'voting.ir', '--role', 'leadr');
   expect(status).toBe(2);
   expect(out).toBe('');
   expect(err).toContain('did you mean `leader`?');
+});
+
+test('the default report is a one-screen summary that begins with the verdict', async () => {
+  const { out } = await run('analyze', 'voting.ir');
+  expectOneScreen(
+    out,
+    /^voting\.ir: 2 of 2 roles can be rewritten, and 1 clause needs coordination\.$/,
+  );
+  expect(out).toMatch(/^ {2}participant +none +yes +yes/m);
+  expect(out).toContain('participant: partition/co-hashing');
 });

@@ -1,8 +1,10 @@
-/** Input that can't be used: a clear message, status 2, nothing on stdout, no stack, nothing written. */
+/**
+ * Invalid input gives a clear message and status 2, with no stdout, stack trace or written file.
+ */
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { beforeEach, expect, test } from 'vitest';
 import { throughputModel } from '../../cost-models/index.ts';
-import { mapWork } from '../../src/extract/cost.ts';
+import { mapWork } from '../../src/extract/cost-model.ts';
 import { writeCostModel } from '../../src/extract/cost-model-file.ts';
 import { freshFolder, run } from './support.ts';
 
@@ -90,14 +92,14 @@ test.each([
   [['check', 'folder'], /folder is a directory/],
   [['fmt', 'folder'], /folder is a directory/],
   [['optimize', 'folder'], /folder is a directory/],
-  [['optimize', 'paxos.ir', '--set', 'f=-1'], /gets no members: `f \+ 1` is 0/],
+  [['optimize', 'paxos.ir', '--set', 'f=-1'], /would have no members: `f \+ 1` is 0/],
   [['optimize', 'paxos.ir', '--set', 'g=1'], /no parameter `g`/],
   [['optimize', 'paxos.ir', '--set', 'f'], /--set got `f`/],
   [['optimize', 'paxos.ir', '--set', 'f=1.5'], /--set got `f=1\.5`/],
   [['optimize', 'paxos.ir', '--set', 'f=1000000000'], /`acceptor` must be at most 10000, not 2000/],
   [['check', 'paxos.ir', '--set', 'f=1000000000'], /`acceptor` must be at most 10000, not 2000/],
-  [['sim', 'paxos.ir', '--set', 'f=4999'], /machines, and 10000 is the most/],
-  [['check', 'parts.ir'], /parts of role `server` must be at most 10000, not 99999999/],
+  [['sim', 'paxos.ir', '--set', 'f=4999'], /machines, but at most 10000 can be simulated/],
+  [['check', 'parts.ir'], /partitions of role `server` must be at most 10000, not 99999999/],
   [['sim', 'payload.ir'], /the length of a payload must be at most 1048576/],
   [['optimize', 'paxos.ir', '--set', 'ff=2'], /did you mean `f`\?/],
   [['optimize', 'paxos.ir', '--set', 'f=1', '--set', 'f=2'], /--set f is given twice/],
@@ -118,9 +120,12 @@ test.each([
     ['sim', 'external.ir'],
     /--functions FILE\.mjs.*\n.*export function encrypt\(key, x\) \{ return ''; \}/,
   ],
-  [['sim', 'external.ir', '--functions', 'other.mjs'], /leaves `encrypt` to a module/],
-  [['optimize', 'silent.ir'], /a command of its workload without an answer/],
-  [['optimize', 'external.ir'], /leaves `encrypt` to a module/],
+  [
+    ['sim', 'external.ir', '--functions', 'other.mjs'],
+    /no implementation was given for extern `encrypt`/,
+  ],
+  [['optimize', 'silent.ir'], /a workload command unanswered in a run without faults/],
+  [['optimize', 'external.ir'], /no implementation was given for extern `encrypt`/],
   [['optimize', 'paxos.ir', '--model', 'model.json'], /model\.json lacks `work\.receive`/],
   [['optimize', 'paxos.ir', '--model', 'proceses'], /no cost model `proceses`\n.*`processes`\?/],
   [['optimize', 'paxos.ir', '--model', 'fast.json'], /there is no file fast\.json/],
@@ -141,8 +146,11 @@ test.each([
   [['optimize', 'bare.json'], /`optimize` takes a program, and bare\.json is JSON/],
   [['sim', 'list.json'], /list\.json/],
   [['verify', 'list.json'], /list\.json has no schema, expected "compart\/plan@1"/],
-  [['prove', '--rules', '--machines', '3'], /`--machines 3` says how a plan.*\n.*prove paxos\.ir/],
-  [['optimize'], /\[CF0019\]: missing required argument `program`\n.*`optimize optimize --help`/],
+  [
+    ['prove', '--rules', '--machines', '3'],
+    /`--machines 3` applies to a plan.*\n.*prove paxos\.ir/,
+  ],
+  [['optimize'], /\[CF0019\]: missing required argument `program`\n.*`optimize help optimize`/],
   [['voting.ir', '--machine', '3'], /unknown option `--machine`\n.*did you mean `--machines`\?/],
   [['emit', 'plan.json'], /required option `-t, --target <target>` not specified/],
   [['voting.ir', 'x', 'y'], /too many arguments for `optimize`/],
@@ -158,20 +166,20 @@ test.each([
   expect(readdirSync(folder)).toEqual(before);
 });
 
-test('a plan is made for its parameters', async () => {
+test('the parameters of a plan cannot be changed', async () => {
   await run('voting.ir', '--no-save', '--limit-iterations', '1', '--out', 'plan.json');
   const { status, err } = await run('sim', 'plan.json', '--set', 'participants=5');
   expect(status).toBe(2);
-  expect(err).toContain('its `participants` stays');
+  expect(err).toContain('its `participants` cannot be changed');
 });
 
-test('several mistakes are reported together', async () => {
+test('several errors are reported together', async () => {
   const { status, err } = await run('voting.ir', '--machines', 'x', '--cost', 'y', '--seed', 'z');
   expect(status).toBe(2);
   expect(err.match(/^error\[/gm)).toHaveLength(3);
 });
 
-test('with --json the mistake is the one document on stdout', async () => {
+test('with --json the error is the only document on stdout', async () => {
   const { status, out } = await run('optimize', 'nofile.ir', '--json');
   expect(status).toBe(2);
   expect(JSON.parse(out)).toMatchObject({
@@ -180,7 +188,7 @@ test('with --json the mistake is the one document on stdout', async () => {
   });
 });
 
-test('a mistake of the command line is a document too', async () => {
+test('a usage error is also a JSON document', async () => {
   const { status, out } = await run('voting.ir', '--csot', 'x', '--json');
   expect(status).toBe(2);
   expect(JSON.parse(out)).toMatchObject({
@@ -189,10 +197,10 @@ test('a mistake of the command line is a document too', async () => {
   });
 });
 
-test('a cost model in which a program costs nothing is refused', async () => {
+test('a cost model under which the program costs nothing is rejected', async () => {
   const model = { ...throughputModel, work: { ...mapWork(() => 0), sync: 5 } };
   writeFileSync('only-disks.json', writeCostModel(model));
   const { status, out, err } = await run('kvs.ir', '--no-save', '--model', 'only-disks.json');
   expect({ status, out }).toEqual({ status: 2, out: '' });
-  expect(err).toContain('error[CM0006]: nothing that `kvs` does costs anything');
+  expect(err).toContain('error[CM0006]: `kvs` has zero cost under the cost model');
 });

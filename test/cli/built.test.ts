@@ -1,4 +1,7 @@
-/** The built command, whose modules stand in other files than their sources: what it starts and reads must still be found. */
+/**
+ * The bundle in `dist` places modules in other files than their sources. These tests check that it
+ * still finds its protocols, its solver and its child processes.
+ */
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -19,20 +22,20 @@ beforeAll(() => {
   execFileSync(process.execPath, ['scripts/finish-build.mjs'], { cwd: root });
 });
 
-test('it finds shipped programs and the solver', () => {
+test('the built command finds the shipped protocols and the solver', () => {
   expect(built('voting.ir', '--machines', '8')).toContain('proved');
 });
 
-test('its plans are judged by processes of their own', () => {
+test('the built command verifies a plan in worker processes', () => {
   expect(built('verify', 'latest', '--seeds', '4')).toContain('refines');
 });
 
-test('its plans run', () => {
+test('the built command runs a plan', () => {
   const report = JSON.parse(built('run', 'latest', '--load', '4', '--for', '1', '--json'));
   expect(report.measured.load.answered).toBeGreaterThan(0);
 });
 
-test('it measures a plan against its original', () => {
+test('the built command measures a plan against its original', () => {
   const flags = ['--mode', 'wall', '--repeats', '1', '--warmup', '0', '--duration', '1'];
   const report = JSON.parse(built('bench', 'latest', ...flags, '--json'));
   expect(report.ratio.throughput).toBeGreaterThan(0);
@@ -41,7 +44,7 @@ test('it measures a plan against its original', () => {
 test.each([
   ['A worked example', 'example'],
   ['Extraction', 'sharing'],
-])('the package has what the page of the e-graph imports in %s', (section, name) => {
+])('the package runs the example "%s" of docs/egraph.md', (section, name) => {
   const { code } = transformSync(blockOf(section, 'ts'), { loader: 'ts' });
   const input = `${code}\nprocess.stdout.write((await ${name}()).join('\\n'));`;
   const options = { cwd: root, input, encoding: 'utf8' } as const;

@@ -1,3 +1,5 @@
+/** `check` and `fmt`: their output, their exit status, and large programs. */
+
 import { readFileSync, writeFileSync } from 'node:fs';
 import { beforeEach, expect, test } from 'vitest';
 import { freshFolder, run } from './support.ts';
@@ -28,7 +30,7 @@ test('fmt writes in place, keeps comments, and names what it changed', async () 
   expect(readFileSync('a.ir', 'utf8')).toBe(tidy);
 });
 
-test('fmt --check writes nothing and says no', async () => {
+test('fmt --check writes nothing and exits with 1', async () => {
   writeFileSync('a.ir', untidy);
   expect(await run('fmt', '--check', 'a.ir')).toEqual({
     status: 1,
@@ -40,13 +42,13 @@ test('fmt --check writes nothing and says no', async () => {
   expect((await run('fmt', '--check', 'a.ir')).status).toBe(0);
 });
 
-test('a program with an error of grammar is left as it is', async () => {
+test('fmt leaves a program with a syntax error unchanged', async () => {
   writeFileSync('a.ir', `${untidy}role {`);
   expect((await run('fmt', 'a.ir')).status).toBe(2);
   expect(readFileSync('a.ir', 'utf8')).toBe(`${untidy}role {`);
 });
 
-test('fmt says in its document why a file is unusable', async () => {
+test('fmt --json reports why a file cannot be formatted', async () => {
   const { status, out } = await run('fmt', '--json', 'nofile.ir');
   expect(status).toBe(2);
   expect(JSON.parse(out).files).toMatchObject([
@@ -67,17 +69,17 @@ test('check reports every file, and all errors of each', async () => {
   expect(json.files.map((each: { ok: boolean }) => each.ok)).toEqual([true, false]);
 });
 
-test('100 000 clauses are checked and formatted', async () => {
+test('100,000 clauses are checked and formatted', async () => {
   const clauses = Array.from({ length: 100_000 }, (_, at) => `  r(x + ${at}) :- req(_, x)`);
   writeFileSync('big.ir', program(clauses.join('\n')));
   const checked = await run('check', 'big.ir');
   expect(checked.status).toBe(0);
-  expect(checked.out).toContain('100 001 clauses');
+  expect(checked.out).toContain('100,001 clauses');
   expect((await run('fmt', '--check', 'big.ir')).status).toBe(0);
 });
 
-// A table of all roles for each of them took 4 GB for 4000.
-test('6000 roles are checked', async () => {
+// Regression test: a table of all roles per role took 4 GB for 4,000 roles.
+test('6,000 roles are checked', async () => {
   const role = (at: number): string => `role r${at} {
   reply${at}@c(id) :~ ask${at}(c, id)
 }
@@ -87,6 +89,6 @@ channel reply${at}(id: int): r${at} -> client
   const roles = Array.from({ length: 6000 }, (_, at) => role(at)).join('');
   writeFileSync('roles.ir', `role client external\n${roles}`);
   const { status, out } = await run('check', 'roles.ir');
-  expect(out).toBe('roles.ir: 6 001 roles, 12 000 channels, 6 000 clauses: no problems\n');
+  expect(out).toBe('roles.ir: 6,001 roles, 12,000 channels, 6,000 clauses: no problems\n');
   expect(status).toBe(0);
 });

@@ -1,4 +1,4 @@
-/** `check-history`: the verdict, the exit status, and what a bad line says. */
+/** `check-history`: its verdict, its exit status, and its errors for malformed lines. */
 import { writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { freshFolder, run } from './support.ts';
@@ -19,7 +19,7 @@ const written = [
   ['c', 'invoke', 'read', null],
 ] as const;
 
-test('a history with an order is linearizable, one without is violated and says where', async () => {
+test('a linearizable history passes, and a violation names the operation that cannot be ordered', async () => {
   freshFolder();
   writeFileSync('good.jsonl', recorded(...written, ['c', 'ok', 'read', 2]));
   const good = await run('check-history', 'good.jsonl');
@@ -32,7 +32,7 @@ test('a history with an order is linearizable, one without is violated and says 
   const bad = await run('check-history', 'bad.jsonl');
   expect(bad.status).toBe(1);
   expect(bad.out).toContain('process b sets 1 to 2 (lines 3, 4)');
-  expect(bad.out).toContain('after it this fits nowhere\n    process c reads 1 (lines 5, 6)');
+  expect(bad.out).toContain('operation that cannot follow it\n    process c reads 1 (lines 5, 6)');
   const json = await run('check-history', 'bad.jsonl', '--json');
   expect(JSON.parse(json.out)).toMatchObject({
     schema: 'compart/history-verdict@1',
@@ -42,7 +42,7 @@ test('a history with an order is linearizable, one without is violated and says 
   });
 });
 
-test('too little work is unknown, and a bad line is named', async () => {
+test('a low work limit gives unknown, and a malformed line is reported by number', async () => {
   freshFolder();
   writeFileSync('good.jsonl', recorded(...written, ['c', 'ok', 'read', 2]));
   expect((await run('check-history', 'good.jsonl', '--work', '1')).status).toBe(3);

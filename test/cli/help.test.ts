@@ -1,4 +1,9 @@
+/** The help texts, the version, and suggestions for misspelled arguments. */
+
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { root } from '../support/files.ts';
 import { run } from './support.ts';
 
 const commands = [
@@ -14,31 +19,31 @@ const commands = [
   'sim',
   'check-history',
 ];
-const later = ['explore', 'import'];
+const planned = ['explore', 'import'];
 
-test('the help names every command, fits a screen, and names nothing that is not there', async () => {
+test('the help lists exactly the available commands and fits one screen', async () => {
   const { status, out, err } = await run('--help');
   expect({ status, err }).toEqual({ status: 0, err: '' });
   expect(out.trimEnd().split('\n').length).toBeLessThan(30);
   for (const command of commands) expect(out).toMatch(new RegExp(`^  ${command}\\b`, 'm'));
-  for (const command of later) expect(out).not.toMatch(new RegExp(`^  ${command}\\b`, 'm'));
+  for (const command of planned) expect(out).not.toMatch(new RegExp(`^  ${command}\\b`, 'm'));
 });
 
 test.each(commands)('the help of %s has examples and the exit statuses', async (command) => {
   const { status, out } = await run(command, '--help');
   expect(status).toBe(0);
-  // The first command needs no name.
+  // The default command is called without its name.
   const example = command === 'optimize' ? '\n  optimize ' : `\n  optimize ${command} `;
   expect(out.split(example).length).toBeGreaterThanOrEqual(3);
   expect(out).toContain('Exit status: 0 yes, 1 the answer is no');
   expect((await run('help', command)).out).toBe(out);
 });
 
-test('the version is that of the documents', async () => {
+test('--version prints the package version', async () => {
   expect(await run('--version')).toEqual({ status: 0, out: '0.1.0\n', err: '' });
 });
 
-test.each(later)('%s is part of a later version', async (command) => {
+test.each(planned)('%s is reported as not implemented', async (command) => {
   const { status, out, err } = await run(command, 'paxos.ir');
   expect({ status, out }).toEqual({ status: 2, out: '' });
   expect(err).toContain(`\`${command}\` is not part of this version`);
@@ -58,8 +63,29 @@ test.each([
   expect(err).toContain(suggestion);
 });
 
-test('no command at all is a mistake', async () => {
+test('a missing command is a usage error', async () => {
   const { status, out, err } = await run();
   expect({ status, out }).toEqual({ status: 2, out: '' });
   expect(err).toContain('Usage: optimize');
+});
+
+test('no usage line repeats the name of the default command', async () => {
+  for (const argv of [['--help'], ['help', 'optimize'], ['voting.ir', '--help']]) {
+    const { out } = await run(...argv);
+    expect(out).toMatch(/^Usage: optimize \[options\] <program>$/m);
+    expect(out).not.toContain('optimize optimize');
+  }
+});
+
+test('the help does not load the compiler', () => {
+  const loaded = new Set(['src/cli/main.ts']);
+  for (const path of loaded) {
+    const text = readFileSync(join(root, path), 'utf8');
+    for (const [, target = ''] of text.matchAll(/^import (?!type )[^;]*? from '(\.[^']*)';/gm)) {
+      loaded.add(join(path, '..', target));
+    }
+  }
+  expect(loaded).toContain('src/cli/commands/bench/options.ts');
+  const compiler = /^(rules|src\/(syntax|analysis|egraph|smt|rewrite|extract|sim|verify))\//;
+  expect([...loaded].filter((path) => compiler.test(path))).toEqual([]);
 });

@@ -1,6 +1,7 @@
 /**
- * `interrupt-at RUN_CLI TERMINAL TEXT ARGUMENTS...` runs the command line and sends itself SIGINT when
- * the progress line first contains TEXT. RUN_CLI and TERMINAL are the paths of compiled modules.
+ * `interrupt-at RUN_CLI TERMINAL TEXT ARGUMENTS...` runs the command line and sends itself SIGINT
+ * when the progress line first contains TEXT. RUN_CLI and TERMINAL are the paths of compiled
+ * modules.
  */
 
 const [cliModule, terminalModule, text, ...argv] = process.argv.slice(2);
@@ -8,7 +9,7 @@ const { runCli } = await import(cliModule);
 const { processTerminal } = await import(terminalModule);
 const terminal = processTerminal();
 let isSent = false;
-// On a terminal a phase is announced when it begins, not when it is over.
+// On a terminal, a phase is printed when it begins instead of when it ends.
 const err = {
   ...terminal.err,
   isTerminal: true,
@@ -20,5 +21,5 @@ const err = {
   },
 };
 let now = 0;
-// A clock with a tick a second: every progress event is painted.
+// The clock advances one second per reading, so that every progress event is painted.
 process.exitCode = await runCli(argv, { ...terminal, err, clock: () => (now += 1000) });

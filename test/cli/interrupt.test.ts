@@ -1,4 +1,4 @@
-/** Ctrl-C in each phase: a real signal to a real process, sent when the phase begins. */
+/** Sends SIGINT to a real optimizer process at the start of each phase. */
 
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readdirSync, readFileSync } from 'node:fs';
@@ -21,7 +21,7 @@ interface Interrupted {
   readonly saved: PlanDocument;
 }
 
-/** `at`: what the line of progress says when the signal is sent. */
+/** Sends the signal when the progress line first contains `at`. */
 function interruptedAt(at: string, ...flags: readonly string[]): Interrupted {
   const cwd = mkdtempSync(join(tmpdir(), 'compart-'));
   const args = [script, ...modules, at, 'optimize', 'voting.ir', '--json', ...flags];
@@ -39,7 +39,7 @@ function interruptedAt(at: string, ...flags: readonly string[]): Interrupted {
 test.each([
   { phase: 'measure', at: 'as written', isOriginal: true, cutsFront: false },
   { phase: 'saturate', at: 'rules', isOriginal: true, cutsFront: false },
-  // What was found by then may have a front of one point.
+  // The Pareto front may have only one point at this time.
   { phase: 'prove', at: '1 iteration', isOriginal: false, cutsFront: false },
   { phase: 'extract', at: 'the plan for', isOriginal: false, cutsFront: true },
 ])('Ctrl-C in $phase prints and saves the best plan so far', ({ at, isOriginal, cutsFront }) => {
@@ -51,7 +51,7 @@ test.each([
   const { original, plan, trace } = document;
   if (isOriginal) expect(trace).toEqual([]);
   expect(plan.predicted.throughput).toBeGreaterThanOrEqual(original.predicted.throughput);
-  // What is left of the front begins with the original, and has the plan.
+  // The partial Pareto front begins with the original and contains the plan.
   expect(document.frontier[0]?.machines).toBe(original.machines);
   expect(document.frontier.map(({ machines }) => machines)).toContain(plan.machines);
   if (cutsFront) expect(document.search.cutOff).toHaveProperty('parts of the front');

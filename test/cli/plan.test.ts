@@ -1,37 +1,38 @@
-/** The main job on voting, from the program to every command that reads its plan. */
+/** Optimizes voting once, and runs every command that reads a plan on the result. */
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
 import type { PlanDocument } from '../../src/plan/document.ts';
-import { freshFolder, type Ran, run } from './support.ts';
+import { type CommandResult, expectOneScreen, freshFolder, run } from './support.ts';
 
-let made: Ran;
+let optimized: CommandResult;
 let document: PlanDocument;
 
 beforeAll(async () => {
   freshFolder();
-  made = await run('voting.ir', '--machines', '26', '--out', 'plan.json');
+  optimized = await run('voting.ir', '--machines', '26', '--out', 'plan.json', '--verbose');
   document = JSON.parse(readFileSync('plan.json', 'utf8'));
 });
 
-test('the plan is printed beside the original, and every figure is called predicted', () => {
-  expect(made.status).toBe(0);
-  expect(made.out).toMatch(
-    /^voting\.ir → plan [0-9a-f]{6} {3}\(\+ new {2}~ changed {2}- removed {2}= kept\)$/m,
+test('the plan is printed beside the original, and its figures are called predictions', () => {
+  expect(optimized.status).toBe(0);
+  expect(optimized.out).toMatch(
+    /^voting\.ir: \d\.\d\dx predicted throughput on \d+ machines \(was 4\)\n/,
   );
-  expect(made.out).toMatch(/^ {2}~ leader\b/m);
-  expect(made.out).toMatch(/^ {2}\+ \w+ +×\d+ .*split off leader by /m);
-  expect(made.out).toMatch(/^ {2}throughput .*×.*bottleneck: /m);
-  expect(made.out).toContain('predicted by the cost model `throughput`; nothing here was measured');
-  expect(made.out).toMatch(/side conditions proved; rule: theorem: /);
-  expect(made.out).toContain('(argued, judged)');
-  expect(made.out).toMatch(/^ {2}search {2}saturated · \d+ iterations · \d+ e-nodes/m);
-  expect(made.out).not.toContain(String.fromCharCode(27));
-  expect(made.err).toContain('taking the shipped');
-  expect(made.err).toMatch(/✔ saturate/);
+  expect(optimized.out).toMatch(/plan [0-9a-f]{6} is the best/);
+  expect(optimized.out).toMatch(/^ {2}~ leader\b/m);
+  expect(optimized.out).toMatch(/^ {2}\+ \w+ +\d+ .*split from leader by /m);
+  expect(optimized.out).toMatch(/^ {2}throughput .*\+\d+%.*bottleneck: /m);
+  expect(optimized.out).toContain('predictions of the cost model `throughput`, not measurements');
+  expect(optimized.out).toMatch(/\d+ side conditions proved by Z3/);
+  expect(optimized.out).toContain('partition/co-hashing, proved on paper: ');
+  expect(optimized.out).toMatch(/^ {2}Search +saturated: \d+ iterations, \d+ e-nodes/m);
+  expect(optimized.out).not.toContain(String.fromCharCode(27));
+  expect(optimized.err).toContain('using the shipped');
+  expect(optimized.err).toMatch(/✔ saturate/);
 });
 
-test('the run is saved whole: plan, programs, trace, e-graph, proofs, and how to repeat it', () => {
+test('the saved run holds the plan, programs, trace, e-graph, proofs and command line', () => {
   const [name, ...rest] = readdirSync('.compart/runs');
   expect(rest).toEqual([]);
   expect(name).toMatch(/^\d{8}T\d{6}Z-[0-9a-f]{6}$/);
@@ -51,7 +52,7 @@ test('the run is saved whole: plan, programs, trace, e-graph, proofs, and how to
     'class_data',
   ]);
   expect(JSON.parse(read('run.json'))).toMatchObject({
-    argv: ['voting.ir', '--machines', '26', '--out', 'plan.json'],
+    argv: ['voting.ir', '--machines', '26', '--out', 'plan.json', '--verbose'],
     exitStatus: 0,
     stop: 'saturated',
   });
@@ -64,7 +65,7 @@ test('the run is saved whole: plan, programs, trace, e-graph, proofs, and how to
   );
 });
 
-test('the same input and seed give the same document, but for measured values', async () => {
+test('the same input and seed give the same document, except for measured values', async () => {
   const again = await run('voting.ir', '--machines', '26', '--json', '--no-save');
   const { elapsedMs: _, ...search } = document.search;
   const { elapsedMs: elapsed, ...searchAgain } = JSON.parse(again.out).search;
@@ -78,14 +79,12 @@ test('trace shows each step with its diff and proofs', async () => {
   for (const [at, step] of document.trace.entries())
     expect(out).toContain(`step ${at + 1}  ${step.rule}  on ${step.at}`);
   expect(out).toContain('--- original\n  +++ after step 1\n  @@');
-  expect((await run('trace', 'plan.json', '--step', '1')).out).toMatch(
-    /\(proved, instance by z3-solver/,
-  );
+  expect((await run('trace', 'plan.json', '--step', '1')).out).toMatch(/\(proved\s+by\s+z3-solver/);
   expect((await run('trace', 'plan.json', '--step', '99')).status).toBe(2);
   expect((await run('trace', 'plan.json', '--declined')).out).toMatch(/^ {2}why /m);
 });
 
-test('trace --why and --why-not tell used, refused and not considered apart', async () => {
+test('trace --why and --why-not distinguish used, rejected and unmatched rules', async () => {
   const added = document.plan.roles.find((role) => role.by !== 'original');
   expect((await run('trace', 'plan.json', '--why', added?.name ?? '')).out).toMatch(
     /^ {2}step \d/m,
@@ -97,18 +96,18 @@ test('trace --why and --why-not tell used, refused and not considered apart', as
   expect((await run('trace', 'plan.json', '--why-not', `${first?.rule}`)).out).toContain(
     'is used: step 1',
   );
-  const refused = document.declined[0];
-  const why = await run('trace', 'plan.json', '--why-not', `${refused?.rule}@${refused?.at}`);
-  expect(why.out).toContain(refused?.condition);
+  const rejected = document.declined[0];
+  const why = await run('trace', 'plan.json', '--why-not', `${rejected?.rule}@${rejected?.at}`);
+  expect(why.out).toContain(rejected?.condition);
   const role = await run('trace', 'plan.json', '--why-not', 'relay@nobody');
   expect(role.status).toBe(2);
-  // Said before a plan is searched for.
+  // The rule name is checked before the program is optimized.
   const rule = await run('trace', 'voting.ir', '--why-not', 'partition/cohashing');
   expect(rule.err).toContain('did you mean `partition/co-hashing`?');
   expect(rule.err).not.toContain('saturate');
 });
 
-test('trace makes the plan that is asked for, and a plan that is made stays as it is', async () => {
+test('trace optimizes a program with the given flags, and rejects them for a plan', async () => {
   const few = await run(
     'trace',
     'voting.ir',
@@ -122,11 +121,11 @@ test('trace makes the plan that is asked for, and a plan that is made stays as i
   expect(JSON.parse(few.out).trace.length).toBeGreaterThan(0);
   const other = await run('trace', 'plan.json', '--machines', '5');
   expect(other.status).toBe(2);
-  expect(other.err).toContain('its number of machines stays');
+  expect(other.err).toContain('its number of machines cannot be changed');
   expect(other.err).toContain('optimize PROGRAM --machines 5');
   const set = await run('prove', 'plan.json', '--set', 'participants=2');
   expect(set.status).toBe(2);
-  expect(set.err).toContain('its `participants` stays');
+  expect(set.err).toContain('its `participants` cannot be changed');
 });
 
 test('the plan as a program is formatted, checks, runs, and optimizes again', async () => {
@@ -138,7 +137,7 @@ test('the plan as a program is formatted, checks, runs, and optimizes again', as
   expect((await run('made/voting.plan.ir', '--no-save')).status).toBe(0);
 });
 
-test('emit writes what it is asked for, to stdout or a folder', async () => {
+test('emit writes the requested format', async () => {
   const json = await run('emit', 'plan.json', '--target', 'json');
   expect(json.out).toBe(readFileSync('plan.json', 'utf8'));
   expect((await run('emit', 'latest', '--target', 'mermaid')).out).toContain('flowchart');
@@ -160,7 +159,7 @@ test('prove finds every obligation again, and writes it for other solvers', asyn
     expect(readFileSync(join('scripts', file), 'utf8')).toContain('; expect: unsat');
 });
 
-test('prove says before it begins that scripts cannot be written', async () => {
+test('prove reports an unwritable --smt2 folder before it starts', async () => {
   writeFileSync('no-folder', '');
   for (const folder of ['no-folder', join('no-folder', 'in-it')]) {
     const { status, out, err } = await run('prove', 'plan.json', '--smt2', folder);
@@ -169,12 +168,12 @@ test('prove says before it begins that scripts cannot be written', async () => {
   }
 });
 
-test('proofs name clauses by their lines', async () => {
+test('proofs identify clauses by source line', async () => {
   const { out } = await run('trace', 'plan.json', '--step', '2');
-  expect(out).toContain('the facts that meet in voting.ir:16');
+  expect(out).toContain('the facts of each derivation by voting.ir:16');
 });
 
-test('an obligation that no search finds is not proved', async () => {
+test('a forged obligation is refuted', async () => {
   const [first, ...rest] = document.trace;
   const forged = first?.obligations.map((each) => ({
     ...each,
@@ -191,7 +190,7 @@ test('an obligation that no search finds is not proved', async () => {
 
 const edits: readonly (readonly [place: string, (plan: PlanDocument) => PlanDocument])[] = [
   [
-    '`plan.roles[1].instances` is 77, and the programs in the plan say ',
+    '`plan.roles[1].instances` is 77, but the programs in the plan imply ',
     (plan) => ({
       ...plan,
       plan: {
@@ -201,7 +200,7 @@ const edits: readonly (readonly [place: string, (plan: PlanDocument) => PlanDocu
     }),
   ],
   [
-    '`plan.machines` is 555, and the programs in the plan say ',
+    '`plan.machines` is 555, but the programs in the plan imply ',
     (plan) => ({ ...plan, plan: { ...plan.plan, machines: 555 } }),
   ],
   [
@@ -215,11 +214,11 @@ const edits: readonly (readonly [place: string, (plan: PlanDocument) => PlanDocu
     }),
   ],
   [
-    '`ir` is no plan of `program.text`: it declares other workload',
+    '`ir` is not a plan of `program.text`: it changes the workload',
     (plan) => ({ ...plan, ir: plan.ir.replace(/keys \d+|clients \d+/, 'clients 3') }),
   ],
   [
-    '`ir` is no plan of `program.text`: channel `vote` has other columns or flags',
+    '`ir` is not a plan of `program.text`: channel `vote` has different columns or flags',
     (plan) => ({
       ...plan,
       ir: plan.ir.replace(/channel vote\([^)]*\): \w+ -> \w+/, '$& reliable'),
@@ -233,7 +232,7 @@ const edits: readonly (readonly [place: string, (plan: PlanDocument) => PlanDocu
   ],
 ];
 
-test.each(edits)('a plan that was edited by hand is refused: %s', async (place, edit) => {
+test.each(edits)('a plan that was edited by hand is rejected: %s', async (place, edit) => {
   writeFileSync('edited.json', JSON.stringify(edit(document)));
   const commands = [
     ['verify', 'edited.json'],
@@ -249,34 +248,34 @@ test.each(edits)('a plan that was edited by hand is refused: %s', async (place, 
   }
 });
 
-test('a plan that lacks a clause is refused where it is believed', async () => {
+test('emit rejects a plan that lacks a clause', async () => {
   const ir = document.ir.replace(/^ {2}reply@.*\n/m, '');
   expect(ir).not.toBe(document.ir);
   writeFileSync('cut.json', JSON.stringify({ ...document, ir }));
   const { status, err } = await run('emit', 'cut.json', '--target', 'ir');
   expect(status).toBe(2);
-  expect(err).toContain('no part of `leader` sends `reply`');
+  expect(err).toContain('no component of `leader` sends `reply`');
 });
 
-test('the plan that came second is shown, and why it lost', () => {
+test('--verbose shows the runner-up and why it lost', () => {
   const { runnerUp } = document;
   expect(runnerUp?.machines).toBeLessThanOrEqual(26);
   expect(runnerUp?.roles.length).toBeGreaterThan(1);
-  const line = /^ {2}second {2}\S+ k\/s @ \d+: [^*]*?\)$/ms.exec(made.out)?.[0] ?? '';
+  const line = /^ {2}Runner-up +\S+ k\/s on \d+: .*?\)$/ms.exec(optimized.out)?.[0] ?? '';
   expect(line.replace(/\s+/g, ' ')).toContain(
-    `@ ${runnerUp?.machines}: ${runnerUp?.lost} (leader `,
+    `on ${runnerUp?.machines}: ${runnerUp?.lost} (leader `,
   );
 });
 
-test('a program whose text was changed is refused', async () => {
+test('a plan whose program text was changed is rejected', async () => {
   const program = { ...document.program, text: `${document.program.text}\n` };
   writeFileSync('changed.json', JSON.stringify({ ...document, program }));
   const { status, err } = await run('verify', 'changed.json');
   expect(status).toBe(2);
-  expect(err).toContain('does not have the hash');
+  expect(err).toContain('does not match the hash');
 });
 
-test('a target that no plan reaches is a no, and shows the original', async () => {
+test('an unreachable target exits with 1 and shows the original', async () => {
   const { status, out } = await run(
     'voting.ir',
     '--target',
@@ -286,10 +285,10 @@ test('a target that no plan reaches is a no, and shows the original', async () =
     '--no-save',
   );
   expect(status).toBe(1);
-  expect(out).toMatch(/no plan reaches 100 M\/s with 5 machines; below is the original/);
+  expect(out).toMatch(/no plan reaches 100 M\/s on 5 machines; the original is shown below/);
 });
 
-test('a target without a cap is reached with as many machines as it takes', async () => {
+test('a target without a machine limit uses as many machines as it needs', async () => {
   const { status, out } = await run('voting.ir', '--target', '250k', '--no-save', '--json');
   expect(status).toBe(0);
   expect(JSON.parse(out).cost).toEqual({
@@ -298,25 +297,20 @@ test('a target without a cap is reached with as many machines as it takes', asyn
     target: 250_000,
   });
   const { out: text } = await run('voting.ir', '--machines', '3', '--no-save');
-  expect(text).toMatch(/^voting\.ir: no plan gets by with 3 machines; below is the original\n/);
+  expect(text).toMatch(/^voting\.ir: no plan fits on 3 machines; the original is shown below\n/);
 });
 
-test('the default cap is three times the original, and the front beyond it is shown', async () => {
+test('the default machine limit is three times the original', async () => {
   const { out } = await run('paxos.ir', '--no-save', '--limit-iterations', '1');
-  expect(out).toContain(
-    "the cap is 24 machines, three times the original's 8; --machines N sets another",
-  );
+  expect(out).toContain('limit 24, three times the original 8; set another with --machines N');
 });
 
-test.skipIf(!existsSync('/dev/full'))(
-  'a plan that the disk has no room for is printed all the same',
-  async () => {
-    const { status, out, err } = await run('voting.ir', '--no-save', '--out', '/dev/full');
-    expect(status).toBe(4);
-    expect(err).toContain('/dev/full cannot be written: the disk is full');
-    expect(out).toMatch(/^voting\.ir → plan /);
-  },
-);
+test.skipIf(!existsSync('/dev/full'))('the plan is still printed if the disk is full', async () => {
+  const { status, out, err } = await run('voting.ir', '--no-save', '--out', '/dev/full');
+  expect(status).toBe(4);
+  expect(err).toContain('/dev/full cannot be written: the disk is full');
+  expect(out).toMatch(/^voting\.ir: \S+ predicted throughput /);
+});
 
 test('a run that cannot be saved is a warning', async () => {
   const here = process.cwd();
@@ -328,8 +322,29 @@ test('a run that cannot be saved is a warning', async () => {
   expect(err).toContain('warning: the run was not saved: ');
 });
 
-test('a search that ran out of time says so, and is no failure', async () => {
+test('a search that reaches its time limit reports that and succeeds', async () => {
   const { status, out } = await run('paxos.ir', '--limit-ms', '1', '--json', '--no-save');
   expect(status).toBe(0);
   expect(JSON.parse(out).search.stop).toBe('time');
+});
+
+test('the default report of prove fits one screen and separates the kinds of evidence', async () => {
+  const { status, out } = await run('prove', 'plan.json');
+  expect(status).toBe(0);
+  expectOneScreen(
+    out,
+    /^\[ok\] All machine-checked obligations hold \(\d+\); \d+ more are proved on paper\.$/,
+  );
+  expect(out).toMatch(
+    /\d+ side conditions proved by Z3\n +\d+ side conditions checked syntactically/,
+  );
+});
+
+test('the default report for Paxos fits one screen and shows no clauses', async () => {
+  const { status, out } = await run('paxos.ir');
+  expect(status).toBe(0);
+  expectOneScreen(out, /^paxos\.ir: \d\.\d\dx predicted throughput on \d+ machines \(was 8\)$/);
+  expect(out).toMatch(/^ {2}\+ proposerP2a +2 +sends p2a +split from proposer$/m);
+  expect(out).toMatch(/^ {2}Pareto front /m);
+  expect(out).not.toMatch(/ :[-+~] /);
 });

@@ -1,20 +1,20 @@
-/** What only a process of its own shows: stdin, pipes that close, signals, and the judge's process. */
+/** Behaviour that needs a real process: stdin, closed pipes, signals and verification workers. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { shippedSource } from '../support/protocols.ts';
-import { freshFolder, run, runProcess } from './support.ts';
+import { expectOneScreen, freshFolder, run, runProcess } from './support.ts';
 
-test('a program from stdin, a plan to stdout, and the verdict of the judge on it', async () => {
+test('a program from stdin gives a plan on stdout that verify accepts', async () => {
   freshFolder();
   const { text } = shippedSource('voting');
-  const made = await runProcess(['-', '--json', '--out', 'plan.json', '--machines', '6'], {
+  const optimized = await runProcess(['-', '--json', '--out', 'plan.json', '--machines', '6'], {
     input: text,
   });
-  expect(made.status).toBe(0);
-  expect(made.out).toBe(readFileSync('plan.json', 'utf8'));
-  const judged = await runProcess(['verify', 'plan.json', '--seeds', '6', '--json']);
-  const verdict = JSON.parse(judged.out);
-  expect(judged.status).toBe(0);
+  expect(optimized.status).toBe(0);
+  expect(optimized.out).toBe(readFileSync('plan.json', 'utf8'));
+  const verified = await runProcess(['verify', 'plan.json', '--seeds', '6', '--json']);
+  const verdict = JSON.parse(verified.out);
+  expect(verified.status).toBe(0);
   expect(verdict.schema).toBe('compart/verdict@1');
   expect(['refines', 'no-violation-found']).toContain(verdict.verdict);
   expect(verdict.exhaustive.states).toBeGreaterThan(100);
@@ -26,14 +26,14 @@ test('a program from stdin, a plan to stdout, and the verdict of the judge on it
   expect(JSON.parse(cut.out).exhaustive.complete).toBe(false);
   expect((await runProcess(['verify', 'plan.json', '--states', '0'])).status).toBe(2);
 
-  const plan = JSON.parse(made.out);
+  const plan = JSON.parse(optimized.out);
   const ir = plan.ir.replace('n == participants', 'n == 1');
   expect(ir).not.toBe(plan.ir);
   writeFileSync('unsound.json', JSON.stringify({ ...plan, ir }));
   const refuted = await runProcess(['verify', 'unsound.json', '--seeds', '6']);
   expect(refuted.status).toBe(1);
-  expect(refuted.out).toMatch(/^unsound\.json: violated: /);
-  expect(refuted.out).toContain('what clients saw');
+  expectOneScreen(refuted.out, /^\[violated\] A run is impossible in /);
+  expect(refuted.out).toContain('Client history');
 });
 
 test.each([
@@ -49,22 +49,22 @@ test.each([
   expect(['interrupted', 'saturated']).toContain(JSON.parse(ran.out).search.stop);
 });
 
-test('an interrupted judge says what it knows so far', async () => {
+test('an interrupted verify reports the verdict so far', async () => {
   freshFolder();
   const { text } = shippedSource('voting');
   const argv = ['-', '--no-save', '--out', 'plan.json', '--limit-iterations', '1'];
   await runProcess(argv, { input: text });
   const { status, out, err } = await runProcess(['verify', 'plan.json', '--exhaustive', '--json'], {
-    interrupt: { after: 'judging', signal: 'SIGINT' },
+    interrupt: { after: 'verifying', signal: 'SIGINT' },
   });
   expect(status).toBe(130);
-  expect(err).toContain('interrupted: the verdict so far');
+  expect(err).toContain('interrupted: reporting the verdict so far');
   const { verdict, random } = JSON.parse(out);
   expect(verdict).toBe('no-violation-found');
   expect(random.seeds).toBeLessThan(72);
 });
 
-test('of a step that an interrupted search did not come to, nothing is known', async () => {
+test('a step that an interrupted search did not reach has the verdict unknown', async () => {
   freshFolder();
   await run('voting.ir', '--no-save', '--out', 'plan.json');
   const { status, out } = await runProcess(['prove', 'plan.json', '--json'], {
@@ -73,19 +73,19 @@ test('of a step that an interrupted search did not come to, nothing is known', a
   expect(status).toBe(143);
   const { obligations } = JSON.parse(out);
   expect(obligations[0].verdict).toBe('unknown');
-  expect(obligations[0].reason).toMatch(/was cut short \(interrupted\) before it found this step/);
+  expect(obligations[0].reason).toMatch(/stopped early \(interrupted\) before it found this step/);
 });
 
-test('an interrupted run is not called a stall', async () => {
+test('an interrupted simulation is not a liveness violation', async () => {
   const argv = ['sim', 'voting.ir', '--commands', '100000', '--json'];
   const { status, out } = await runProcess(argv, {
-    interrupt: { after: 'taking the shipped', signal: 'SIGINT' },
+    interrupt: { after: 'using the shipped', signal: 'SIGINT' },
   });
   expect(status).toBe(130);
   expect(JSON.parse(out)).toMatchObject({ verdict: 'unfinished', stop: 'interrupted' });
 });
 
-test('a reader that closes the pipe is no error', async () => {
+test('a closed pipe is not an error', async () => {
   const { status, err } = await runProcess(['sim', 'voting.ir', '--commands', '2000', '--json'], {
     readsOnly: 10,
   });

@@ -1,8 +1,8 @@
-/** `prove --invariants`: what is proved for every run, what no run that was searched violates, and what one of them violates. */
+/** `prove --invariants` distinguishes proved, model-checked and violated invariants. */
 
 import { writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { freshFolder, runProcess } from './support.ts';
+import { expectOneScreen, freshFolder, runProcess } from './support.ts';
 
 const program = `role client external
 role server {
@@ -26,7 +26,7 @@ workload {
 }
 `;
 
-test('an invariant that is not proved is searched in runs, and the report says in which', async () => {
+test('an invariant without a proof is model-checked, and the result states the bounds', async () => {
   freshFolder();
   writeFileSync('told.ir', program);
   const { status, out } = await runProcess(['prove', 'told.ir', '--invariants', '--json']);
@@ -38,4 +38,13 @@ test('an invariant that is not proved is searched in runs, and the report says i
   expect(few.searched).toMatchObject({ commands: 2, complete: true });
   expect(oneValue).toMatchObject({ lemma: 'oneValue', kind: 'run', verdict: 'refuted' });
   expect(oneValue.claim).toContain('violated: known(');
+});
+
+test('the text report begins with the verdict and lists what is not proved', async () => {
+  freshFolder();
+  writeFileSync('told.ir', program);
+  const { out } = await runProcess(['prove', 'told.ir', '--invariants']);
+  expectOneScreen(out, /^\[refuted\] 1 of 3 declared invariants is violated in a run\.$/);
+  expect(out).toMatch(/^ {2}Refuted +oneValue: /m);
+  expect(out).toMatch(/^ {2}Not proved +few: /m);
 });

@@ -1,8 +1,10 @@
+/** `prove --rules` on all shipped rules. */
+
 import { expect, test } from 'vitest';
 import { rules } from '../../rules/index.ts';
 import { freshFolder, run } from './support.ts';
 
-test('every rule is proved on its own examples, with every condition needed', async () => {
+test('the obligations of every rule hold on its examples, and every condition is necessary', async () => {
   freshFolder();
   const { status, out, err } = await run('prove', '--rules', '--programs', '2', '--json');
   expect(status).toBe(0);

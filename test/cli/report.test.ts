@@ -1,12 +1,16 @@
-/** The text of `optimize` and of `trace`, on a plan made by hand. */
+/** The text reports of `optimize`, `trace` and `verify`, on hand-written results. */
+
 import { expect, test } from 'vitest';
+import type { CheckedObligation } from '../../src/api/proofs.ts';
 import { optimizeReport } from '../../src/cli/report/optimize-report.ts';
+import { proveReport } from '../../src/cli/report/prove-report.ts';
 import { traceReport, whyNotReport } from '../../src/cli/report/trace-report.ts';
-import { verdictReport } from '../../src/cli/report/verdict-report.ts';
+import { verifyReport } from '../../src/cli/report/verify-report.ts';
 import { styleOf } from '../../src/cli/terminal/terminal.ts';
 import { defaultScope } from '../../src/verify/model/scope.ts';
-import type { ExhaustiveReport } from '../../src/verify/search/exhaustive.ts';
+import type { ExhaustiveReport } from '../../src/verify/search/model-check.ts';
 import { samplePlan } from '../support/sample-plan.ts';
+import { expectOneScreen } from './support.ts';
 
 const stream = (columns: number, hasColor = false) => ({
   write: () => undefined,
@@ -18,50 +22,80 @@ const stream = (columns: number, hasColor = false) => ({
 
 const context = {
   file: 'sample.ir',
-  isDefaultCap: false,
+  isDefaultLimit: false,
   reached: true,
   saved: null,
-  repeat: 'optimize sample.ir',
+  commandLine: 'optimize sample.ir',
+  verbose: false,
 };
+const verbose = { ...context, verbose: true };
 
-const whole = `sample.ir → plan 9ba464   (+ new  ~ changed  - removed  = kept)
+const verifyView = { file: 'p.json', original: 'p', verbose: false };
 
-  ~ server   ×1          keeps its address                         step 1
-      gives 1 clause to worker: c
-      adds  f@me(x) :~ a(x)
-  + worker   ×2          split off server by decouple/functional   step 1
-      key   x
-      runs  c@d(x) :~ f(x)
-  ~ store    ×3 → ×3·2   partition/co-hashing
-      key   x   (3 members, 2 processes each)
-  = log      ×1          as it was
-  - old      ×1
+const summary = `sample.ir: 2.50x predicted throughput on 10 machines (was 6)
 
-  1 role added, 2 changed, 1 removed, 1 kept · machines 6 → 10
+    role    processes  what it does
+  ~ server  1          internal messages
+  + worker  2          internal messages  split from server, partitioned by x
+  ~ store   3 x 2      internal messages  partitioned by x
+  = log     1          unchanged
+  - old     1          removed
 
-                     now       plan   change
-  throughput    1.00 k/s   2.50 k/s    2.50×   bottleneck: server → worker
-  latency        1.00 ms    1.50 ms     +50%   one command, unloaded
-  machines             6         10       +4
-  dollars        $1.20/h    $2.00/h     +67%
-  per machine     167 /s     250 /s     +50%
-  predicted by the cost model \`throughput\`; nothing here was measured
+               original       plan
+  throughput   1.00 k/s   2.50 k/s   bottleneck: server -> worker
+  latency       1.00 ms    1.50 ms   one command, no load
+  cost          $1.20/h    $2.00/h
+  All figures are predictions of the cost model \`throughput\`, not measurements.
 
-  proof   1 rewrite used, side conditions proved: 1 of 1 obligation (1 syntactic)
-          decouple/functional: side conditions proved; rule: theorem: none
-  search  saturated · 2 iterations · 10 e-nodes · 5 e-classes · the plan is the best of
-          the searched space
-  front   1.00 k/s @ 6, 2.50 k/s @ 10 *
-
-repeat optimize sample.ir
+  Rewrites     1 applied, 0 rejected
+  Proof        1 side condition checked syntactically
+  Pareto front 1.00 k/s on 6, 2.50 k/s on 10 (plan)
 `;
 
-test('the report of a plan', () => {
-  const text = optimizeReport(samplePlan, context, stream(90));
-  expect(text.replace(/ +$/gm, '')).toBe(whole);
+const details = `sample.ir: 2.50x predicted throughput on 10 machines (was 6)
+
+    role    processes  what it does
+  ~ server  1          internal messages
+  + worker  2          internal messages  split from server, partitioned by x
+  ~ store   3 x 2      internal messages  partitioned by x
+  = log     1          unchanged
+  - old     1          removed
+
+  ~ server   1            keeps its address                          step 1
+      moves 1 clause to worker: c
+      adds  f@me(x) :~ a(x)
+  + worker   2            split from server by decouple/functional   step 1
+      key   x
+      runs  c@d(x) :~ f(x)
+  ~ store    3 -> 3 x 2   partition/co-hashing
+      key   x   (3 members, 2 partitions each)
+  = log      1            unchanged
+  - old      1
+
+  1 role added, 2 changed, 1 removed, 1 unchanged; machines 6 -> 10
+
+                original       plan   change
+  throughput    1.00 k/s   2.50 k/s    +150%   bottleneck: server -> worker
+  latency        1.00 ms    1.50 ms     +50%   one command, no load
+  cost           $1.20/h    $2.00/h     +67%
+  machines             6         10     +67%
+  per machine     167 /s     250 /s     +50%
+  All figures are predictions of the cost model \`throughput\`, not measurements.
+
+  Rewrites     1 applied, 0 rejected
+  Proof        1 side condition checked syntactically
+  Search       saturated: 2 iterations, 10 e-nodes, 5 e-classes
+               plan 9ba464 is the best in the searched space
+  Pareto front 1.00 k/s on 6, 2.50 k/s on 10 (plan)
+  Repeat       optimize sample.ir
+`;
+
+test('the optimize report shows the roles, and --verbose adds clauses and search statistics', () => {
+  expect(optimizeReport(samplePlan, context, stream(90))).toBe(summary);
+  expect(optimizeReport(samplePlan, verbose, stream(90)).replace(/ +$/gm, '')).toBe(details);
 });
 
-test('what a role gives goes to other roles, never to itself', () => {
+test('moved, rewritten and dropped clauses are told apart', () => {
   const change = (
     before: readonly string[],
     after: readonly string[],
@@ -79,67 +113,70 @@ test('what a role gives goes to other roles, never to itself', () => {
           roles: [{ ...server, clauses: after }, { ...worker, clauses: other }, ...rest],
         },
       },
-      context,
+      verbose,
       stream(90),
     );
   };
   const sends = ['out@c(x) :~ a(x), client(c)', 'out@c(x) :~ b(x)'];
   const cut = ['out@c(x) :~ b(x)', 'outForward@me(x) :~ a(x)'];
   const forwarded = change(sends, cut, ['out@c(x) :~ outForward(x), client(c)']);
-  expect(forwarded).toContain('gives 1 clause to worker: out\n');
+  expect(forwarded).toContain('moves 1 clause to worker: out\n');
   expect(forwarded).toContain('adds  outForward@me(x) :~ a(x)\n');
   const relayed = change(['a(x) :- b(x)', 'z(x) :- b(x)'], ['a(x) :- bRelayed(x)'], []);
   expect(relayed).toContain('reads a(x) :- bRelayed(x)\n');
   expect(relayed).toContain('drops z(x) :- b(x)\n');
-  expect(relayed).not.toContain('gives');
+  expect(relayed).not.toContain('moves');
 });
 
 test('no line is wider than the terminal, as long as its words fit', () => {
   for (const columns of [50, 60, 80, 120]) {
-    const report = optimizeReport(samplePlan, { ...context, saved: 'runs/1' }, stream(columns));
+    const report = optimizeReport(samplePlan, { ...verbose, saved: 'runs/1' }, stream(columns));
     const trace = traceReport({ document: samplePlan, original: '' }, stream(columns));
     const lines = [...report.split('\n').slice(1), ...trace.split('\n').slice(0, 4)];
     const wide = lines.filter((line) => line.length > Math.max(columns, 68));
     expect(wide).toEqual([]);
     const prose = lines.filter((line) =>
-      /^ {10}\S|^ {2}[+~=-] |^ {2}(proof|search|front)/.test(line),
+      /^ {15}\S|^ {2}[+~=-] |^ {2}(Proof|Search|Pareto front)/.test(line),
     );
     expect(prose.length).toBeGreaterThan(6);
     expect(prose.filter((line) => line.length > columns)).toEqual([]);
   }
 });
 
-test('where there is no room for it, the headline goes without its legend', () => {
-  const [headline] = optimizeReport(samplePlan, context, stream(40)).split('\n');
-  expect(headline).toBe('sample.ir → plan 9ba464');
+test('the headline wraps in a narrow terminal', () => {
+  const [first, second] = optimizeReport(samplePlan, context, stream(40)).split('\n');
+  expect([first, second]).toEqual([
+    'sample.ir: 2.50x predicted throughput on',
+    '  10 machines (was 6)',
+  ]);
 });
 
-test('colours change nothing but colours', () => {
+test('colour does not change the text', () => {
   const code = new RegExp(`${String.fromCharCode(27)}\\[\\d+m`, 'g');
   const colored = optimizeReport(samplePlan, context, stream(90, true));
   expect(colored).not.toBe(optimizeReport(samplePlan, context, stream(90)));
   expect(colored.replace(code, '')).toBe(optimizeReport(samplePlan, context, stream(90)));
 });
 
-test('a target that was missed, and a search that was cut short, are said first', () => {
+test('a missed target and an early stop appear in the headline', () => {
   const { original, cost } = samplePlan;
   const plan = { ...original, channels: [] };
   const same = { ...samplePlan, plan, trace: [], cost: { ...cost, target: 9000 } };
   const missed = optimizeReport(same, { ...context, reached: false }, stream(90));
   expect(missed).toMatch(
-    /^sample\.ir: no plan reaches 9\.00 k\/s with 12 machines; below is the original\n/,
+    /^sample\.ir: no plan reaches 9\.00 k\/s on 12 machines; the original is shown below\n/,
   );
   const fewest = { ...same, cost: { objective: 'throughput', model: 'm', target: 9000 } as const };
   expect(
-    optimizeReport(fewest, { ...context, reached: false, isDefaultCap: true }, stream(90)),
-  ).toMatch(/^sample\.ir: no plan reaches 9\.00 k\/s; below/);
+    optimizeReport(fewest, { ...context, reached: false, isDefaultLimit: true }, stream(90)),
+  ).toMatch(/^sample\.ir: no plan reaches 9\.00 k\/s; the original/);
   const cut = { ...same, search: { ...same.search, stop: 'interrupted' as const } };
   expect(optimizeReport(cut, context, stream(90))).toMatch(
-    /^sample\.ir: no cheaper plan was found, but the search was cut short \(interrupted\)\n/,
+    /^sample\.ir: no better plan was found; the search stopped early \(interrupted\)\n/,
   );
 });
 
-test('a program that cannot be improved comes back with the reasons, those of the bottleneck first', () => {
+test('an unchanged program lists its rejected rewrites, starting with the bottleneck', () => {
   const decline = (at: string) => ({
     rule: 'partition/co-hashing',
     at,
@@ -162,11 +199,11 @@ test('the trace is a table, then each step with its diff', () => {
   const text = traceReport({ document: samplePlan, original: 'role server {\n}\n' }, stream(110));
   expect(
     text.replace(/ +$/gm, ''),
-  ).toBe(`      rewrite               at       predicted                     machines   proof
-  1   decouple/functional   server   1.00 k/s → 2.50 k/s (+150%)   10         1/1 proved (1 syntactic)
-  declined: 0 refuted, 0 unknown, 0 not applicable (--declined shows them)
+  ).toBe(`      rewrite               at       predicted                      machines   obligations
+  1   decouple/functional   server   1.00 k/s -> 2.50 k/s (+150%)   10         1 syntactic
+  rejected: 0 refuted, 0 unknown, 0 not applicable (--declined lists them)
 
-step 1  decouple/functional  on server   1.00 k/s → 2.50 k/s (+150%)
+step 1  decouple/functional  on server   1.00 k/s -> 2.50 k/s (+150%)
   moves the sending of \`c\`
   --- original
   +++ after step 1
@@ -179,12 +216,12 @@ step 1  decouple/functional  on server   1.00 k/s → 2.50 k/s (+150%)
 `);
 });
 
-test('what was never refused is not called refused', () => {
+test('a rule that was never rejected is not reported as rejected', () => {
   const text = whyNotReport(samplePlan, 'relay', 'store', stream(90));
-  expect(text).toMatch(/^not refused: relay on store isn't in the plan\./);
+  expect(text).toMatch(/^relay on store was not rejected, but is not in the plan\./);
 });
 
-test('what the judge concluded without running it is said', () => {
+test('the verify report states what was inferred instead of explored', () => {
   const exhaustive = {
     nodes: 4,
     commands: 2,
@@ -210,40 +247,43 @@ test('what the judge concluded without running it is said', () => {
     invariants: [],
     counterexample: null,
   } as const;
-  const text = (more: Partial<typeof exhaustive>, verdict: 'refines' | 'no-violation-found') =>
-    verdictReport(
-      'p.json',
+  const text = (
+    more: Partial<typeof exhaustive>,
+    verdict: 'refines' | 'no-violation-found',
+    isVerbose = false,
+  ) =>
+    verifyReport(
       { ...result, verdict, exhaustive: { ...exhaustive, ...more } },
+      { ...verifyView, verbose: isVerbose },
       stream(100),
     );
-  expect(
-    text({}, 'refines'),
-  ).toBe(`p.json: refines: every run of the scope is one of the original, and random runs found nothing
-  exhaustive  4 processes, 2 commands, one of them sent again, one loss, duplicate or crash: 2 044
-              states, 906 histories, searched to its end
+  expect(text({}, 'refines')).toBe(`[ok] The plan refines p within these bounds.
+  Bounds       4 processes, 2 commands, 1 retry, 1 fault (loss, duplication or crash)
+  Model check  complete: 2,044 states, 906 client histories
+               40 configurations
 `);
   const more = text(
     { composed: 15, quietCompletions: 1, openCompletions: 2 },
     'no-violation-found',
+    true,
   );
   expect(
     more,
-  ).toBe(`p.json: no-violation-found: nothing was found; of some endings it is open whether the original has
-  them
-  exhaustive  4 processes, 2 commands, one of them sent again, one loss, duplicate or crash: 2 044
-              states, 906 histories, searched to its end
-              15 of the 40 searches are composed: commands that never meet there were searched
-              apart, and their runs interleave freely
-              1 ending is only judged quiet: timers fire for ever, and 8 rounds of them gave no
-              output
-              2 endings are open: whether the original may end there is not known
+  ).toBe(`[incomplete] No violation was found, but liveness is undecided in some terminal states.
+  Verdict      no-violation-found
+  Bounds       4 processes, 2 commands, 1 retry, 1 fault (loss, duplication or crash)
+  Model check  complete: 2,044 states, 906 client histories
+               40 configurations, 15 of them derived from independent commands (commands that never
+               interact were explored separately, and their runs interleave freely)
+               1 state assumed quiescent after 8 timer rounds without output
+               2 terminal states undecided (it is not known whether the original may stop there)
 `);
   const near = { states: 10, delays: 1 };
   expect(text({ near }, 'refines')).not.toContain('delay');
   expect(text({ near, complete: false }, 'no-violation-found')).toContain('with up to 1 delay');
 });
 
-test('a diagram of a run is drawn where it fits, and told as a list where not', () => {
+test('a counterexample is drawn as a diagram if that fits, and listed otherwise', () => {
   const found = {
     kind: 'violated',
     claim: 'The plan says no.',
@@ -260,11 +300,75 @@ test('a diagram of a run is drawn where it fits, and told as a list where not', 
     counterexample: found,
   } as const;
   const text = (columns: number) =>
-    verdictReport(
-      'p.json',
-      { ...result, verdict: 'violated' },
-      { ...stream(columns), isTerminal: true },
-    );
+    verifyReport({ ...result, verdict: 'violated' }, verifyView, {
+      ...stream(columns),
+      isTerminal: true,
+    });
   expect(text(80)).toContain('    *<-----------o  0.1 ms client:0 receives no()\n');
-  expect(text(40)).toContain('  what happened\n    0.1 ms leader -> client:0: no()\n');
+  expect(text(40)).toContain('  Events\n    0.1 ms leader -> client:0: no()\n');
+});
+
+const numbered = (name: string, count: number): string[] =>
+  Array.from({ length: count }, (_, at) => `${name}${at}`);
+
+test('a plan with many roles is cut to one screen, and --verbose shows them all', () => {
+  const roles = samplePlan.plan.roles.flatMap((role) =>
+    numbered(role.name, 15).map((name) => ({ ...role, name })),
+  );
+  const large = { ...samplePlan, plan: { ...samplePlan.plan, roles } };
+  const text = optimizeReport(large, { ...context, saved: 'runs/1' }, stream(200));
+  expectOneScreen(text, /^sample\.ir: 2\.50x predicted throughput/);
+  expect(text).toContain('more lines with --verbose');
+  expect(optimizeReport(large, verbose, stream(100))).toContain('+ log14');
+});
+
+test('a long counterexample keeps its end on one screen, and --verbose shows all of it', () => {
+  const counterexample = {
+    kind: 'violated',
+    claim: 'The plan says no.',
+    history: numbered('answer', 50),
+    events: numbered('event', 200),
+    diagram: [],
+    replay: { commands: ['ask(0)'], faults: 'none' },
+  } as const;
+  const result = {
+    schema: 'compart/verdict@1',
+    verdict: 'violated',
+    exhaustive: null,
+    random: null,
+    invariants: [],
+    counterexample,
+  } as const;
+  const text = verifyReport(result, verifyView, stream(100));
+  expectOneScreen(text, /^\[violated\] /);
+  expect(text).toContain('event199\n');
+  const all = verifyReport(result, { ...verifyView, verbose: true }, stream(100));
+  expect(all).toContain('answer0\n');
+  expect(all).toContain('event0\n');
+});
+
+test('the prove report fits one screen for many rules and failures, and --verbose lists each', () => {
+  const obligations = numbered('family/rule', 40).flatMap((rule) =>
+    (['proved', 'refuted'] as const).map(
+      (verdict): CheckedObligation => ({
+        id: rule,
+        rule,
+        kind: 'instance',
+        lemma: `${rule}-${verdict}`,
+        verdict,
+        claim: 'a claim',
+        at: 'example 1',
+        loadBearing: [],
+      }),
+    ),
+  );
+  const text = (isVerbose: boolean): string =>
+    proveReport(
+      { obligations, answered: [] },
+      { folder: null, isInvariants: false, verbose: isVerbose },
+      stream(100),
+    );
+  expectOneScreen(text(false), /^\[refuted\] 40 of 80 obligations are refuted\.$/);
+  expect(text(false)).toMatch(/^ {2}family\/\* +40 +0 +0 +0 +40$/m);
+  for (const { lemma } of obligations) expect(text(true)).toContain(`${lemma}: a claim`);
 });

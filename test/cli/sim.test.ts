@@ -1,4 +1,4 @@
-/** What `sim` and `verify` say of declarations that a run breaks, and of functions that nobody bound. */
+/** How `sim` and `verify` report violated declarations and unanswered commands. */
 import { writeFileSync } from 'node:fs';
 import { beforeEach, expect, test } from 'vitest';
 import { freshFolder, run, runProcess } from './support.ts';
@@ -24,15 +24,15 @@ workload {
 }
 `;
 
-test('a declared key that a run breaks is a violation, with the two facts', async () => {
+test('a violated key is reported with the two conflicting facts', async () => {
   writeFileSync('untrue.ir', program('  persist last\n'));
   const { status, out } = await run('sim', 'untrue.ir');
   expect(status).toBe(1);
-  expect(out).toMatch(/^untrue\.ir: violated /);
+  expect(out).toMatch(/^\[violated\] untrue\.ir /);
   expect(out.replace(/\s+/g, ' ')).toContain(
-    '`key (c)` of last is declared and does not hold: in one tick server has last(client:0, 0) and last(client:0, 1)',
+    'the declared `key (c)` of last does not hold: server has last(client:0, 0) and last(client:0, 1) in one tick',
   );
-  expect(out).toContain('what led to it');
+  expect(out).toContain('Events before the violation');
   const json = await run('sim', 'untrue.ir', '--json');
   expect(json.status).toBe(1);
   expect(JSON.parse(json.out)).toMatchObject({
@@ -51,10 +51,10 @@ test('a declared key that a run breaks is a violation, with the two facts', asyn
 test('a declared key that holds is not mentioned', async () => {
   writeFileSync('true.ir', program(''));
   const { status, out } = await run('sim', 'true.ir');
-  expect({ status, mentions: out.includes('declared') }).toEqual({ status: 0, mentions: false });
+  expect({ status, mentions: /declared/i.test(out) }).toEqual({ status: 0, mentions: false });
 });
 
-test('the judge says that the original breaks what its proofs assume', async () => {
+test('verify reports that the original violates a declared key', async () => {
   writeFileSync('untrue.ir', program('  persist last\n'));
   await run('untrue.ir', '--no-save', '--out', 'plan.json');
   const { status, out } = await runProcess(['verify', 'plan.json', '--seeds', '2', '--json']);
@@ -67,18 +67,18 @@ test('the judge says that the original breaks what its proofs assume', async () 
   expect(verdict.random.brokenDependencies).toHaveLength(1);
 });
 
-test('commands that a loss leaves without an answer are explained, and no violation', async () => {
+test('commands left unanswered by message loss are explained and are not a violation', async () => {
   const { status, out } = await run('sim', 'voting.ir', '--faults', 'loss', '--seed', '3');
   expect(status).toBe(0);
-  expect(out).toMatch(/^voting\.ir: unanswered /);
+  expect(out).toMatch(/^\[unanswered\] .* voting\.ir /);
   expect(out.replace(/\s+/g, ' ')).toMatch(
-    /waiting \d+ commands without an answer, \d+ never issued: .* the workload has no `retry`; under faults that is no violation/,
+    /Pending \d+ commands unanswered, \d+ never issued: .* the workload has no `retry`; under faults that is not a violation/,
   );
 });
 
-test('whether registers are linearizable is said, or why it is not', async () => {
+test('the report states whether registers are linearizable', async () => {
   expect((await run('sim', 'kvs.ir', '--commands', '20')).out).toMatch(
-    /^ {2}registers {3}linearizable: 20 operations on \d+ keys$/m,
+    /^ {2}Registers +linearizable: 20 operations on \d+ keys$/m,
   );
   const register = `
 history register {
@@ -92,22 +92,18 @@ history register {
   writeFileSync('silent.ir', `${lost}${register}`);
   const { status, out } = await run('sim', 'silent.ir');
   expect(status).toBe(1);
-  expect(out.replace(/\s+/g, ' ')).toContain(
-    'nothing was lost, and nothing is on its way any more',
-  );
-  expect(out).toContain('registers');
+  expect(out.replace(/\s+/g, ' ')).toContain('no message was lost, and none is in flight');
+  expect(out).toContain('Registers');
 });
 
-test('commands that wait for ever are shown with what happened last, and every event if asked for', async () => {
+test('a liveness violation shows the last events, and --events shows all', async () => {
   writeFileSync(
     'silent.ir',
     program('').replace('saved@c(id) :~ save(c, id)', 'saved@c(id) :~ save(c, id), id > 99'),
   );
   const { status, out } = await run('sim', 'silent.ir', '--commands', '1');
   expect(status).toBe(1);
-  expect(out).toMatch(
-    /what happened last\n.*client:\d+ -> server: save\(.*\n.*server receives save\(/,
-  );
+  expect(out).toMatch(/Last events\n.*client:\d+ -> server: save\(.*\n.*server receives save\(/);
   const asked = await run('sim', 'silent.ir', '--commands', '1', '--events', '--json');
   expect(JSON.parse(asked.out).events.map((event: { kind: string }) => event.kind)).toEqual([
     'send',

@@ -1,26 +1,32 @@
-/** The command line for tests: in this process with a terminal that remembers, or as a process of its own. */
+/**
+ * Runs the command line for tests, either in this process with captured output or as a child
+ * process.
+ */
+
 import { spawn } from 'node:child_process';
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import stringWidth from 'string-width';
+import { expect } from 'vitest';
 import { runCli } from '../../src/cli/run-cli.ts';
 import { type Stream, styleOf, type Terminal } from '../../src/cli/terminal/terminal.ts';
 import { compiledPath } from '../support/compiled.ts';
 
-export interface Ran {
+export interface CommandResult {
   readonly status: number;
   readonly out: string;
   readonly err: string;
 }
 
-/** An empty folder, which becomes the working directory. */
+/** Creates an empty folder and makes it the working directory. */
 export function freshFolder(): string {
   const folder = mkdtempSync(join(tmpdir(), 'compart-'));
   process.chdir(folder);
   return folder;
 }
 
-export async function run(...argv: readonly string[]): Promise<Ran> {
+export async function run(...argv: readonly string[]): Promise<CommandResult> {
   const text = { out: '', err: '' };
   const stream = (name: 'out' | 'err'): Stream => ({
     write: (more) => {
@@ -39,13 +45,16 @@ export async function run(...argv: readonly string[]): Promise<Ran> {
 
 export interface SpawnOptions {
   readonly input?: string;
-  /** Sent once this text was seen on stderr. */
+  /** Sends `signal` once `after` has appeared on stderr. */
   readonly interrupt?: { readonly after: string; readonly signal: NodeJS.Signals };
-  /** Reads so many bytes of stdout, and then no more. */
+  /** Closes stdout after reading this many bytes. */
   readonly readsOnly?: number;
 }
 
-export function runProcess(argv: readonly string[], options: SpawnOptions = {}): Promise<Ran> {
+export function runProcess(
+  argv: readonly string[],
+  options: SpawnOptions = {},
+): Promise<CommandResult> {
   const child = spawn(process.execPath, [compiledPath('src/cli/main.ts'), ...argv], {
     stdio: 'pipe',
   });
@@ -68,4 +77,12 @@ export function runProcess(argv: readonly string[], options: SpawnOptions = {}):
     child.on('error', reject);
     child.on('close', (code) => resolve({ status: code ?? -1, ...text }));
   });
+}
+
+/** Asserts that a default report fits 40 lines of 100 columns and begins with its verdict. */
+export function expectOneScreen(report: string, verdict: RegExp): void {
+  const lines = report.trimEnd().split('\n');
+  expect(lines[0]).toMatch(verdict);
+  expect(lines.length).toBeLessThanOrEqual(40);
+  expect(lines.filter((line) => stringWidth(line) > 100)).toEqual([]);
 }

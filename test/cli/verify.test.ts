@@ -1,7 +1,7 @@
-/** `verify` shares its runs out among processes: the report doesn't show it, and `sim` makes the run again. */
+/** The flags of `verify`, the determinism of its worker pool, and replaying a counterexample. */
 import { writeFileSync } from 'node:fs';
 import { beforeAll, expect, test } from 'vitest';
-import { freshFolder, run, runProcess } from './support.ts';
+import { expectOneScreen, freshFolder, run, runProcess } from './support.ts';
 
 beforeAll(async () => {
   freshFolder();
@@ -14,7 +14,7 @@ beforeAll(async () => {
   writeFileSync('wrong.json', JSON.stringify({ ...plan, ir }));
 });
 
-test('the report is the same for any number of processes, and the run is found again by its flags', async () => {
+test('the result is independent of the number of workers, and sim replays the counterexample', async () => {
   const flags = ['verify', 'wrong.json', '--states', '1', '--seeds', '12', '--json'];
   const alone = await runProcess([...flags, '--workers', '1']);
   const shared = await runProcess([...flags, '--workers', '3']);
@@ -22,7 +22,7 @@ test('the report is the same for any number of processes, and the run is found a
   expect(shared).toEqual(alone);
   const { counterexample } = JSON.parse(alone.out);
   expect(counterexample.claim).toContain('not linearizable');
-  // 40 commands as it was found.
+  // The run had 40 commands before shrinking.
   expect(counterexample.history.length).toBeLessThanOrEqual(20);
   const again = await run('sim', 'wrong.json', ...counterexample.replay.flags, '--json');
   expect(again.status).toBe(1);
@@ -31,7 +31,7 @@ test('the report is the same for any number of processes, and the run is found a
   expect(history.length).toBe(counterexample.history.length);
 });
 
-test('faults are kept by number, and others are left out', async () => {
+test('--only injects just the faults with the given numbers', async () => {
   const figures = async (...flags: readonly string[]): Promise<{ readonly lost: number }> => {
     const argv = ['sim', 'kvs.ir', '--commands', '20', '--faults', 'loss', '--rates', 'harsh'];
     return JSON.parse((await run(...argv, ...flags, '--json')).out).figures;
@@ -44,10 +44,10 @@ test('faults are kept by number, and others are left out', async () => {
   expect((await run('sim', 'kvs.ir', '--rates', 'wild')).status).toBe(2);
 });
 
-test('a search has the commands and faults that flags ask for, and says so', async () => {
+test('flags set the commands and faults of the model check, and the report states them', async () => {
   await run('kvs.ir', '--limit-iterations', '1', '--no-save', '--out', 'kvs.json');
   const flags = ['verify', 'kvs.json', '--exhaustive', '--seeds', '0', '--commands', '1'];
-  const judge = async (...more: readonly string[]) => {
+  const modelCheck = async (...more: readonly string[]) => {
     const { status, out } = await runProcess([...flags, ...more, '--json']);
     expect(status).toBe(0);
     const { exhaustive } = JSON.parse(out);
@@ -55,20 +55,25 @@ test('a search has the commands and faults that flags ask for, and says so', asy
     expect(complete).toBe(true);
     return { commands, faults, searchesPlanned, states };
   };
-  const calm = await judge('--faults', 'none', '--retries', '0');
-  const lossy = await judge('--faults', 'loss');
-  const all = await judge();
-  expect(calm).toMatchObject({ commands: 1, faults: 0 });
-  expect(lossy).toMatchObject({ commands: 1, faults: 1, searchesPlanned: calm.searchesPlanned });
-  expect(lossy.states).toBeGreaterThan(calm.states);
-  expect(all.searchesPlanned).toBeGreaterThan(calm.searchesPlanned);
+  const faultless = await modelCheck('--faults', 'none', '--retries', '0');
+  const lossy = await modelCheck('--faults', 'loss');
+  const all = await modelCheck();
+  expect(faultless).toMatchObject({ commands: 1, faults: 0 });
+  expect(lossy).toMatchObject({
+    commands: 1,
+    faults: 1,
+    searchesPlanned: faultless.searchesPlanned,
+  });
+  expect(lossy.states).toBeGreaterThan(faultless.states);
+  expect(all.searchesPlanned).toBeGreaterThan(faultless.searchesPlanned);
   const { out } = await runProcess([...flags, '--faults', 'loss,crash', '--batch', '2']);
+  expectOneScreen(out, /^\[ok\] The plan refines kvs within these bounds\.$/);
   expect(out.replaceAll(/\s+/g, ' ')).toContain(
-    '1 command, sent again, one loss or crash, 2 a tick:',
+    '1 command, 1 retry, 1 fault (loss or crash), 2 inputs per tick',
   );
 });
 
-test('--send names the commands of a search, and their receivers', async () => {
+test('--send selects the commands of the model check and their receivers', async () => {
   const flags = ['verify', 'wrong.json', '--exhaustive', '--seeds', '0', '--faults', 'none'];
   const puts = await runProcess([...flags, '--send', 'put@0,put']);
   expect(puts.status).toBe(0);
@@ -81,7 +86,7 @@ test.each([
   ['answer', 'command'],
   ['put@7', 'from 0 to 0'],
   ['put,,get', 'such as `put@0,get`'],
-])('--send %s is refused', async (text, hint) => {
+])('--send %s is rejected', async (text, hint) => {
   const { status, err } = await run('verify', 'wrong.json', '--send', text);
   expect(status).toBe(2);
   expect(err.replaceAll(/\s+/g, ' ')).toContain(hint);

@@ -1,25 +1,27 @@
+/** Tests the fit of the `throughput` cost model, on the published data and on synthetic plans. */
+
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { comparison } from '../../bench/comparison.ts';
-import { fitCosts, type PlanLoad } from '../../bench/fit.ts';
-import { loadOf } from '../../bench/plan-load.ts';
-import { readLoads, readPublished } from '../../bench/published.ts';
-import { costRange, gainRange } from '../../bench/ranges.ts';
+import { compareWithPublished } from '../../bench/cost-model/comparison.ts';
+import { fitCosts, type PlanLoad } from '../../bench/cost-model/fit.ts';
+import { loadOf } from '../../bench/cost-model/plan-load.ts';
+import { readLoads, readPublished } from '../../bench/cost-model/published.ts';
+import { costRange, gainRange } from '../../bench/cost-model/ranges.ts';
 import { throughputModel } from '../../cost-models/index.ts';
-import { mapWork, NO_WORK, type Work, workTerms } from '../../src/extract/cost.ts';
+import { mapWork, NO_WORK, type Work, workTerms } from '../../src/extract/cost-model.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const loads = readLoads(root);
-const rows = comparison(loads, throughputModel.work);
+const rows = compareWithPublished(loads, throughputModel.work);
 
-test('the shipped costs are those that the stored loads give', () => {
+test('fitting the stored loads reproduces the shipped costs', () => {
   const fitted = fitCosts(loads).costs;
   for (const term of workTerms) {
     expect(fitted[term], term).toBeCloseTo(throughputModel.work[term], 2);
   }
 });
 
-test('fitted figures are what the rounding of the published ones leaves open', () => {
+test('predictions for the fitted plans lie within the rounding of the published throughputs', () => {
   expect(fitCosts(loads).slack).toBe(0);
   const bounds = loads.flatMap(({ name, between }) =>
     between === null ? [] : [{ name, between }],
@@ -27,13 +29,13 @@ test('fitted figures are what the rounding of the published ones leaves open', (
   expect(bounds).toHaveLength(6);
   for (const { name, between } of bounds) {
     const predicted = rows.find((row) => row.name === name)?.predicted;
-    // Shipped costs have four digits.
+    // The shipped costs are rounded to four significant digits.
     expect(predicted, name).toBeGreaterThan(between[0] * 0.999);
     expect(predicted, name).toBeLessThan(between[1] * 1.001);
   }
 });
 
-test('no published plan is predicted to gain more than 25 % above what it gained', () => {
+test('the predicted speedup of every held-out plan is within 25 % of the published one', () => {
   const checked = rows.filter((row) => row.use === 'check');
   expect(checked.map((row) => row.name)).toEqual([
     'voting, 26 machines',
@@ -48,7 +50,7 @@ test('no published plan is predicted to gain more than 25 % above what it gained
   }
 });
 
-test('the stored loads are those of the published plans', () => {
+test('the stored loads match the published plans', () => {
   const { plans } = readPublished(root);
   expect(loads.map((load) => load.name)).toEqual(plans.map((plan) => plan.name));
   for (const plan of plans.filter((each) => each.protocol === 'voting')) {
@@ -56,7 +58,7 @@ test('the stored loads are those of the published plans', () => {
   }
 });
 
-test('costs that made the figures are found again', () => {
+test('the fit recovers throughputs that were generated from known costs', () => {
   const truth = mapWork((term) => ({ wake: 4, send: 0.5, fact: 0.25, held: 6 })[String(term)] ?? 0);
   const plans = loads.map((plan): PlanLoad => {
     const times = plan.roles.map(({ work }) =>
@@ -65,8 +67,11 @@ test('costs that made the figures are found again', () => {
     const commandsPerSecond = 1e6 / Math.max(...times);
     return { ...plan, commandsPerSecond, between: [commandsPerSecond, commandsPerSecond] };
   });
-  // Six figures don't determine ten costs: the plans that were fitted come back, the others nearly.
-  for (const { name, use, predicted, published } of comparison(plans, fitCosts(plans).costs)) {
+  // Six data points do not determine ten costs, so held-out plans match only approximately.
+  for (const { name, use, predicted, published } of compareWithPublished(
+    plans,
+    fitCosts(plans).costs,
+  )) {
     const most = use === 'fit' ? 0.02 : 0.2;
     expect(Math.abs(predicted / published - 1), name).toBeLessThan(most);
   }
@@ -80,32 +85,32 @@ function plan(name: string, between: readonly [number, number], roles: readonly 
 
 const messages = (receive: number, send: number): Work => ({ ...NO_WORK, receive, send });
 
-test('ranges are those of all costs that meet the bounds', () => {
-  // 1 receive + 1 send take 2 to 4 microseconds, and a receive alone at least 1 of them.
+test('ranges cover all costs that satisfy the bounds', () => {
+  // One receive and one send together take 2 to 4 µs, and a receive alone takes at least 1 µs.
   const both = plan('both', [250_000, 500_000], [messages(1, 1)]);
   const one = plan('one', [250_000, 1_000_000], [messages(1, 0)]);
   const { regions, slack } = fitCosts([both, one]);
   expect(slack).toBe(0);
-  expect(costRange(regions, 'receive').least).toBeCloseTo(1, 6);
-  expect(costRange(regions, 'receive').most).toBeCloseTo(4, 6);
-  expect(costRange(regions, 'send').least).toBeCloseTo(0, 6);
-  expect(costRange(regions, 'send').most).toBeCloseTo(3, 6);
-  expect(costRange(regions, 'wake').most).toBe(Number.POSITIVE_INFINITY);
-  const { least, most } = gainRange(regions, both.roles, one.roles);
-  expect(least).toBeCloseTo(1, 4);
-  expect(most).toBeCloseTo(4, 4);
+  expect(costRange(regions, 'receive').min).toBeCloseTo(1, 6);
+  expect(costRange(regions, 'receive').max).toBeCloseTo(4, 6);
+  expect(costRange(regions, 'send').min).toBeCloseTo(0, 6);
+  expect(costRange(regions, 'send').max).toBeCloseTo(3, 6);
+  expect(costRange(regions, 'wake').max).toBe(Number.POSITIVE_INFINITY);
+  const { min, max } = gainRange(regions, both.roles, one.roles);
+  expect(min).toBeCloseTo(1, 4);
+  expect(max).toBeCloseTo(4, 4);
 });
 
-test('either of two roles may be the busiest, and both explanations count', () => {
+test('the fit keeps one region for each role that could be the bottleneck', () => {
   const either = plan('either', [500_000, 500_000], [messages(1, 0), messages(0, 1)]);
   const { regions } = fitCosts([either]);
   expect(regions).toHaveLength(2);
   for (const term of ['receive', 'send'] as const) {
-    expect(costRange(regions, term)).toEqual({ least: 0, most: expect.closeTo(2, 6) });
+    expect(costRange(regions, term)).toEqual({ min: 0, max: expect.closeTo(2, 6) });
   }
 });
 
-test('figures that no costs explain are widened until some do', () => {
+test('infeasible bounds are widened until some costs satisfy them', () => {
   const slow = plan('slow', [100_000, 100_000], [messages(1, 0)]);
   const fast = plan('fast', [110_000, 110_000], [messages(1, 0)]);
   const { slack, costs } = fitCosts([slow, fast]);

@@ -1,38 +1,40 @@
+/** Tests the fit of the `processes` cost model to the recorded CPU times. */
+
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import {
   fitProcessCosts,
   gainsOf,
   type MeasuredProgram,
-  missOf,
   readMeasured,
-} from '../../bench/fit-processes.ts';
-import { workOfProgram } from '../../bench/plan-load.ts';
-import { shippedText } from '../../bench/whole-run.ts';
+  rmsError,
+} from '../../bench/cost-model/fit-processes.ts';
+import { workOfProgram } from '../../bench/cost-model/plan-load.ts';
+import { shippedText } from '../../bench/shipped.ts';
 import { processesModel } from '../../cost-models/index.ts';
-import { mapWork, timeOf, workTerms } from '../../src/extract/cost.ts';
+import { mapWork, timeOf, workTerms } from '../../src/extract/cost-model.ts';
 import { loadProgram } from '../../src/syntax/load.ts';
 
 const programs = readMeasured(fileURLToPath(new URL('../..', import.meta.url)));
 
-test('the shipped costs are those that the recorded times give', () => {
+test('fitting the recorded CPU times reproduces the shipped costs', () => {
   const fitted = fitProcessCosts(programs);
   for (const term of workTerms) {
     expect(processesModel.work[term], term).toBeCloseTo(fitted[term], 0);
   }
-  const seen = gainsOf(programs, processesModel.work).filter(({ use }) => use === 'fit');
-  expect(processesModel.tolerance).toBeCloseTo(missOf(seen), 2);
+  const training = gainsOf(programs, processesModel.work).filter(({ use }) => use === 'fit');
+  expect(processesModel.tolerance).toBeCloseTo(rmsError(training), 2);
 });
 
-test('programs that the fit never saw gain what is predicted, within 25 %', () => {
-  const unseen = gainsOf(programs, processesModel.work).filter(({ use }) => use === 'check');
-  expect(unseen.map(({ program }) => program)).toEqual(['voting', '2pc', 'paxos']);
-  for (const { program, measured, predicted } of unseen) {
+test('the measured speedup of every held-out program is within 25 % of the prediction', () => {
+  const heldOut = gainsOf(programs, processesModel.work).filter(({ use }) => use === 'check');
+  expect(heldOut.map(({ program }) => program)).toEqual(['voting', '2pc', 'paxos']);
+  for (const { program, measured, predicted } of heldOut) {
     expect(Math.abs(measured / predicted - 1), program).toBeLessThan(0.25);
   }
 });
 
-test('the recorded work is that of the shipped programs', () => {
+test('the recorded work matches the shipped programs', () => {
   for (const name of ['voting', 'kvs']) {
     const loaded = loadProgram({ name: `${name}.ir`, text: shippedText(name) });
     if (loaded.kind === 'err') throw new Error('shipped programs load');
@@ -42,10 +44,10 @@ test('the recorded work is that of the shipped programs', () => {
   }
 });
 
-test('costs that made the times are found again, however fast the machine was for each program', () => {
+test('the fit recovers known cost ratios even if the machine speed differs between programs', () => {
   const truth = mapWork((term) => ({ wake: 12, send: 8, sync: 30 })[String(term)] ?? 0);
   const speeds = [0.5, 1, 2, 1, 1];
-  const made = programs
+  const synthetic = programs
     .filter(({ use }) => use === 'fit')
     .map((program, at): MeasuredProgram => {
       const timed = mapSides(program, (time) => {
@@ -53,7 +55,7 @@ test('costs that made the times are found again, however fast the machine was fo
       });
       return { ...program, roles: timed };
     });
-  const found = fitProcessCosts(made);
+  const found = fitProcessCosts(synthetic);
   expect(found.send / found.wake).toBeCloseTo(8 / 12, 3);
   expect(found.sync / found.wake).toBeCloseTo(30 / 12, 3);
 });

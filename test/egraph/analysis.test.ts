@@ -1,6 +1,8 @@
+/** Tests e-class analyses: propagation, `modify`, and analyses that read each other. */
+
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { Analysis } from '../../src/egraph/class-analysis.ts';
+import type { Analysis } from '../../src/egraph/egraph.ts';
 import { EGraph } from '../../src/egraph/egraph.ts';
 import { checkProof } from '../../src/egraph/explain/check-proof.ts';
 import { explainTerms } from '../../src/egraph/explain/explain.ts';
@@ -11,7 +13,7 @@ import { saturate } from '../../src/egraph/saturate.ts';
 import { build, commands } from './support/random-graph.ts';
 import { pattern, rule, termOf } from './support/read.ts';
 
-/** The number that a class is, where that is known; `num[n]` is added to such classes. */
+/** Constant folding: an e-class with a known value gets the e-node `num[value]`. */
 const folding: Analysis<number, number> = {
   name: 'fold',
   make: (egraph, node, of) => {
@@ -33,7 +35,7 @@ const folding: Analysis<number, number> = {
   },
 };
 
-/** The smallest depth of a term in the class. */
+/** The least depth of any term in the e-class. */
 const depth: Analysis<number, number> = {
   name: 'depth',
   make: (egraph, node, of) => {
@@ -46,7 +48,7 @@ const depth: Analysis<number, number> = {
   equals: (left, right) => left === right,
 };
 
-test('constants are folded, through rules and unions', () => {
+test('constant folding propagates through unions', () => {
   const egraph = new EGraph<number>();
   const values = egraph.attach(folding);
   const sum = egraph.addTerm(termOf('(+ (+ num[1] num[2]) x)'));
@@ -58,7 +60,7 @@ test('constants are folded, through rules and unions', () => {
   expect(egraph.same(sum, egraph.add('num', [], 7))).toBe(true);
 });
 
-test('what an analysis unites has its name in proofs', () => {
+test('a union made by an analysis is labelled with its name in proofs', () => {
   const egraph = new EGraph<number>();
   egraph.attach(folding);
   egraph.addTerm(termOf('(+ num[1] num[2])'));
@@ -70,7 +72,7 @@ test('what an analysis unites has its name in proofs', () => {
   expect(labels).toEqual(['fold']);
 });
 
-test('an analysis attached late, and two at once, know what they would have known', () => {
+test('analyses attached after the terms were added compute the same facts', () => {
   const egraph = new EGraph<number>();
   const root = egraph.addTerm(termOf('(+ (+ num[1] num[2]) num[3])'));
   const values = egraph.attach(folding);
@@ -81,7 +83,7 @@ test('an analysis attached late, and two at once, know what they would have know
   expect(checkInvariants(egraph)).toEqual([]);
 });
 
-test('conditions of rules can ask an analysis', () => {
+test('a rule condition can read an analysis', () => {
   const egraph = new EGraph<number>();
   const values = egraph.attach(folding);
   const halve = rewrite('halve', pattern('(/ (* ?a ?b) ?b)'), pattern('?a'), {

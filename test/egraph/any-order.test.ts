@@ -1,3 +1,5 @@
+/** Tests `inAnyOrder`: e-matching modulo commutativity. */
+
 import { expect, test } from 'vitest';
 import { EGraph } from '../../src/egraph/egraph.ts';
 import { collectionCheck } from '../../src/egraph/explain/check-collection.ts';
@@ -28,17 +30,17 @@ test.each<readonly [string, string, boolean]>([
   ['(+ (neg y) (+ x y) (neg x))', '(+)', true],
   ['(+ (* y x) (+ z (* x w)))', '(+ (* (+ w y) x) z)', true],
   ['(+ (* y x) (+ z (* v w)))', '(+ (* (+ w y) x) z)', false],
-])('whether %s = %s is %s', (left, right, isEqual) => {
+])('%s = %s is %s modulo the order of children', (left, right, isEqual) => {
   const egraph = new EGraph<number>();
   const [from, to] = [termOf(left), termOf(right)];
   for (const term of [from, to]) egraph.addTerm(term);
   expect(saturate(egraph, laws).stop).toEqual({ kind: 'saturated' });
   const proof = explainTerms(egraph, from, to);
   expect(proof !== undefined).toBe(isEqual);
-  if (proof !== undefined) expect(checkProof(proof, laws, { own }).kind).toBe('ok');
+  if (proof !== undefined) expect(checkProof(proof, laws, { custom: own }).kind).toBe('ok');
 });
 
-test('functions of the host read the rest that the rule was written with', () => {
+test('conditions and appliers see the original rest variable', () => {
   const egraph = new EGraph<number>();
   egraph.addTerm(termOf('(all a b c d)'));
   const rests: string[] = [];
@@ -59,7 +61,7 @@ test('functions of the host read the rest that the rule was written with', () =>
   expect(egraph.nodesWith('rest')).toHaveLength(2);
 });
 
-test('an operator that is not named keeps the order of its children', () => {
+test('an operator that is not listed keeps the order of its children', () => {
   const ordered = rule('take', '(list ?x (pair ?x ?y) ?others...) => (list ?y ?others...)');
   expect(inAnyOrder(ordered, ['set'])).toMatchObject([{ name: 'take', left: ordered.left }]);
   expect(inAnyOrder(ordered, ['pair'])).toHaveLength(2);

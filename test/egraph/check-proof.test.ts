@@ -1,22 +1,24 @@
+/** Tests that `checkProof` rejects corrupted proofs. */
+
 import { expect, test } from 'vitest';
 import { checkProof } from '../../src/egraph/explain/check-proof.ts';
-import { Explainer } from '../../src/egraph/explain/explainer.ts';
+import { Explainer } from '../../src/egraph/explain/explain.ts';
 import type { Proof, ProofStep } from '../../src/egraph/explain/proof.ts';
 import { searchRewrite } from '../../src/egraph/rule.ts';
 import { saturate } from '../../src/egraph/saturate.ts';
 import { simpleScheduler } from '../../src/egraph/scheduler.ts';
 import { term } from '../../src/egraph/term.ts';
 import { mathGraph, mathRules } from './support/math-language.ts';
-import { arithmetic, proved } from './support/prove.ts';
+import { arithmetic, proveEqual } from './support/prove.ts';
 import { termOf } from './support/read.ts';
 
-const honest = proved('(f (+ num[0] x))', '(f x)', arithmetic);
+const valid = proveEqual('(f (+ num[0] x))', '(f x)', arithmetic);
 
 function tampered(change: (step: ProofStep<number>) => ProofStep<number>): Proof<number> {
-  return { ...honest, steps: honest.steps.map(change) };
+  return { ...valid, steps: valid.steps.map(change) };
 }
 
-function inside(change: (step: ProofStep<number>) => ProofStep<number>): Proof<number> {
+function tamperedInside(change: (step: ProofStep<number>) => ProofStep<number>): Proof<number> {
   return tampered((step) =>
     step.kind !== 'congruence'
       ? step
@@ -28,9 +30,9 @@ function inside(change: (step: ProofStep<number>) => ProofStep<number>): Proof<n
 }
 
 test.each<readonly [string, Proof<number>, string]>([
-  ['no steps', { ...honest, steps: [] }, 'the steps end at (f (+ num[0] x)), not at (f x)'],
-  ['another goal', { ...honest, right: term('y') }, 'the steps end at (f x), not at y'],
-  ['another start', { ...honest, left: term('y') }, 'a step starts at (f (+ num[0] x)), not at y'],
+  ['no steps', { ...valid, steps: [] }, 'the steps end at (f (+ num[0] x)), not at (f x)'],
+  ['another goal', { ...valid, right: term('y') }, 'the steps end at (f x), not at y'],
+  ['another start', { ...valid, left: term('y') }, 'a step starts at (f (+ num[0] x)), not at y'],
   [
     'a child without proof',
     tampered((step) => (step.kind === 'congruence' ? { ...step, children: [] } : step)),
@@ -43,36 +45,36 @@ test.each<readonly [string, Proof<number>, string]>([
   ],
   [
     'a rule that does not exist',
-    inside((step) => (step.kind === 'rule' ? { ...step, rule: 'magic' } : step)),
+    tamperedInside((step) => (step.kind === 'rule' ? { ...step, rule: 'magic' } : step)),
     'there is no rule `magic`',
   ],
   [
     'another rule',
-    inside((step) => (step.kind === 'rule' ? { ...step, rule: 'double' } : step)),
+    tamperedInside((step) => (step.kind === 'rule' ? { ...step, rule: 'double' } : step)),
     "(+ num[0] x) isn't (+ ?a ?a) of `double` under its substitution",
   ],
   [
     'the wrong direction',
-    inside((step) =>
+    tamperedInside((step) =>
       step.kind === 'rule' && step.rule === 'zero' ? { ...step, direction: 'backward' } : step,
     ),
     "x isn't (+ ?a num[0]) of `zero` under its substitution",
   ],
   [
     'an empty substitution',
-    inside((step) => (step.kind === 'rule' ? { ...step, substitution: new Map() } : step)),
+    tamperedInside((step) => (step.kind === 'rule' ? { ...step, substitution: new Map() } : step)),
     "(+ num[0] x) isn't (+ ?a ?b) of `commute` under its substitution",
   ],
   [
     'a made-up axiom',
-    inside((step) => ({
+    tamperedInside((step) => ({
       kind: 'given',
       label: 'trust me',
       direction: 'forward',
       before: step.before,
       after: step.after,
     })),
-    '`trust me` is no axiom: (+ num[0] x) = (+ x num[0])',
+    '`trust me` is not an axiom: (+ num[0] x) = (+ x num[0])',
   ],
 ])('a proof with %s is rejected', (_, proof, message) => {
   expect(checkProof(proof, arithmetic)).toEqual({ kind: 'err', error: { message } });
@@ -127,13 +129,13 @@ test('a proof that refers to itself is rejected', () => {
     () => [],
     () => null,
   );
-  expect(checkProof(nested, [own], { own: accept })).toEqual({
+  expect(checkProof(nested, [own], { custom: accept })).toEqual({
     kind: 'err',
     error: { message: chain },
   });
 });
 
-test('no step of a true proof can be left out, repeated, turned or swapped', () => {
+test('omitting, repeating, reversing or swapping any step invalidates a proof', () => {
   const egraph = mathGraph(true);
   saturate(egraph, mathRules, { scheduler: simpleScheduler(), iterationsMax: 5 });
   const explainer = new Explainer(egraph);
@@ -154,8 +156,8 @@ test('no step of a true proof can be left out, repeated, turned or swapped', () 
 
 function mutations(steps: readonly ProofStep<number>[]): readonly (readonly ProofStep<number>[])[] {
   return steps.flatMap((step, at) => {
-    const turned: ProofStep<number> = { ...step, before: step.after, after: step.before };
-    const replaced = [[], [step, step], [turned]].map((part) => steps.toSpliced(at, 1, ...part));
+    const reversed: ProofStep<number> = { ...step, before: step.after, after: step.before };
+    const replaced = [[], [step, step], [reversed]].map((part) => steps.toSpliced(at, 1, ...part));
     const next = steps[at + 1];
     const swapped = next === undefined ? [] : [steps.toSpliced(at, 2, next, step)];
     return [...replaced, ...swapped];

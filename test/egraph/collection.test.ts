@@ -1,3 +1,5 @@
+/** Tests `collectionRule` against a brute-force closure and on examples. */
+
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { EGraph } from '../../src/egraph/egraph.ts';
@@ -14,7 +16,7 @@ import { termOf } from './support/read.ts';
 
 const multiset = collectionRule<number>('+', 'multiset');
 
-/** Positions are modulo what came before; a node without predecessors is a leaf. */
+/** Random e-graphs of sums. A child is an index modulo the number of earlier nodes. */
 const scripts: fc.Arbitrary<SumScript> = fc
   .record({
     nodes: fc.array(
@@ -48,7 +50,7 @@ function build(egraph: EGraph<number>, { nodes, unions }: SumScript): readonly N
   return ids;
 }
 
-/** The visible sums with their classes, whatever the order of their children. */
+/** One key per visible sum, made of its e-class and its sorted children. */
 function sumsOf(egraph: EGraph<number>, kind: CollectionKind): readonly string[] {
   return egraph.nodesWith('+').map((node) => {
     const children = egraph.childrenOf(node).toSorted((left, right) => left - right);
@@ -56,12 +58,14 @@ function sumsOf(egraph: EGraph<number>, kind: CollectionKind): readonly string[]
   });
 }
 
-/** Proves two e-nodes equal; returns how many steps with premises were rejected without them. */
+/**
+ * Proves two e-nodes equal. Returns the number of steps that are rejected without their premises.
+ */
 function prove(egraph: EGraph<number>, kind: CollectionKind, left: NodeId, right: NodeId): number {
   const rule = collectionRule<number>('+', kind);
   const check = collectionCheck<number>('+', kind);
   const proof = explain(egraph, left, right);
-  const checks = { own: new Map([[rule.name, check]]), given: () => true };
+  const checks = { custom: new Map([[rule.name, check]]), given: () => true };
   expect(proof && checkProof(proof, [rule], checks)).toMatchObject({ kind: 'ok' });
   return (proof?.steps ?? []).filter(
     (step) => step.kind === 'rule' && step.premises.length > 0 && !check({ ...step, premises: [] }),
@@ -71,39 +75,42 @@ function prove(egraph: EGraph<number>, kind: CollectionKind, left: NodeId, right
 test.each<readonly [CollectionKind, number]>([
   ['set', 7],
   ['multiset', 5],
-])('a %s has the equalities that trying everything finds, each with a proof', (kind, sizeMax) => {
-  let found = 0;
-  let rejected = 0;
-  fc.assert(
-    fc.property(scripts, (script) => {
-      const plain = new EGraph<number>();
-      build(plain, script);
-      plain.rebuild();
-      const egraph = new EGraph<number>();
-      const ids = build(egraph, script);
-      const { stop } = saturate(egraph, [collectionRule('+', kind)]);
-      expect(stop).toEqual({ kind: 'saturated' });
-      expect(checkInvariants(egraph)).toEqual([]);
-      expect(new Set(sumsOf(egraph, kind)).size).toBe(egraph.nodesWith('+').length);
-      const naive = naiveSums(script, kind === 'set', sizeMax);
-      const pairs = ids.flatMap((right, other) =>
-        ids
-          .slice(0, other)
-          .map((left, one) => ({ left, right, expected: naive[one] === naive[other] })),
-      );
-      const equal = pairs.filter(({ left, right }) => egraph.same(left, right));
-      expect(equal).toEqual(expect.arrayContaining(pairs.filter(({ expected }) => expected)));
-      if (kind === 'set') expect(equal.every(({ expected }) => expected)).toBe(true);
-      for (const { left, right } of equal) rejected += prove(egraph, kind, left, right);
-      found += equal.filter(({ left, right }) => !plain.same(left, right)).length;
-    }),
-    { seed: 20261219, numRuns: 200 },
-  );
-  expect(found).toBeGreaterThan(100);
-  expect(rejected).toBeGreaterThan(100);
-});
+])(
+  'the %s rule finds the same equalities as brute force, each with a valid proof',
+  (kind, sizeMax) => {
+    let found = 0;
+    let rejected = 0;
+    fc.assert(
+      fc.property(scripts, (script) => {
+        const plain = new EGraph<number>();
+        build(plain, script);
+        plain.rebuild();
+        const egraph = new EGraph<number>();
+        const ids = build(egraph, script);
+        const { stop } = saturate(egraph, [collectionRule('+', kind)]);
+        expect(stop).toEqual({ kind: 'saturated' });
+        expect(checkInvariants(egraph)).toEqual([]);
+        expect(new Set(sumsOf(egraph, kind)).size).toBe(egraph.nodesWith('+').length);
+        const naive = naiveSums(script, kind === 'set', sizeMax);
+        const pairs = ids.flatMap((right, other) =>
+          ids
+            .slice(0, other)
+            .map((left, one) => ({ left, right, expected: naive[one] === naive[other] })),
+        );
+        const equal = pairs.filter(({ left, right }) => egraph.same(left, right));
+        expect(equal).toEqual(expect.arrayContaining(pairs.filter(({ expected }) => expected)));
+        if (kind === 'set') expect(equal.every(({ expected }) => expected)).toBe(true);
+        for (const { left, right } of equal) rejected += prove(egraph, kind, left, right);
+        found += equal.filter(({ left, right }) => !plain.same(left, right)).length;
+      }),
+      { seed: 20261219, numRuns: 200 },
+    );
+    expect(found).toBeGreaterThan(100);
+    expect(rejected).toBeGreaterThan(100);
+  },
+);
 
-test('of e-nodes with the same children one is visible, through any unions', () => {
+test('exactly one permutation of an e-node stays visible, also after unions', () => {
   const egraph = new EGraph<number>();
   const [a, b, c] = [egraph.add('a'), egraph.add('b'), egraph.add('c')];
   const visible = (): number => egraph.nodesWith('+').length;
@@ -131,7 +138,7 @@ test('of e-nodes with the same children one is visible, through any unions', () 
   expect(egraph.same(egraph.add('+', [c, b]), egraph.add('+', [a, c]))).toBe(true);
 });
 
-test('a sum of n leaves has n e-nodes more, not one for each part of it', () => {
+test('the number of e-nodes is linear in the length of a sum', () => {
   const egraph = sumGraph(12);
   const { stop } = saturate(egraph, [multiset]);
   expect(stop).toEqual({ kind: 'saturated' });
@@ -150,7 +157,7 @@ test.each<readonly [string, string, boolean]>([
   ['(+ d (f (+ b a)))', '(+ (f c) d)', true],
   ['(+ a a b)', '(+ a c)', true],
   ['(+ a a b)', '(+ b c)', false],
-])('when a + b = c, whether %s = %s is %s', (left, right, isEqual) => {
+])('given a + b = c, %s = %s is %s', (left, right, isEqual) => {
   const egraph = new EGraph<number>();
   egraph.union(egraph.addTerm(termOf('(+ a b)')), egraph.add('c'));
   const ids = [left, right].map((text) => egraph.addTerm(termOf(text)));

@@ -1,4 +1,4 @@
-/** A compact e-graph is the same e-graph with less room. */
+/** Tests that `compact` saves memory without changing the e-graph. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { EGraph } from '../../src/egraph/egraph.ts';
@@ -13,13 +13,13 @@ import { build, commands } from './support/random-graph.ts';
 const equalities = (egraph: EGraph<number>, ids: readonly NodeId[]): readonly number[] =>
   ids.map((id) => ids.findIndex((other) => egraph.same(id, other)));
 
-test('what is added and united after `compact` gives the e-graph that it gives without', () => {
+test('additions and unions give the same e-graph with and without `compact`', () => {
   fc.assert(
-    fc.property(commands, commands, fc.boolean(), (script, later, isTry) => {
+    fc.property(commands, commands, fc.boolean(), (script, later, usesScope) => {
       const [whole, compact] = [new EGraph<number>(), new EGraph<number>()];
       const ids = [whole, compact].map((egraph) => [...build(egraph, script)]);
       compact.compact();
-      if (isTry) {
+      if (usesScope) {
         compact.push();
         build(compact, later);
         compact.rebuild();
@@ -39,7 +39,7 @@ test('what is added and united after `compact` gives the e-graph that it gives w
   );
 });
 
-test('a compact e-graph of mathematics takes less than 100 bytes an e-node, and is read as before', () => {
+test('the compacted math e-graph takes under 100 bytes per e-node and reads the same', () => {
   const egraph = mathGraph(true);
   saturate(egraph, mathRules, { nodesMax: 10_000 });
   const observed = (): unknown => {
@@ -58,7 +58,7 @@ test('a compact e-graph of mathematics takes less than 100 bytes an e-node, and 
   expect(egraph.liveBytes / egraph.nodeCount).toBeLessThan(100);
 });
 
-test('`compact` wants a rebuilt e-graph', () => {
+test('`compact` requires a rebuilt e-graph', () => {
   const egraph = new EGraph<number>();
   const [x, y] = [egraph.add('x'), egraph.add('y')];
   for (const id of [x, y]) egraph.add('f', [id]);

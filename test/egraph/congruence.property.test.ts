@@ -1,3 +1,5 @@
+/** Tests the hashcons and congruence closure, mostly against a naive implementation. */
+
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { EGraph } from '../../src/egraph/egraph.ts';
@@ -31,7 +33,7 @@ test('random additions and unions give the partition of a naive congruence closu
   expect(merged).toBeGreaterThan(1000);
 });
 
-test('the oldest e-nodes of classes make finite terms', () => {
+test('choosing the oldest e-node of every e-class gives finite terms', () => {
   let cyclic = 0;
   fc.assert(
     fc.property(commands, (script) => {
@@ -53,7 +55,7 @@ test('the oldest e-nodes of classes make finite terms', () => {
   expect(cyclic).toBeGreaterThan(20);
 });
 
-test('rebuilding in between or only at the end makes no difference', () => {
+test('rebuilding after every command or only at the end gives the same e-graph', () => {
   fc.assert(
     fc.property(commands, (script) => {
       const often = new EGraph<number>();
@@ -75,7 +77,7 @@ test('rebuilding in between or only at the end makes no difference', () => {
   );
 });
 
-test('congruence spreads upwards through any number of levels', () => {
+test('congruence propagates upwards through 5,000 levels', () => {
   const egraph = new EGraph();
   const a = egraph.add('a');
   const b = egraph.add('b');
@@ -93,16 +95,16 @@ test('congruence spreads upwards through any number of levels', () => {
   expect(checkInvariants(egraph)).toEqual([]);
 });
 
-test('the check of invariants notices an e-graph that is not rebuilt', () => {
+test('`checkInvariants` reports an e-graph that is not rebuilt', () => {
   const egraph = new EGraph();
   const [a, b] = [egraph.add('a'), egraph.add('b')];
   egraph.add('f', [a]);
   egraph.add('f', [b]);
   egraph.union(a, b);
-  expect(checkInvariants(egraph)).toEqual(['unions wait for rebuild']);
+  expect(checkInvariants(egraph)).toEqual(['the e-graph is not rebuilt']);
 });
 
-test('payloads tell e-nodes apart by their content', () => {
+test('payloads are compared by content', () => {
   const egraph = new EGraph<{ readonly columns: readonly string[]; readonly key?: number }>();
   const x = egraph.add('x');
   const first = egraph.add('project', [x], { columns: ['a'], key: 1 });

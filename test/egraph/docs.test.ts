@@ -1,3 +1,5 @@
+/** Tests that the examples and the API index of docs/egraph.md match the code. */
+
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { sharing } from './extract/support/docs-example.ts';
@@ -7,17 +9,17 @@ import { whatIf } from './support/docs-what-if.ts';
 
 test.each<readonly [string, string, () => readonly string[] | Promise<readonly string[]>]>([
   ['A worked example', 'support/docs-example.ts', example],
-  ['Sums, schedules, tries', 'support/docs-what-if.ts', whatIf],
-  ['Extraction', 'choice/support/docs-example.ts', sharing],
+  ['Sums, schedules and scopes', 'support/docs-what-if.ts', whatIf],
+  ['Extraction', 'extract/support/docs-example.ts', sharing],
 ])(
-  'the example of %s is the one that runs here, and prints what the page says',
+  'the example in "%s" equals its source file and prints the documented output',
   async (section, file, run) => {
     expect(blockOf(section, 'ts')).toBe(exampleIn(file));
     expect(await run()).toEqual(blockOf(section, 'text').split('\n'));
   },
 );
 
-test('the page names files and exports that exist', () => {
+test('the API index names only files and exports that exist', () => {
   const rows = [...page.matchAll(/^\| [^|]+ \| (`[^|]+\.ts`[^|]*) \| ([^|]+) \|$/gm)];
   expect(rows.length).toBeGreaterThan(8);
   for (const [, files = '', names = ''] of rows) {

@@ -1,9 +1,10 @@
+/** Tests that `explain` produces proofs which `checkProof` accepts, for every form of rule. */
+
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { EGraph } from '../../src/egraph/egraph.ts';
 import { checkProof } from '../../src/egraph/explain/check-proof.ts';
-import { explain, explainTerms, originOf } from '../../src/egraph/explain/explain.ts';
-import { Explainer } from '../../src/egraph/explain/explainer.ts';
+import { Explainer, explain, explainTerms, originOf } from '../../src/egraph/explain/explain.ts';
 import { type NodeId, nodeId } from '../../src/egraph/ids.ts';
 import { node, rest, variable } from '../../src/egraph/match/pattern.ts';
 import { substitution } from '../../src/egraph/match/substitution.ts';
@@ -12,13 +13,13 @@ import { saturate } from '../../src/egraph/saturate.ts';
 import { simpleScheduler } from '../../src/egraph/scheduler.ts';
 import { printTerm } from '../../src/egraph/term.ts';
 import { mathGraph, mathRules } from './support/math-language.ts';
-import { arithmetic, outline, proved } from './support/prove.ts';
+import { arithmetic, outline, proveEqual } from './support/prove.ts';
 import { build, commands } from './support/random-graph.ts';
 import { rule, termOf, unwrap } from './support/read.ts';
 import { rulePool, someRules } from './support/rule-pool.ts';
 
-test('a proof is the chain of terms that a reader would write', () => {
-  const proof = proved('(f (+ num[0] x))', '(f x)', arithmetic);
+test('a proof is a chain of terms with nested congruence steps', () => {
+  const proof = proveEqual('(f (+ num[0] x))', '(f x)', arithmetic);
   expect(outline(proof)).toEqual(['congruence: (f x)']);
   const [step] = proof.steps;
   expect(step?.kind === 'congruence' ? step.children.map(outline) : []).toEqual([
@@ -27,7 +28,7 @@ test('a proof is the chain of terms that a reader would write', () => {
   expect(checkProof(proof, arithmetic)).toEqual({ kind: 'ok', value: { steps: 3, assumed: [] } });
 });
 
-test('equal terms need no step, unequal or unknown ones have no proof', () => {
+test('identical terms need no step, and unequal or absent terms have no proof', () => {
   const egraph = new EGraph<number>();
   const x = egraph.add('x');
   const y = egraph.add('y');
@@ -36,8 +37,8 @@ test('equal terms need no step, unequal or unknown ones have no proof', () => {
   expect(explainTerms(egraph, termOf('x'), termOf('z'))).toBeUndefined();
 });
 
-test('a rule used against its direction says so', () => {
-  const proof = proved('(* num[2] x)', '(+ x x)', arithmetic);
+test('a rule used from right to left is marked as backward', () => {
+  const proof = proveEqual('(* num[2] x)', '(+ x x)', arithmetic);
   expect(outline(proof)).toEqual(['double backward: (+ x x)']);
   expect(checkProof(proof, arithmetic).kind).toBe('ok');
 });
@@ -59,7 +60,7 @@ test('every equality that the math rules find has a proof that replays', () => {
   expect(checked).toBeGreaterThan(300);
 });
 
-test('proofs of random unions rest on exactly the axioms that were given', () => {
+test('proofs of random unions use only the given axioms', () => {
   let steps = 0;
   fc.assert(
     fc.property(commands, (script) => {
@@ -93,7 +94,7 @@ test('proofs of random unions rest on exactly the axioms that were given', () =>
   expect(steps).toBeGreaterThan(100);
 });
 
-/** Pairs of different e-nodes of a class, a few for each. */
+/** A few pairs of distinct e-nodes from each e-class. */
 function equalPairs(
   egraph: EGraph<number>,
   ids: readonly NodeId[],
@@ -108,7 +109,7 @@ function equalPairs(
   );
 }
 
-test('whatever the rules, every equality has a proof that replays', () => {
+test('every equality under random rules has a proof that replays', () => {
   const used = new Set<string>();
   fc.assert(
     fc.property(commands, someRules, fc.boolean(), (script, rules, isNew) => {
@@ -134,9 +135,9 @@ const lists: readonly Rule<number>[] = [
   rewrite('drop-first-true', node('and', [node('true'), rest('xs')]), node('and', [rest('xs')])),
 ];
 
-test('lists of children and payload variables are replayed', () => {
+test('proofs with rest variables and payload variables replay', () => {
   const rules = [...lists, rule('tag', '(num[?n] ?x) => (tagged[?n] ?x)')];
-  const proof = proved(
+  const proof = proveEqual(
     '(f (and (and true a) b) (num[7] a))',
     '(f (and a b) (tagged[7] a))',
     lists.concat(rules[2] ?? []),
@@ -144,14 +145,14 @@ test('lists of children and payload variables are replayed', () => {
   expect(unwrap(checkProof(proof, rules)).steps).toBeGreaterThan(3);
 });
 
-test('any payload on the left side is replayed', () => {
+test('a proof with a wildcard payload replays', () => {
   const rules = [rule('forget', '(f[_] ?x) => ?x')];
-  const proof = proved('(f[3] a)', 'a', rules);
+  const proof = proveEqual('(f[3] a)', 'a', rules);
   expect(outline(proof)).toEqual(['forget forward: a']);
   expect(checkProof(proof, rules).kind).toBe('ok');
 });
 
-test('several patterns become premises', () => {
+test('the atoms of a multi-pattern become premises', () => {
   const rules: readonly Rule<number>[] = [
     rule('trust', '?s = (says ?x), ?t = (trusts ?x) => ?s = true, ?t = true'),
     rule('swap', '(says ?x) => (told ?x)'),
@@ -168,7 +169,7 @@ test('several patterns become premises', () => {
   expect(proof && checkProof(proof, rules).kind).toBe('ok');
 });
 
-test('steps of a host are accepted only with a check of the host', () => {
+test('the steps of a custom rule are accepted only with a custom checker', () => {
   const own: Rule<number> = searchRewrite(
     'own',
     (egraph) =>
@@ -177,33 +178,33 @@ test('steps of a host are accepted only with a check of the host', () => {
         .map((root) => ({ root, substitution: substitution({ classes: { it: root } }) })),
     (egraph, found) => egraph.add('seen', [found.class('it')]),
   );
-  const proof = proved('x', '(seen x)', [own]);
+  const proof = proveEqual('x', '(seen x)', [own]);
   const [step] = proof.steps;
   expect(step?.kind === 'rule' ? [...step.substitution.keys()] : []).toEqual(['it']);
   expect(checkProof(proof, [own])).toEqual({
     kind: 'err',
-    error: { message: 'nothing checks the steps of `own`' },
+    error: { message: 'no checker was given for the steps of `own`' },
   });
   const accept = new Map([['own', () => true]]);
-  expect(checkProof(proof, [own], { own: accept }).kind).toBe('ok');
-  expect(checkProof(proof, [own], { own: new Map([['own', () => false]]) }).kind).toBe('err');
+  expect(checkProof(proof, [own], { custom: accept }).kind).toBe('ok');
+  expect(checkProof(proof, [own], { custom: new Map([['own', () => false]]) }).kind).toBe('err');
 });
 
-test('conditions are replayed where the checker is given them, and reported where not', () => {
+test('a condition is replayed if a checker is given, and reported as assumed otherwise', () => {
   const positive: Rule<number> = rewrite('positive', node('abs', [variable('x')]), variable('x'), {
     when: () => true,
   });
-  const proof = proved('(abs x)', 'x', [positive]);
+  const proof = proveEqual('(abs x)', 'x', [positive]);
   expect(unwrap(checkProof(proof, [positive])).assumed).toEqual(['positive']);
   const conditions = new Map([['positive', () => false]]);
   expect(checkProof(proof, [positive], { conditions }).kind).toBe('err');
 });
 
-test('a function applier after a pattern starts from the term that was matched', () => {
+test('the step of a custom applier starts from the matched term', () => {
   const fold: Rule<number> = rewrite('fold', node('neg', [variable('x')]), (egraph, found) =>
     egraph.add('folded', [found.class('x')]),
   );
-  const proof = proved('(neg x)', '(folded x)', [fold]);
+  const proof = proveEqual('(neg x)', '(folded x)', [fold]);
   const own = new Map([
     [
       'fold',
@@ -211,17 +212,17 @@ test('a function applier after a pattern starts from the term that was matched',
         step.before.op === 'neg' && step.after.op === 'folded',
     ],
   ]);
-  expect(checkProof(proof, [fold], { own }).kind).toBe('ok');
+  expect(checkProof(proof, [fold], { custom: own }).kind).toBe('ok');
 });
 
-test('the origin of an e-node is the application that made it', () => {
+test('the origin of an e-node is the rule application that created it', () => {
   const egraph = new EGraph<number>();
   const sum = egraph.addTerm(termOf('(+ num[0] x)'));
   saturate(egraph, arithmetic);
-  const made = egraph.lookupTerm(termOf('(+ x num[0])'));
-  if (made === undefined) throw new Error('commute applies');
+  const commuted = egraph.lookupTerm(termOf('(+ x num[0])'));
+  if (commuted === undefined) throw new Error('commute applies');
   expect(originOf(egraph, sum)).toBeUndefined();
-  const origin = originOf(egraph, made);
+  const origin = originOf(egraph, commuted);
   expect(origin?.rule).toBe('commute');
   expect(
     [...(origin?.substitution ?? [])].map(([name, bound]) => [
@@ -249,7 +250,7 @@ test('explanations of long chains and deep terms do not overflow the stack', () 
   expect(proof && unwrap(checkProof(proof, [], { given })).steps).toBe(20_001);
 });
 
-test('without explanations the e-graph works and explaining is a bug of the caller', () => {
+test('with explanations off, saturation works and `explain` throws', () => {
   const egraph = new EGraph<number>({ explanations: false });
   const sum = egraph.addTerm(termOf('(+ x num[0])'));
   saturate(egraph, arithmetic);
@@ -257,7 +258,7 @@ test('without explanations the e-graph works and explaining is a bug of the call
   expect(() => explain(egraph, sum, egraph.add('x'))).toThrow('switched off');
 });
 
-test('multi-patterns with an applier of the host keep their premises', () => {
+test('a multi-pattern with a custom applier keeps its premises', () => {
   const meet: Rule<number> = multiRewrite(
     'meet',
     [

@@ -1,8 +1,14 @@
+/** Runs the goals of egg's test suites: mathematics, lambda calculus and propositional logic. */
+
 import { expect, test } from 'vitest';
 import { lambdaGoals, mathGoals, propositionGoals } from './support/goals.ts';
 import { lambdaGoalGraph, lambdaGoalRuleSet } from './support/lambda-goals.ts';
 import { mathGoalGraph, mathGoalRuleSet } from './support/math-goals.ts';
-import { propositionGraph, propositionRuleSet, supposing } from './support/proposition-goals.ts';
+import {
+  graphAssuming,
+  propositionGraph,
+  propositionRuleSet,
+} from './support/proposition-goals.ts';
 import { termOf } from './support/read.ts';
 import { GoalRun } from './support/run-goal.ts';
 
@@ -17,7 +23,7 @@ test.each(lambdaGoals)('lambda calculus: $name', (goal) => {
 });
 
 test.each(propositionGoals)('propositions: $name', (goal) => {
-  const { isProved } = new GoalRun(goal).run(supposing(goal), propositionRuleSet);
+  const { isProved } = new GoalRun(goal).run(graphAssuming(goal), propositionRuleSet);
   expect(isProved).toBe(goal.holds);
 });
 

@@ -1,8 +1,9 @@
+/** Compares backtracking and generic join with a naive matcher on random e-graphs. */
+
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { EGraph } from '../../src/egraph/egraph.ts';
 import type { ClassId } from '../../src/egraph/ids.ts';
-import { matchesOf, Query } from '../../src/egraph/match/matcher.ts';
 import {
   type Atom,
   atom,
@@ -12,6 +13,7 @@ import {
   rest,
   variable,
 } from '../../src/egraph/match/pattern.ts';
+import { matchesOf, Query } from '../../src/egraph/match/query.ts';
 import { naiveMatches } from './support/naive-matcher.ts';
 import { build, commands } from './support/random-graph.ts';
 import { pattern } from './support/read.ts';
@@ -49,7 +51,7 @@ const patternTexts: readonly string[] = [
 ];
 
 test.each(patternTexts)('%s matches what a naive matcher finds', (text) => {
-  agrees([atom('root', pattern(text))]);
+  expectNaiveMatches([atom('root', pattern(text))]);
 });
 
 const multiPatterns: readonly (readonly [string, readonly Atom<number>[]])[] = [
@@ -89,12 +91,12 @@ const multiPatterns: readonly (readonly [string, readonly Atom<number>[]])[] = [
   ],
   [
     'four atoms in a ring',
-    ['(f[_] ?a ?b)', '(g[_] ?b ?c)', '(f[_] ?c ?d)', '(h[_] ?d ?a)'].map((text, place) =>
-      atom(`x${place}`, pattern(text)),
+    ['(f[_] ?a ?b)', '(g[_] ?b ?c)', '(f[_] ?c ?d)', '(h[_] ?d ?a)'].map((text, index) =>
+      atom(`x${index}`, pattern(text)),
     ),
   ],
   [
-    'atoms that share what is deep inside',
+    'atoms that share a nested variable',
     [atom('x', pattern('(f[_] (g[_] ?a))')), atom('y', pattern('(g[_] (h[_] ?a))'))],
   ],
   ['an atom that is a variable', [atom('x', pattern('(f ?a)')), atom('a', variable('x'))]],
@@ -102,10 +104,10 @@ const multiPatterns: readonly (readonly [string, readonly Atom<number>[]])[] = [
 ];
 
 test.each(multiPatterns)('%s match what a naive matcher finds', (_, atoms) => {
-  agrees(atoms);
+  expectNaiveMatches(atoms);
 });
 
-function agrees(atoms: readonly Atom<number>[]): void {
+function expectNaiveMatches(atoms: readonly Atom<number>[]): void {
   let matched = 0;
   fc.assert(
     fc.property(commands, (script) => {
@@ -144,7 +146,7 @@ test('a rest variable in the middle keeps the order of children', () => {
   expect(found.map(({ substitution }) => substitution.class('last'))).toEqual([d]);
 });
 
-test('a payload variable gives the payload itself', () => {
+test('a payload variable is bound to the payload', () => {
   const egraph = new EGraph<{ readonly column: string }>();
   egraph.add('key', [], { column: 'slot' });
   const key: Pattern<{ readonly column: string }> = node('key', [], payloadVariable('k'));
@@ -153,7 +155,7 @@ test('a payload variable gives the payload itself', () => {
   expect(() => match?.substitution.class('k')).toThrow('`?k` is not bound to a class');
 });
 
-test('several rest variables divide the children in every way', () => {
+test('several rest variables split the children in every possible way', () => {
   const egraph = new EGraph();
   const [a, b] = [egraph.add('a'), egraph.add('b')];
   egraph.add('all', [a, b]);
@@ -162,7 +164,7 @@ test('several rest variables divide the children in every way', () => {
   expect(found.map(({ substitution }) => substitution.rest('others'))).toEqual([[a, b], [b], []]);
 });
 
-test('a limit cuts the search short', () => {
+test('a search stops at the match limit', () => {
   const egraph = new EGraph();
   const ids: ClassId[] = ['a', 'b', 'c'].map((name) => egraph.add(name));
   for (const id of ids) egraph.add('f', [id]);

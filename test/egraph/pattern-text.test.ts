@@ -1,3 +1,5 @@
+/** Tests the s-expression parser and printer. */
+
 import { expect, test } from 'vitest';
 import {
   anyPayload,
@@ -15,7 +17,7 @@ import {
 } from '../../src/egraph/match/pattern-text.ts';
 import { integer, unwrap } from './support/read.ts';
 
-test('a pattern is read with variables, payloads and rests', () => {
+test('a pattern is parsed with variables, payloads and rest variables', () => {
   expect(unwrap(parsePattern('(f[3] ?x (g[?p]) ?xs... h[_])', integer))).toEqual(
     node(
       'f',
@@ -26,7 +28,7 @@ test('a pattern is read with variables, payloads and rests', () => {
 });
 
 test.each(['?x', 'x', '(f ?x ?y...)', '(+ num[2] (* ?a num[?n]))', '(f[_] ?x)'])(
-  '%s is printed as it was read',
+  '%s survives parsing and printing',
   (text) => {
     expect(printPattern(unwrap(parsePattern(text, integer)), String)).toBe(text);
   },
@@ -35,14 +37,14 @@ test.each(['?x', 'x', '(f ?x ?y...)', '(+ num[2] (* ?a num[?n]))', '(f[_] ?x)'])
 test.each<readonly [string, string, number]>([
   ['', 'expected an operator', 0],
   ['(f ?x', 'expected `)`', 0],
-  ['(f ?x))', 'expected the end', 6],
+  ['(f ?x))', 'expected the end of the text', 6],
   ['()', 'expected an operator', 1],
   ['(f ?)', 'expected a name after `?`', 3],
-  ['?xs...', 'a rest stands among children only', 0],
+  ['?xs...', 'a rest variable can only be a child', 0],
   ['num[2', 'expected `]`', 3],
-  ['num[two]', '`two` is no payload here', 3],
+  ['num[two]', '`two` is not a valid payload', 3],
   [`${'(f '.repeat(2000)}`, 'nested deeper than 500', 1503],
-])('%s is refused', (text, message, start) => {
+])('%s is a syntax error', (text, message, start) => {
   const parsed = parsePattern(text, integer);
   expect(parsed.kind === 'err' ? [parsed.error.message, parsed.error.span.start] : []).toEqual([
     message,
@@ -63,7 +65,7 @@ test('a term has no variables', () => {
   }
 });
 
-test('a rule is one pattern a side, or lists of equations', () => {
+test('a rule has a single pattern or a multi-pattern on each side', () => {
   const single = unwrap(parseRule('swap', '(f ?x ?y) => (f ?y ?x)'));
   expect([single.left.kind, single.right.kind]).toEqual(['pattern', 'pattern']);
   const several = unwrap(parseRule('join', '?a = (f ?x), ?b = (g ?x) => ?a = ?b'));
@@ -73,9 +75,9 @@ test('a rule is one pattern a side, or lists of equations', () => {
 test.each<readonly [string, string]>([
   ['(f ?x)', 'expected `=>`'],
   ['(f ?x) => ', 'expected an operator'],
-  ['?a = (f ?x) => ?x', 'both sides are single patterns, or both are lists of `?x = pattern`'],
+  ['?a = (f ?x) => ?x', 'both sides must be single patterns, or both lists of `?x = pattern`'],
   ['(f ?x) = (g ?x) => ?x', 'expected `?x = pattern`'],
-])('the rule %s is refused', (text, message) => {
+])('the rule %s is a syntax error', (text, message) => {
   const parsed = parseRule('bad', text);
   expect(parsed.kind === 'err' ? parsed.error.message : '').toBe(message);
 });

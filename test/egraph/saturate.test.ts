@@ -1,3 +1,5 @@
+/** Tests saturation: reports, limits, back-off, and every form of rule. */
+
 import { expect, test } from 'vitest';
 import { EGraph } from '../../src/egraph/egraph.ts';
 import { substitution } from '../../src/egraph/match/substitution.ts';
@@ -15,7 +17,7 @@ function start(text: string): EGraph<number> {
   return egraph;
 }
 
-test('saturation is reported, with what each iteration did', () => {
+test('the report has the stop reason and the statistics of each iteration', () => {
   const egraph = start('(+ a b)');
   const { stop, iterations } = saturate(egraph, [rule('commute', '(+ ?a ?b) => (+ ?b ?a)')]);
   expect(stop).toEqual({ kind: 'saturated' });
@@ -55,7 +57,7 @@ test.each([
     { iterationsMax: 100, matchesMax: 12 },
     { kind: 'matches', limit: 12 },
   ],
-])('limit %o stops a run that would go on for ever', (options, reason) => {
+])('limit %o stops a run that would not terminate', (options, reason) => {
   const egraph = start('(f x)');
   const { stop, iterations } = saturate(egraph, [grow], options);
   expect(stop).toEqual(reason);
@@ -64,7 +66,7 @@ test.each([
   expect(iterations.length).toBeLessThanOrEqual(100);
 });
 
-test('the limit of nodes holds within one rule of many matches', () => {
+test('the node limit is enforced between the matches of one rule', () => {
   const egraph = sumGraph(10);
   const { stop } = saturate(egraph, sumRules, { scheduler: simpleScheduler(), nodesMax: 1000 });
   expect(stop).toEqual({ kind: 'nodes', limit: 1000 });
@@ -72,12 +74,12 @@ test('the limit of nodes holds within one rule of many matches', () => {
 });
 
 test('an interruption ends the run between rules', () => {
-  let asked = 0;
-  const { stop } = saturate(start('(f x)'), [grow], { isInterrupted: () => ++asked > 5 });
+  let polls = 0;
+  const { stop } = saturate(start('(f x)'), [grow], { isInterrupted: () => ++polls > 5 });
   expect(stop).toEqual({ kind: 'interrupted' });
 });
 
-test('back-off bans a rule that finds too much, and saturation waits for the end of bans', () => {
+test('back-off bans a rule with too many matches, and saturation waits for bans to end', () => {
   const egraph = sumGraph(4);
   const { stop, iterations } = saturate(egraph, sumRules, {
     scheduler: backoffScheduler({ matchesMax: 5, banLength: 2 }),
@@ -88,7 +90,7 @@ test('back-off bans a rule that finds too much, and saturation waits for the end
   expect(egraph.classCount).toBe(15);
 });
 
-test('conditions see the e-graph as it was rebuilt, whatever rules came before', () => {
+test('conditions see the e-graph before any rule of the iteration is applied', () => {
   const egraph = start('(f a)');
   const seen: boolean[] = [];
   const rules: readonly Rule<number>[] = [
@@ -106,7 +108,7 @@ test('conditions see the e-graph as it was rebuilt, whatever rules came before',
   expect(egraph.same(egraph.add('a'), egraph.addTerm(termOf('(f a)')))).toBe(false);
 });
 
-test('an applier can decline, and can compute what a pattern cannot', () => {
+test('an applier can skip a match and compute payloads', () => {
   const egraph = start('(half num[6])');
   egraph.addTerm(termOf('(half num[7])'));
   const halve = rewrite<number>('halve', pattern('(half num[?n])'), (graph, found) => {
@@ -130,7 +132,7 @@ test('a payload bound on the left is used on the right', () => {
   expect(egraph.lookupTerm(termOf('(filter[4] (project[3] x))'))).toBeDefined();
 });
 
-test('lists of children are spliced', () => {
+test('rest variables are spliced into the right side', () => {
   const egraph = start('(or a (or b c) d)');
   const flatten = rule('flatten', '(or ?x (or ?ys...) ?zs...) => (or ?x ?ys... ?zs...)');
   saturate(egraph, [flatten, rule('single', '(or ?x) => ?x')]);
@@ -151,7 +153,7 @@ test('a multi-pattern joins e-nodes of unrelated classes', () => {
   expect(egraph.lookupTerm(termOf('(grandparent bob cid)'))).toBeUndefined();
 });
 
-test('a multi-pattern can unite several classes at once', () => {
+test('a multi-pattern can make several unions at once', () => {
   const egraph = start('(eq (f a) (g a))');
   const equate = rule('equate', '?e = (eq ?x ?y), ?t = true => ?e = true, ?x = ?y');
   egraph.add('true');
@@ -161,7 +163,7 @@ test('a multi-pattern can unite several classes at once', () => {
   expect(egraph.same(egraph.addTerm(termOf('(eq (f a) (g a))')), egraph.add('true'))).toBe(true);
 });
 
-test('a host can search by itself', () => {
+test('a rule can have a custom searcher', () => {
   const egraph = start('(set b a c)');
   const sorted: Rule<number> = searchRewrite(
     'sort',
@@ -181,19 +183,19 @@ test('a host can search by itself', () => {
   expect(egraph.nodesWith('set')).toHaveLength(2);
 });
 
-test('a host acts between steps', () => {
+test('the caller can change the results of conditions between steps', () => {
   const egraph = start('(ask x)');
-  const answers = new Set<number>();
-  const questions = new Set<number>();
+  const accepted = new Set<number>();
+  const queried = new Set<number>();
   const trust = rewrite('trust', pattern('(ask ?x)'), pattern('?x'), {
     when: (_, found) => {
-      questions.add(found.class('x'));
-      return answers.has(found.class('x'));
+      queried.add(found.class('x'));
+      return accepted.has(found.class('x'));
     },
   });
   const run = new Saturation(egraph, [trust]);
   expect(run.step()).toEqual({ kind: 'saturated' });
-  for (const question of questions) answers.add(question);
+  for (const id of queried) accepted.add(id);
   expect(run.step()).toBeUndefined();
   expect(run.step()).toEqual({ kind: 'saturated' });
   expect(egraph.same(egraph.add('x'), egraph.addTerm(termOf('(ask x)')))).toBe(true);
@@ -204,22 +206,22 @@ test.each<readonly [string, () => Rule<number>, string]>([
   ['an unbound variable', () => rule('bad', '(f ?x) => (g ?y)'), "doesn't bind `?y`"],
   ['a variable of two kinds', () => rule('bad', '(f[?x] ?x) => ?x'), '`?x` is a'],
   [
-    'a payload that is not said',
+    'a wildcard payload on the right',
     () => rule('bad', '(f ?x) => (g[_] ?x)'),
-    'no node of any payload',
+    'cannot have a wildcard payload',
   ],
   [
-    'one pattern for several',
+    'a multi-pattern on the left only',
     () => ({
       ...multiRewrite('bad', [{ variable: 'x', pattern: pattern('(f ?y)') }], []),
       right: { kind: 'pattern', pattern: pattern('?y') },
     }),
     'a multi-pattern is rewritten to a multi-pattern',
   ],
-])('a rule with %s is refused before the run', (_, make, message) => {
+])('a rule with %s is rejected before the run', (_, make, message) => {
   expect(() => saturate(new EGraph<number>(), [make()])).toThrow(message);
 });
 
-test('rules of one name are refused', () => {
-  expect(() => saturate(new EGraph<number>(), [grow, grow])).toThrow('names of their own');
+test('two rules with the same name are rejected', () => {
+  expect(() => saturate(new EGraph<number>(), [grow, grow])).toThrow('distinct names');
 });

@@ -1,3 +1,5 @@
+/** Tests schedules of rulesets. */
+
 import { expect, test } from 'vitest';
 import { EGraph } from '../../src/egraph/egraph.ts';
 import type { Ruleset } from '../../src/egraph/rule.ts';
@@ -33,7 +35,7 @@ test.each<readonly [string, Schedule<number>, string, string]>([
   ['a sequence', sequence(run(grow), run(shrink), run(grow)), 'grow shrink grow', 'finished'],
   ['a repetition', repeat(3, run(grow)), 'grow grow grow', 'finished'],
   [
-    'a repetition that changes nothing any more',
+    'a repetition that reaches a fixpoint',
     repeat(9, run(shrink)),
     'shrink shrink shrink',
     'saturated',
@@ -45,19 +47,19 @@ test.each<readonly [string, Schedule<number>, string, string]>([
     'finished',
   ],
   [
-    'rules that grow once all others are done',
+    'a growing ruleset after a saturated one',
     sequence(saturated(run(shrink)), run(grow)),
     'shrink shrink shrink grow',
     'finished',
   ],
   ['nothing', sequence(), '', 'saturated'],
-])('%s', (_, schedule, order, stop) => {
+])('%s runs its rulesets in the expected order', (_, schedule, order, stop) => {
   const report = runSchedule(start('(f (g x))'), schedule);
   expect(report.iterations.map(({ ruleset }) => ruleset).join(' ')).toBe(order);
   expect(report.stop).toEqual({ kind: stop });
 });
 
-test('a schedule ends once what it is for is there, and outer parts go on', () => {
+test('`until` stops its body once the predicate holds, and the outer schedule continues', () => {
   const isThere = (egraph: EGraph<number>): boolean =>
     egraph.lookupTerm(termOf('(g (g x))')) !== undefined;
   const { stop, iterations } = runSchedule(
@@ -68,7 +70,7 @@ test('a schedule ends once what it is for is there, and outer parts go on', () =
   expect(stop).toEqual({ kind: 'finished' });
 });
 
-test('limits hold for all iterations together', () => {
+test('limits apply to all iterations together', () => {
   const forever = saturated(sequence(run(grow), run(shrink)));
   const byIterations = runSchedule(start('(f x)'), forever, { iterationsMax: 7 });
   expect(byIterations.stop).toEqual({ kind: 'iterations', limit: 7 });
@@ -79,14 +81,14 @@ test('limits hold for all iterations together', () => {
   expect(byMatches.stop).toEqual({ kind: 'matches', limit: 12 });
 });
 
-test('one ruleset, saturated, is what `saturate` does', () => {
+test('saturating a single ruleset is equivalent to `saturate`', () => {
   const options = { iterationsMax: 12, nodesMax: 100_000 };
   const all: Ruleset<number> = { name: '', rules: mathRules };
   const scheduled = runSchedule(mathGraph(), saturated(run(all)), options);
   expect(scheduled).toEqual(saturate(mathGraph(), mathRules, options));
 });
 
-test('turns of a ruleset apart find what a run of all rules finds', () => {
+test('alternating rulesets reach the same e-graph as running all rules together', () => {
   const [commute, associate] = sumRules.map((each) => ({ name: each.name, rules: [each] }));
   if (commute === undefined || associate === undefined) throw new Error('there are two rules');
   for (const matching of ['all', 'new'] as const) {
@@ -99,13 +101,13 @@ test('turns of a ruleset apart find what a run of all rules finds', () => {
   }
 });
 
-test('a rule of another run is refused, whatever its name', () => {
+test('a rule from another run is rejected, even if its name matches', () => {
   const saturation = new Saturation(start('(f a)'), grow.rules);
   const other = { name: 'other', rules: [rule('grow', '(f ?x) => (h ?x)')] };
-  expect(() => saturation.step(other)).toThrow('a ruleset has rules of the run');
+  expect(() => saturation.step(other)).toThrow('a ruleset contains only rules of this run');
 });
 
-test('bans of one ruleset neither hold up another nor pass for saturation', () => {
+test('bans in one ruleset neither delay another nor count as saturation', () => {
   const egraph = sumGraph(4);
   egraph.addTerm(termOf('(g x)'));
   const { stop, iterations } = runSchedule(

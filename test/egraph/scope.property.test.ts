@@ -1,6 +1,8 @@
+/** Tests that `pop` undoes every kind of change since `push`. */
+
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { Analysis } from '../../src/egraph/class-analysis.ts';
+import type { Analysis } from '../../src/egraph/egraph.ts';
 import { EGraph } from '../../src/egraph/egraph.ts';
 import { explain, originOf } from '../../src/egraph/explain/explain.ts';
 import type { NodeId } from '../../src/egraph/ids.ts';
@@ -12,7 +14,7 @@ import { build, type Command, commands } from './support/random-graph.ts';
 import { rule } from './support/read.ts';
 import { someRules } from './support/rule-pool.ts';
 
-/** The size of the smallest term; unites classes, so that it takes part in explanations. */
+/** The size of the smallest term. It makes unions, so that it also occurs in explanations. */
 const smallest: Analysis<number, number> = {
   name: 'smallest',
   make: (egraph, node, of) => {
@@ -28,7 +30,7 @@ const smallest: Analysis<number, number> = {
   },
 };
 
-/** An e-graph, a run under way, and what a host can learn from both. */
+/** An e-graph with a saturation run in progress, and everything observable about both. */
 class Subject {
   readonly egraph = new EGraph<number>();
   readonly #ids: readonly NodeId[];
@@ -65,8 +67,8 @@ class Subject {
   }
 }
 
-/** All kinds of changes, left in the middle of one. */
-function disturb(subject: Subject, script: readonly Command[], rules: readonly Rule<number>[]) {
+/** Makes every kind of change, and leaves the e-graph not rebuilt. */
+function mutate(subject: Subject, script: readonly Command[], rules: readonly Rule<number>[]) {
   const { egraph } = subject;
   egraph.operator('only here');
   const ids = build(egraph, script);
@@ -80,8 +82,8 @@ function disturb(subject: Subject, script: readonly Command[], rules: readonly R
   egraph.union(first, egraph.add('new', [last], 77), 'late');
 }
 
-test('after `pop` an e-graph and its runs are what they are without the scope', () => {
-  let disturbed = 0;
+test('after `pop`, an e-graph and its runs behave as if the scope had never existed', () => {
+  let mutated = 0;
   fc.assert(
     fc.property(commands, commands, someRules, someRules, (script, other, rules, otherRules) => {
       const subject = new Subject(script, rules);
@@ -89,14 +91,14 @@ test('after `pop` an e-graph and its runs are what they are without the scope', 
       for (const each of [subject, untouched]) each.steps(2);
       const before = subject.observed();
       subject.egraph.push();
-      disturb(subject, other, otherRules);
+      mutate(subject, other, otherRules);
       subject.egraph.rebuild();
       const between = subject.egraph.nodeCount;
       subject.egraph.push();
-      disturb(subject, script, otherRules);
+      mutate(subject, script, otherRules);
       subject.egraph.pop();
       expect(subject.egraph.nodeCount).toBe(between);
-      disturb(subject, script, rules);
+      mutate(subject, script, rules);
       subject.egraph.pop();
       expect(subject.observed()).toEqual(before);
       expect(checkInvariants(subject.egraph)).toEqual([]);
@@ -105,16 +107,16 @@ test('after `pop` an e-graph and its runs are what they are without the scope', 
         each.steps(3);
       }
       expect(subject.observed()).toEqual(untouched.observed());
-      if (between !== untouched.egraph.nodeCount) disturbed++;
+      if (between !== untouched.egraph.nodeCount) mutated++;
     }),
     { seed: 20261218, numRuns: 100 },
   );
-  expect(disturbed).toBeGreaterThan(50);
+  expect(mutated).toBeGreaterThan(50);
 });
 
-test('`push` wants a rebuilt e-graph, `pop` a `push`, and a run ends with its scope', () => {
+test('`push` needs a rebuilt e-graph, `pop` needs a `push`, and a run ends with its scope', () => {
   const egraph = new EGraph<number>();
-  expect(() => egraph.pop()).toThrow('a `push` of its own');
+  expect(() => egraph.pop()).toThrow('a matching `push`');
   const [x, y] = [egraph.add('x'), egraph.add('y')];
   for (const id of [x, y]) egraph.add('f', [id]);
   egraph.union(x, y);

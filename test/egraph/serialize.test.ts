@@ -1,9 +1,15 @@
+/** Tests the egraph-serialize JSON format and the DOT output. */
+
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { printDot } from '../../src/egraph/dot.ts';
 import { EGraph } from '../../src/egraph/egraph.ts';
-import { readSerialized } from '../../src/egraph/read-serialized.ts';
-import { deserialize, printSerialized, serialize } from '../../src/egraph/serialize.ts';
+import {
+  deserialize,
+  printSerialized,
+  readSerialized,
+  serialize,
+} from '../../src/egraph/serialize.ts';
 import { build, commands } from './support/random-graph.ts';
 import { integer, termOf, unwrap } from './support/read.ts';
 
@@ -37,7 +43,7 @@ test('an e-graph is written in the format of egraph-serialize', () => {
   });
 });
 
-test('reading back what was written gives the same e-graph', () => {
+test('serializing and deserializing gives the same e-graph', () => {
   let cyclic = 0;
   fc.assert(
     fc.property(commands, (script) => {
@@ -97,12 +103,12 @@ test.each<readonly [string, string, readonly string[]]>([
   ['a list', '[]', ['expected an object with `nodes` and `root_eclasses`']],
   ['no nodes', '{"root_eclasses":[]}', ['`nodes` must be an object of nodes by id']],
   [
-    'a child that is nowhere',
+    'a missing child',
     '{"nodes":{"a":{"op":"f","eclass":"1","children":["b"]}},"root_eclasses":["1"]}',
     ["node `a` has a child `b` that doesn't exist"],
   ],
   [
-    'a root that is nowhere',
+    'a missing root',
     '{"nodes":{"a":{"op":"f","eclass":"1"}},"root_eclasses":["7"]}',
     ['root class `7` has no nodes'],
   ],
@@ -110,7 +116,7 @@ test.each<readonly [string, string, readonly string[]]>([
     'wrong types',
     '{"nodes":{"a":{"op":1,"eclass":2,"children":"b","cost":"x","subsumed":0},"b":3},"root_eclasses":"1","class_data":[]}',
     [
-      'node `a`: `op` must be a text',
+      'node `a`: `op` must be a string',
       'node `a`: `children` must be a list of node ids',
       'node `a`: `eclass` must be a class name',
       'node `a`: `cost` must be a number',
@@ -121,16 +127,16 @@ test.each<readonly [string, string, readonly string[]]>([
     ],
   ],
   [
-    'keys of objects of the host',
+    'ids that are keys of Object.prototype',
     '{"nodes":{"a":{"op":"f","eclass":"1","children":["toString"]}},"root_eclasses":["constructor"]}',
     ["node `a` has a child `toString` that doesn't exist", 'root class `constructor` has no nodes'],
   ],
-])('%s is refused with every problem', (_, text, messages) => {
+])('a document with %s is rejected with all its problems', (_, text, messages) => {
   const read = readSerialized(text);
   expect(read.kind === 'err' ? read.error.map((problem) => problem.message) : []).toEqual(messages);
 });
 
-test('what is not JSON is refused', () => {
+test('invalid JSON is rejected', () => {
   for (const text of ['', '{', 'nodes', '{"nodes":NaN}']) {
     const read = readSerialized(text);
     expect(read.kind === 'err' ? read.error[0]?.message.startsWith('not JSON: ') : false).toBe(
@@ -139,7 +145,7 @@ test('what is not JSON is refused', () => {
   }
 });
 
-test('a class of nothing but cycles is refused by name, and so is an unknown operator', () => {
+test('a class without a finite term and an unknown operator are reported by name', () => {
   const cyclic =
     '{"nodes":{"a":{"op":"f","eclass":"1","children":["a"]},"b":{"op":"b","eclass":"2"}},"root_eclasses":["1"]}';
   expect(deserialize(new EGraph<number>(), unwrap(readSerialized(cyclic)), { decode })).toEqual({
@@ -149,7 +155,7 @@ test('a class of nothing but cycles is refused by name, and so is an unknown ope
   const unknown = '{"nodes":{"a":{"op":"?","eclass":"1"}},"root_eclasses":["1"]}';
   expect(deserialize(new EGraph<number>(), unwrap(readSerialized(unknown)), { decode })).toEqual({
     kind: 'err',
-    error: [{ message: 'no operator is written `?`' }],
+    error: [{ message: 'unknown operator `?`' }],
   });
 });
 

@@ -1,10 +1,9 @@
-/** Proofs that `explain` shortens. */
+/** Tests proof shortening, and compares proof lengths with egg's. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { EGraph } from '../../src/egraph/egraph.ts';
 import { checkProof } from '../../src/egraph/explain/check-proof.ts';
-import { explain } from '../../src/egraph/explain/explain.ts';
-import { Explainer } from '../../src/egraph/explain/explainer.ts';
+import { Explainer, explain } from '../../src/egraph/explain/explain.ts';
 import { proofLength } from '../../src/egraph/explain/proof.ts';
 import { saturate } from '../../src/egraph/saturate.ts';
 import { goalProofs, languages, provedGraph } from './support/goal-proofs.ts';
@@ -16,7 +15,7 @@ import { someRules } from './support/rule-pool.ts';
 
 const isGiven = (label: string): boolean => label === 'axiom';
 
-test('a rule that found its result equal already makes a proof shorter', () => {
+test('a short proof uses a rule application that changed nothing during saturation', () => {
   const rules = [
     rule('first half', '(a ?x) => (b ?x)'),
     rule('second half', '(b ?x) => (c ?x)'),
@@ -36,7 +35,7 @@ test('a rule that found its result equal already makes a proof shorter', () => {
   ]);
 });
 
-test('whatever the rules, short proofs replay and are never longer than plain ones', () => {
+test('under random rules, short proofs replay and are never longer than plain ones', () => {
   let shorter = 0;
   fc.assert(
     fc.property(commands, someRules, (script, rules) => {
@@ -61,8 +60,8 @@ test('whatever the rules, short proofs replay and are never longer than plain on
   expect(shorter).toBeGreaterThan(100);
 });
 /**
- * Rules and given unions in the proof of each goal: as the run left it, shortened, and shortened by egg 0.11
- * (`bench/proof-lengths.ts`).
+ * The proof lengths of each goal: plain, short, and short in egg 0.11 (measured by
+ * `bench/egraph/proof-lengths.ts`).
  */
 const lengths: Readonly<Record<string, readonly (readonly [number, number, number])[]>> = {
   'simplify a sum': [[10, 10, 10]],
@@ -100,18 +99,24 @@ const provable = [
   ...lambdaGoals.map((goal) => ({ name: goal.name, language: 'lambda', goal }) as const),
 ].filter(({ goal }) => goal.holds);
 
-test.each(provable)('no longer than egg has it: $name', ({ name, language, goal }) => {
-  const egraph = provedGraph(language, goal);
-  const { rules } = languages[language];
-  // Evaluation, and what an applier made, are taken on trust, as egg takes them.
-  const trusted = { given: () => true, own: new Map(rules.map((each) => [each.name, () => true])) };
-  const [plain = [], short = []] = (['plain', 'short'] as const).map((length) =>
-    goalProofs(egraph, goal, { length }).map((proof) => {
-      unwrap(checkProof(proof, rules, trusted));
-      return proofLength(proof);
-    }),
-  );
-  const known = lengths[name] ?? [];
-  expect([plain, short]).toEqual([known.map(([each]) => each), known.map(([, each]) => each)]);
-  for (const [, shortened, egg] of known) expect(shortened).toBeLessThanOrEqual(egg);
-});
+test.each(provable)(
+  "the short proof is no longer than egg's: $name",
+  ({ name, language, goal }) => {
+    const egraph = provedGraph(language, goal);
+    const { rules } = languages[language];
+    // Like egg, trust the steps of analyses and custom appliers.
+    const trusted = {
+      given: () => true,
+      custom: new Map(rules.map((each) => [each.name, () => true])),
+    };
+    const [plain = [], short = []] = (['plain', 'short'] as const).map((length) =>
+      goalProofs(egraph, goal, { length }).map((proof) => {
+        unwrap(checkProof(proof, rules, trusted));
+        return proofLength(proof);
+      }),
+    );
+    const known = lengths[name] ?? [];
+    expect([plain, short]).toEqual([known.map(([each]) => each), known.map(([, each]) => each)]);
+    for (const [, shortened, egg] of known) expect(shortened).toBeLessThanOrEqual(egg);
+  },
+);

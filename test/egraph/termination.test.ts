@@ -1,3 +1,5 @@
+/** Tests the weak-acyclicity check on examples and against actual saturation. */
+
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { EGraph } from '../../src/egraph/egraph.ts';
@@ -11,18 +13,26 @@ import { someRules } from './support/rule-pool.ts';
 test.each([
   ['swaps children', ['(+ ?a ?b) => (+ ?b ?a)'], []],
   ['moves to another operator', ['(f ?x) => (g (h ?x))', '(g ?x) => ?x'], []],
-  ['adds a constant, which is there the next time', ['?x => (+ ?x 0)'], []],
-  ['makes new sums of sums', ['(+ ?a (+ ?b ?c)) => (+ (+ ?a ?b) ?c)'], ['rule 0']],
-  ['feeds one rule by the other', ['(f ?x) => (g (h ?x))', '(h ?x) => (g (f ?x))'], []],
-  ['makes a cycle of two', ['(f ?x) => (g (h ?x))', '(g ?x) => (k (f ?x))'], ['rule 0']],
-  ['makes lists of lists', ['(f ?xs...) => (f (f ?xs...))'], ['rule 0']],
+  ['adds a ground term', ['?x => (+ ?x 0)'], []],
+  ['reassociates sums', ['(+ ?a (+ ?b ?c)) => (+ (+ ?a ?b) ?c)'], ['rule 0']],
+  [
+    'feeds another rule without a special cycle',
+    ['(f ?x) => (g (h ?x))', '(h ?x) => (g (f ?x))'],
+    [],
+  ],
+  [
+    'forms a special cycle with another rule',
+    ['(f ?x) => (g (h ?x))', '(g ?x) => (k (f ?x))'],
+    ['rule 0'],
+  ],
+  ['nests lists', ['(f ?xs...) => (f (f ?xs...))'], ['rule 0']],
   ['joins', ['?a = (f ?x), ?b = (g ?x) => ?b = (f (h ?a))'], []],
-] as const)('a rule that %s', (_, texts, rules) => {
+] as const)('a rule that %s is classified correctly', (_, texts, rules) => {
   const found = terminationOf(texts.map((text, index) => rule(`rule ${index}`, text)));
   expect(found).toEqual(rules.length === 0 ? { kind: 'terminates' } : { kind: 'unknown', rules });
 });
 
-test('rules that are said to terminate saturate on every e-graph', () => {
+test('weakly acyclic rules saturate on random e-graphs', () => {
   let terminating = 0;
   fc.assert(
     fc.property(commands, someRules, (script, rules) => {

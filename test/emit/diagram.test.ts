@@ -1,3 +1,5 @@
+/** Diagrams of a sample plan, and their DOT, Mermaid and SVG renderings. */
+
 import { expect, test } from 'vitest';
 import { diagramOf } from '../../src/emit/diagram.ts';
 import { printDot } from '../../src/emit/dot.ts';
@@ -36,7 +38,7 @@ channel f(c: client, x: int): server -> worker
 
 const diagram = diagramOf(samplePlan, original, plan);
 
-test('roles are boxes with their size, their key and what happened to them', () => {
+test('each role is a box with its size, key and kind of change', () => {
   const [before, after] = diagram.sides;
   expect(before?.nodes.map((node) => [node.title, node.kind, ...node.details])).toEqual([
     ['client', 'client'],
@@ -54,7 +56,7 @@ test('roles are boxes with their size, their key and what happened to them', () 
   ]);
 });
 
-test('an arrow starts at the part that sends, and is new where a rewrite made its channel', () => {
+test('an arrow starts at the sending component, and is new if a rewrite introduced its channel', () => {
   expect(diagram.sides[1]?.edges).toEqual([
     { from: 'plan.client', to: 'plan.server', labels: ['in'], isNew: false },
     { from: 'plan.worker', to: 'plan.client', labels: ['out'], isNew: false },
@@ -62,7 +64,7 @@ test('an arrow starts at the part that sends, and is new where a rewrite made it
   ]);
 });
 
-test('Graphviz text', () => {
+test('the DOT text highlights new roles and channels', () => {
   const text = printDot(diagram);
   expect(text).toMatch(/^digraph "sample" \{\n/);
   expect(text).toContain(
@@ -71,7 +73,7 @@ test('Graphviz text', () => {
   expect(text).toContain('"plan.server" -> "plan.worker" [label=" + f \\l", color="#1a7f37"');
 });
 
-test('Mermaid text', () => {
+test('the Mermaid text highlights new roles and channels', () => {
   const text = printMermaid(diagram);
   expect(text).toContain(
     'n_plan_worker["<b>+ worker</b><br/>2 processes<br/>by x<br/>bottleneck"]:::new',
@@ -80,7 +82,7 @@ test('Mermaid text', () => {
   expect(text).toContain('linkStyle 4 stroke:#1a7f37');
 });
 
-test('a picture that holds every role twice over', async () => {
+test('the SVG shows the roles of both the original and the plan', async () => {
   const svg = await drawSvg(diagram);
   expect(svg).toMatch(/^<\?xml[\s\S]*<\/svg>\s*$/);
   for (const title of ['server', '~ server', '+ worker', '= log', '&#45; old'])
@@ -93,7 +95,7 @@ test('an arrow to the clients is laid out downwards, and still points at them', 
   expect(text).toMatch(/"plan\.client" -> "plan\.server" \[label=" in \\l"\]/);
 });
 
-test('no label spills over the frame of its side, in the widest of the usual fonts', async () => {
+test('no label overflows its frame, even in the widest common font', async () => {
   const svg = await drawSvg(diagram);
   expect(svg).toMatch(/font-family="Verdana,DejaVu Sans,/);
   const frames = [...svg.matchAll(/<g id="clust[\s\S]*?<path [^>]*d="([^"]*)"/g)].map(([, d]) =>

@@ -1,13 +1,15 @@
+/** The results and faults of the built-in functions. */
+
 import { expect, test } from 'vitest';
-import { builtinKernel } from '../../src/exec/builtin-functions.ts';
+import { builtinImplementation } from '../../src/exec/builtin-functions.ts';
 import { EvaluationAbort } from '../../src/exec/fault.ts';
 import { makeMap, makeSet, type Value } from '../../src/exec/value.ts';
 import { builtinNames } from '../../src/ir/builtins.ts';
 
 function call(name: string, ...args: readonly Value[]): Value {
-  const kernel = builtinKernel(name);
-  if (kernel === null) throw new Error(`no built-in ${name}`);
-  return kernel(args);
+  const implementation = builtinImplementation(name);
+  if (implementation === null) throw new Error(`no built-in ${name}`);
+  return implementation(args);
 }
 
 const set = makeSet([1, 2]);
@@ -57,9 +59,9 @@ test.each<[string, readonly Value[], Value]>([
   expect(call(name, ...args)).toEqual(result);
 });
 
-test('every built-in of the language has a kernel, and nothing else has', () => {
-  expect(builtinNames.filter((name) => builtinKernel(name) === null)).toEqual([]);
-  expect(builtinKernel('toString')).toBeNull();
+test('exactly the built-ins of the language have an implementation', () => {
+  expect(builtinNames.filter((name) => builtinImplementation(name) === null)).toEqual([]);
+  expect(builtinImplementation('toString')).toBeNull();
 });
 
 test('signatures of different signers or values differ, and hashes stay within 48 bits', () => {
@@ -75,6 +77,6 @@ test.each([
   ['first', ['x', 0]],
   ['union', [1, 2]],
   ['abs', ['x']],
-] as const)('%s of what it is not for is a fault', (name, args) => {
+] as const)('%s aborts on an argument of the wrong type', (name, args) => {
   expect(() => call(name, ...args)).toThrow(EvaluationAbort);
 });

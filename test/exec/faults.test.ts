@@ -1,3 +1,5 @@
+/** Run-time faults: failing expressions and functions, divergence, and limits. */
+
 import { expect, test } from 'vitest';
 import { initialState, settle, step } from '../../src/exec/node.ts';
 import type { ExecLimits } from '../../src/exec/node-code.ts';
@@ -20,7 +22,7 @@ test.each([
     },
   },
   {
-    name: 'a function that nobody bound',
+    name: 'an unbound external function',
     members: 'relation r(x: int)\n  r(seal(x)) :- ping(x)',
     fault: { kind: 'function', clause: 'n.1', message: "the external function `seal` isn't bound" },
   },
@@ -44,7 +46,7 @@ test('a node that never settles is a fault', () => {
   expect(result.ticks).toHaveLength(20);
 });
 
-test('a join that looks at too much, and a relation that grows without end, are faults', () => {
+test('exceeding the join limit or the limit on carried facts is a fault', () => {
   const program = roleOf(`
   relation all(x: int, y: int)
   relation crossed(x: int)
@@ -77,7 +79,7 @@ test('a chain of two thousand clauses is derived in one tick', () => {
   expect(node.code.isEvent.filter(Boolean)).toHaveLength(2_003);
 });
 
-test('external functions are called, and what they do wrong is a fault', () => {
+test('external functions are called, and an exception or invalid result is a fault', () => {
   const program = roleOf(
     '  out@p(x, seal(x)) :~ ping(x), left(p)',
     'function seal(x: int): int extern',
@@ -101,7 +103,7 @@ test('external functions are called, and what they do wrong is a fault', () => {
   }
 });
 
-test('what an external function returns is of the declared type, or a fault', () => {
+test('an external function must return a value of its declared type', () => {
   const cases: readonly [type: string, fitting: readonly unknown[], others: readonly unknown[]][] =
     [
       ['int', [1], ['1', true, 0.5]],
@@ -119,8 +121,8 @@ test('what an external function returns is of the declared type, or a fault', ()
     );
     const outcome = (result: unknown): string => {
       const code = codeOf(program, 'n', { functions: { seal: () => result } });
-      const made = step(code, initialState(code, 0), [message('ping', 1)]);
-      return made.kind === 'fault' ? made.fault.message : made.kind;
+      const stepped = step(code, initialState(code, 0), [message('ping', 1)]);
+      return stepped.kind === 'fault' ? stepped.fault.message : stepped.kind;
     };
     for (const each of fitting) expect(outcome(each), type).toBe('stepped');
     for (const each of others) expect(outcome(each), type).toContain(`its type is ${type}`);

@@ -1,31 +1,36 @@
-/** The Paxos that compiled code is measured against gives right answers: else it would be no measure. */
+/** The hand-written Paxos must be correct to serve as a performance baseline. */
 import { expect, test } from 'vitest';
 import { handwritten } from '../../bench/handwritten/process.ts';
 import { type Recorded, recordInputs } from '../../bench/recorded-inputs.ts';
 import { Prng } from '../../src/base/prng.ts';
 import type { Outgoing } from '../../src/exec/node-state.ts';
 import { keyOfFact } from '../../src/exec/value.ts';
-import { Machine, type MakeReactive, type Reactive } from '../../src/runtime/machine.ts';
+import {
+  type BatchEvaluator,
+  CompiledEvaluator,
+  type EvaluatorFactory,
+} from '../../src/runtime/node/evaluator.ts';
 import type { History } from '../../src/sim/history.ts';
 import { checkLinearizable } from '../../src/verify/history/linearizability.ts';
 import { observedOperations } from '../../src/verify/random/observed-history.ts';
 import { shipped } from '../support/protocols.ts';
-import { HostileWorld } from './hostile-world.ts';
+import { FaultyCluster } from './support/faulty-cluster.ts';
 
 const program = shipped('paxos');
-const compiled: MakeReactive = (code, me, recovered) => new Machine(code, me, recovered);
+const compiled: EvaluatorFactory = (code, me, recovered) =>
+  new CompiledEvaluator(code, me, recovered);
 
-/** What a leader does with inputs, wake-up by wake-up. */
+/** Replays recorded inputs and returns the sorted messages of each batch. */
 function sentBy(
-  make: MakeReactive,
-  { process, wakeUps }: Recorded,
+  make: EvaluatorFactory,
+  { process, batches }: Recorded,
 ): readonly (readonly string[])[] {
-  const machine: Reactive = make(process.code, process.member, null);
+  const machine: BatchEvaluator = make(process.code, process.member, null);
   const textOf = ({ channel, destination, fact }: Outgoing): string =>
     `${channel}@${destination} ${keyOfFact(fact)}`;
-  return wakeUps.map((inputs) =>
+  return batches.map((inputs) =>
     machine
-      .react(inputs)
+      .evaluate(inputs)
       .ticks.flatMap(({ outbox }) => outbox.map(textOf))
       .sort(),
   );
@@ -38,11 +43,11 @@ function answersOf(history: History): readonly string[] {
 }
 
 function verdictOn(history: History): string {
-  if (program.history === null) throw new Error('Paxos says what its history means');
+  if (program.history === null) throw new Error('Paxos declares a history specification');
   return checkLinearizable(observedOperations(history, program.history)).kind;
 }
 
-test('a sequential workload is answered as by the compiled program, and the leader sends the same', () => {
+test('a sequential workload gets the same answers and leader messages as with compiled code', () => {
   const options = { role: 'proposer', commands: 300, clients: 1 };
   const ours = recordInputs(program, { ...options, make: handwritten });
   const theirs = recordInputs(program, options);
@@ -51,7 +56,7 @@ test('a sequential workload is answered as by the compiled program, and the lead
   expect(sentBy(handwritten, theirs)).toEqual(sentBy(compiled, theirs));
 });
 
-test('concurrent clients see one store', () => {
+test('the history of concurrent clients is linearizable', () => {
   const { history } = recordInputs(program, {
     role: 'proposer',
     commands: 400,
@@ -63,23 +68,23 @@ test('concurrent clients see one store', () => {
 });
 
 test.each([1, 2, 3, 4, 5, 6])(
-  'lost, doubled and late messages, and restarts, with seed %i',
+  'the history is linearizable under loss, duplication, delay and restarts, with seed %i',
   (seed) => {
-    const world = new HostileWorld(program, handwritten, Prng.fromSeed(seed));
-    world.run({ clients: 4, commands: 120, steps: 400_000 });
-    expect(answersOf(world.history)).toHaveLength(120);
-    expect(verdictOn(world.history)).toBe('linearizable');
-    expect(world.restarts).toBeGreaterThan(3);
+    const cluster = new FaultyCluster(program, handwritten, Prng.fromSeed(seed));
+    cluster.run({ clients: 4, commands: 120, steps: 400_000 });
+    expect(answersOf(cluster.history)).toHaveLength(120);
+    expect(verdictOn(cluster.history)).toBe('linearizable');
+    expect(cluster.restarts).toBeGreaterThan(3);
   },
 );
 
-test('an acceptor that forgets what it promised is caught', () => {
-  const forgets: MakeReactive = (code, me, recovered) =>
+test('the test detects an acceptor that loses its disk in a restart', () => {
+  const forgets: EvaluatorFactory = (code, me, recovered) =>
     handwritten(code, me, code.role === 'acceptor' ? null : recovered);
   const verdicts = Array.from({ length: 16 }, (_, seed) => {
-    const world = new HostileWorld(program, forgets, Prng.fromSeed(seed));
-    world.run({ clients: 4, commands: 120, steps: 100_000 });
-    return verdictOn(world.history);
+    const cluster = new FaultyCluster(program, forgets, Prng.fromSeed(seed));
+    cluster.run({ clients: 4, commands: 120, steps: 100_000 });
+    return verdictOn(cluster.history);
   });
   expect(verdicts).toContain('violated');
 });

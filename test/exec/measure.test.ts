@@ -1,10 +1,12 @@
+/** The derivation counts of code that is compiled with `measure`. */
+
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Machine } from '../../src/exec/machine.ts';
-import { NaiveNode } from './naive-node.ts';
 import { codeOf, programOf } from './role-runner.ts';
+import { NaiveNode } from './support/naive-node.ts';
 
-/** Relations filled by one clause, by several, from tick to tick, by initial facts, with lattices and aggregates. */
+/** A role with single and multiple writers, carried and initial facts, lattices and aggregates. */
 const program = programOf(`
 role sink { relation got(x: int, y: int)
   got(x, y) :- all(x, y) }
@@ -50,8 +52,10 @@ const message = fc.oneof(
   { weight: 1, arbitrary: fc.tuple(fc.constant('drop'), fc.tuple(number)) },
 );
 
-/** New are the facts that a clause didn't derive one tick before; where an event is needed, all of them. */
-test('what is counted is what is new', () => {
+/**
+ * A fact is new if the clause did not derive it one tick earlier, or if the clause has an event.
+ */
+test('each clause counts exactly its new facts', () => {
   const code = codeOf(program, 'n', { measure: true });
   const role = program.roles.find((each) => each.name === 'n');
   if (role === undefined) throw new Error('the role is declared');

@@ -1,9 +1,11 @@
+/** The semantics of a tick, by example (docs/language.md, Meaning). */
+
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { initialState, settle } from '../../src/exec/node.ts';
 import type { NodeInput } from '../../src/exec/node-state.ts';
 import { codeOf, message, programOf, roleOf, runnerOf } from './role-runner.ts';
-import { stateKey } from './state-key.ts';
+import { stateKey } from './support/state-key.ts';
 
 const voting = programOf(readFileSync('protocols/voting.ir', 'utf8'));
 
@@ -23,7 +25,7 @@ test('a leader asks every participant and answers once all have voted', () => {
   expect(leader.facts('votes')).toEqual([]);
 });
 
-test('a clause over state sends when it becomes true; one with an event sends in every tick that has it', () => {
+test('a clause over state sends once when it becomes true, and an event clause sends at every event', () => {
   const program = roleOf(`
   relation seen(x: int)
   seen(x) :- ping(x)
@@ -39,7 +41,7 @@ test('a clause over state sends when it becomes true; one with an event sends in
   expect(node.settle(timer('again'))).toEqual(['also@0(5, 1)']);
 });
 
-test('an argument may be computed from what the same fact gives, or from what only the next one does', () => {
+test('an argument may be computed from variables that the same atom or a later one binds', () => {
   const program = roleOf(`
   relation pair(x: int, y: int)
   relation half(x: int)
@@ -57,7 +59,7 @@ test('an argument may be computed from what the same fact gives, or from what on
   expect(node.facts('ring')).toEqual(['(2, 4)', '(4, 2)']);
 });
 
-test('what becomes false may become true again', () => {
+test('a send clause sends again after its body was false', () => {
   const program = roleOf(`
   relation on(x: int)
   on(x) :- in(x, 1)
@@ -70,7 +72,7 @@ test('what becomes false may become true again', () => {
   expect(node.settle(message('in', 3, 1))).toEqual(['out@0(3, 3)']);
 });
 
-test('a state in the midst of a step goes on as the process itself does', () => {
+test('a state saved before settling continues like the original process', () => {
   const program = roleOf(`
   relation both(x: int)
   relation kept(x: int)
@@ -84,19 +86,19 @@ test('a state in the midst of a step goes on as the process itself does', () => 
   node.settle();
   const start = node.state;
   node.tick(message('ping', 5));
-  const midst = node.state;
+  const unsettled = node.state;
   node.tick();
   const after = stateKey(node.state);
-  // The machine goes elsewhere, so it is filled from the state in the midst of the step.
+  // Move the machine to another state, so that it has to load the unsettled one.
   node.state = start;
   node.tick(message('in', 7, 0));
-  node.state = midst;
+  node.state = unsettled;
   expect(node.tick()).toEqual([]);
   expect(stateKey(node.state)).toBe(after);
   expect(node.settle(message('ping', 5))).toEqual(['out@0(5, 1)']);
 });
 
-test('a message is sent once a tick, whichever clauses derive it', () => {
+test('a message is sent once per tick, however many clauses derive it', () => {
   const program = roleOf(`
   out@p(x, 1) :~ ping(x), left(p)
   out@p(x, y) :~ in(x, y), left(p)
@@ -227,7 +229,7 @@ test('columns of lattices merge, in recursion and from tick to tick', () => {
   expect(node.facts('dist')).toEqual(['(0, 0)', '(1, 1)', '(2, 1)', '(5, 2)', '(11, 1)']);
 });
 
-test('statics, parameters, functions, members and `me` are what the program says', () => {
+test('statics, parameters, functions, members and `me` have their declared values', () => {
   const program = roleOf(
     `
   static weight(x: int, w: int) { (1, 10 * k), (2, 20) }
@@ -243,7 +245,7 @@ test('statics, parameters, functions, members and `me` are what the program says
   expect(node.settle(message('in', 7, 0))).toEqual(['out@0(0, 7)']);
 });
 
-test('a tick changes no state but its own, and equal states have equal keys', () => {
+test('a tick does not modify its input state, and equal states have equal keys', () => {
   const code = codeOf(voting, 'leader');
   const start = initialState(code, 0);
   const run = (inputs: readonly NodeInput[]): string => {
@@ -261,7 +263,7 @@ test('a tick changes no state but its own, and equal states have equal keys', ()
   expect(stateKey(start)).toBe(stateKey(initialState(code, 0)));
 });
 
-test('measuring counts what is new for each clause', () => {
+test('measuring counts the new facts of each clause', () => {
   const code = codeOf(voting, 'leader', { measure: true });
   const counts = (
     state: typeof start,
@@ -275,13 +277,13 @@ test('measuring counts what is new for each clause', () => {
     return [result.state, sums];
   };
   const start = initialState(code, 0);
-  const [asked, first] = counts(start, [message('req', 0, 1, 'x')]);
+  const [requested, first] = counts(start, [message('req', 0, 1, 'x')]);
   expect(first).toEqual([3, 0, 0, 0, 0, 0]);
-  const [, second] = counts(asked, [message('vote', 0, 0, 1, 'x')]);
+  const [, second] = counts(requested, [message('vote', 0, 0, 1, 'x')]);
   expect(second).toEqual([0, 1, 1, 1, 0, 0]);
 });
 
-test('a role with nothing in it ticks, and settles', () => {
+test('an empty role ticks and settles', () => {
   const code = codeOf(programOf('role idle {} role busy { relation r() r() :+ r() }'), 'idle');
   expect(settle(code, initialState(code, 0), []).kind).toBe('settled');
 });

@@ -1,6 +1,6 @@
-/** The order of messages within one tick is that of their columns, so that no rewrite of a clause can change it. */
+/** On an `ordered` channel, a tick's messages are sorted, so no rewrite can change their order. */
 import { expect, test } from 'vitest';
-import { Machine } from '../../src/runtime/machine.ts';
+import { CompiledEvaluator } from '../../src/runtime/node/evaluator.ts';
 import { codeOf, message, printOutgoing, programOf, runnerOf } from './role-runner.ts';
 
 const program = programOf(`
@@ -17,13 +17,13 @@ channel out(x: int): n -> client ordered
 const inputs = [message('ping', 0, 20), message('ping', 0, 10)];
 const sent = (...values: readonly number[]): readonly string[] => values.map((x) => `out@0(${x})`);
 
-test('of a whole tick', () => {
+test('the messages of a full tick are sorted', () => {
   expect(runnerOf(program, 'n').tick(...inputs)).toEqual(sent(8, 9, 18, 19, 29));
 });
 
-test('of messages that have a tick each', () => {
-  const machine = new Machine(codeOf(program, 'n'), 0, null);
-  machine.react([]);
-  const outbox = machine.react(inputs).ticks.flatMap((tick) => tick.outbox);
+test('on the fast path, the messages of each input are sorted separately', () => {
+  const machine = new CompiledEvaluator(codeOf(program, 'n'), 0, null);
+  machine.evaluate([]);
+  const outbox = machine.evaluate(inputs).ticks.flatMap((tick) => tick.outbox);
   expect(outbox.map(printOutgoing)).toEqual(sent(18, 19, 29, 8, 9, 19));
 });

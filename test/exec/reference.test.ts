@@ -1,23 +1,25 @@
-/** Random programs do the same, tick by tick, compiled and by the meaning written a second time. */
+/** Compiled random programs agree with the reference evaluator, tick by tick. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Machine } from '../../src/exec/machine.ts';
 import { restart } from '../../src/exec/node.ts';
 import type { NodeInput, NodeState, Outgoing } from '../../src/exec/node-state.ts';
+import { memberCount } from '../../src/exec/topology.ts';
 import { compareFacts, keyOfFact } from '../../src/exec/value.ts';
-import { memberCount } from '../../src/sim/deployment.ts';
 import { loadProgram } from '../../src/syntax/load.ts';
-import { type NaiveInput, NaiveNode } from './naive-node.ts';
-import { type RandomInput, type RandomRole, randomRole } from './random-role.ts';
 import { codeOf } from './role-runner.ts';
-import { stateKey } from './state-key.ts';
+import { type NaiveInput, NaiveNode } from './support/naive-node.ts';
+import { type RandomInput, type RandomRole, randomRole } from './support/random-role.ts';
+import { stateKey } from './support/state-key.ts';
 
-/** How many of the random programs the checker takes; the others say nothing. */
+/** The number of random programs that pass the checker. The others are skipped. */
 let accepted = 0;
 
 type Handling = 'in place' | 'saved and loaded' | 'both';
 
-/** `both`: the machine goes on in place, and one that is filled from its state comes to the same. */
+/**
+ * With `both`, the machine runs in place, and a machine loaded from its state must agree with it.
+ */
 function compare({ text, ticks, crashes }: RandomRole, handling: Handling): void {
   const loaded = loadProgram({ name: 'random.ir', text });
   if (loaded.kind === 'err') return;
@@ -71,7 +73,7 @@ function compare({ text, ticks, crashes }: RandomRole, handling: Handling): void
   }
 }
 
-/** A settled machine does nothing without input. */
+/** Checks that an empty tick of a settled machine did nothing. */
 function expectNothing(
   outbox: readonly Outgoing[],
   after: Machine,
@@ -122,16 +124,16 @@ test.each([
   { handling: 'in place' as const, seed: 20261122 },
   { handling: 'saved and loaded' as const, seed: 20261123 },
   { handling: 'both' as const, seed: 20261124 },
-])('a tick does what nested loops over its clauses do, $handling', ({ handling, seed }) => {
+])('compiled ticks agree with the reference: $handling', ({ handling, seed }) => {
   accepted = 0;
   const property = fc.property(randomRole, (role) => compare(role, handling));
   fc.assert(property, { seed, numRuns: 60 });
   expect(accepted).toBeGreaterThan(45);
 });
 
-// Statements of a tick stand behind tests of a handful each: an aggregate over several relations may begin in one handful
-// and end in the next.
-test.each([...Array(10).keys()])('an aggregate behind %i other clauses', (others) => {
+// Statements share dirty-bit guards in groups. The statements of one aggregate must work wherever a
+// group boundary falls.
+test.each([...Array(10).keys()])('an aggregate is maintained after %i other clauses', (others) => {
   const fillers = [...Array(others).keys()];
   const text = `role other external
 role n {

@@ -1,13 +1,16 @@
-/** Runs one role of a program text tick by tick, with facts written and read as in the language. */
+/**
+ * Test helpers that compile one role and run it tick by tick, with facts printed in the language's
+ * syntax.
+ */
 import { invariant } from '../../src/base/assert.ts';
 import { compileRole } from '../../src/exec/compile.ts';
 import type { ExternalFunctions } from '../../src/exec/functions.ts';
 import { factsOfLastStep, initialState, settle, step } from '../../src/exec/node.ts';
 import { defaultExecLimits, type ExecLimits, type NodeCode } from '../../src/exec/node-code.ts';
 import type { NodeInput, NodeState, Outgoing } from '../../src/exec/node-state.ts';
+import { memberCount } from '../../src/exec/topology.ts';
 import { compareFacts, type Fact, printValue, type Value } from '../../src/exec/value.ts';
 import type { Program } from '../../src/ir/program.ts';
-import { memberCount } from '../../src/sim/deployment.ts';
 import { loadProgram } from '../../src/syntax/load.ts';
 
 export function programOf(text: string): Program {
@@ -17,7 +20,10 @@ export function programOf(text: string): Program {
   return loaded.value.program;
 }
 
-/** A role `n` with these members, that is sent `in(x, y)` and `ping(x)` and sends `out(x, y)` and `also(x, y)`. */
+/**
+ * Returns a program whose role `n` has this body. It receives `in(x, y)` and `ping(x)`, and sends
+ * `out(x, y)` and `also(x, y)`.
+ */
 export function roleOf(members: string, declarations = ''): Program {
   return programOf(`
 ${declarations}
@@ -53,11 +59,11 @@ export function codeOf(
 export interface Runner {
   readonly code: NodeCode;
   state: NodeState;
-  /** One tick; what it sends, as `channel@destination(values)`. */
+  /** Runs one tick and returns its messages as `channel@destination(values)`. */
   readonly tick: (...inputs: readonly NodeInput[]) => readonly string[];
-  /** Ticks until settled; what they send, in order. */
+  /** Ticks until settled and returns the messages in order. */
   readonly settle: (...inputs: readonly NodeInput[]) => readonly string[];
-  /** What a relation held in the last tick, in canonical order. */
+  /** Returns the facts that a relation held in the last tick, in canonical order. */
   readonly facts: (name: string) => readonly string[];
 }
 

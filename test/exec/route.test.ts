@@ -1,5 +1,7 @@
+/** Routing of messages to partitions. */
+
 import { expect, test } from 'vitest';
-import { partOf, routeHash } from '../../src/exec/route.ts';
+import { partitionOf, routeHash } from '../../src/exec/route.ts';
 import type { Fact } from '../../src/exec/value.ts';
 
 test.each<[Fact, number]>([
@@ -9,21 +11,23 @@ test.each<[Fact, number]>([
   [['key', 7], 0x77190fe0],
   [[[1, true]], 0x901eaf61],
   [['é'], 0x67f9c521],
-])('the hash of %j never changes: plans that are out there route by it', (values, hash) => {
+])('the hash of %j is fixed, because existing plans route by it', (values, hash) => {
   expect(routeHash(values)).toBe(hash);
 });
 
-test('one integer goes to its remainder, also below zero', () => {
-  expect([0, 1, 2, 3, 7, -1, -3].map((value) => partOf([value], 3))).toEqual([0, 1, 2, 0, 1, 2, 0]);
+test('a single integer is routed by its non-negative remainder', () => {
+  expect([0, 1, 2, 3, 7, -1, -3].map((value) => partitionOf([value], 3))).toEqual([
+    0, 1, 2, 0, 1, 2, 0,
+  ]);
 });
 
-test('anything else is hashed, and spreads', () => {
+test('other keys are hashed evenly', () => {
   const counts = [0, 0, 0, 0, 0];
   for (let key = 0; key < 10_000; key++) {
-    const part = partOf([`k${key}`], 5);
-    counts[part] = (counts[part] ?? 0) + 1;
+    const partition = partitionOf([`k${key}`], 5);
+    counts[partition] = (counts[partition] ?? 0) + 1;
   }
   expect(Math.min(...counts)).toBeGreaterThan(1900);
-  expect(partOf([5, 5], 5)).not.toBe(partOf([5, 6], 5));
-  expect(partOf(['x'], 1)).toBe(0);
+  expect(partitionOf([5, 5], 5)).not.toBe(partitionOf([5, 6], 5));
+  expect(partitionOf(['x'], 1)).toBe(0);
 });

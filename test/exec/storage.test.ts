@@ -1,12 +1,13 @@
 /**
- * How facts are kept and found changes nothing of what a role does: registers that are replaced in place, indexes that share
- * chains or are partial, logs that spread tuples, broadcasts. Each against the reference, and the short way against whole ticks.
+ * Storage optimizations preserve behaviour: in-place registers, shared and partial indexes,
+ * flattened tuples and broadcasts. Each test compares full ticks with the reference, and the fast
+ * path with full ticks.
  */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { compare } from './both-ways.ts';
-import { type ChannelInput, compareRuns, messages } from './compare-runs.ts';
 import { codeOf, programOf } from './role-runner.ts';
+import { compareFastPath } from './support/compare-fast-path.ts';
+import { type ChannelInput, compareWithReference, messages } from './support/compare-reference.ts';
 
 function roleOf(clauses: readonly string[]): string {
   return `
@@ -24,15 +25,15 @@ channel told(o: other, s: int): n -> other
 `;
 }
 
-/** The generated text. */
+/** Runs both comparisons and returns the generated code. */
 function check(clauses: readonly string[], inputs: readonly ChannelInput[]): string {
   const text = roleOf(clauses);
   const code = codeOf(programOf(text), 'n');
-  compareRuns(
+  compareWithReference(
     text,
     inputs.map((input) => [input]),
   );
-  compare(code, 0, messages(inputs));
+  compareFastPath(code, 0, messages(inputs));
   return code.text;
 }
 
@@ -47,7 +48,7 @@ function adds(count: number, factOf: (at: number) => readonly number[]): readonl
   return Array.from({ length: count }, (_, at) => ['add', ...factOf(at)]);
 }
 
-test('a register is replaced in place only where nobody follows its value', () => {
+test('a register is replaced in place only if no incremental clause reads its value', () => {
   const register = [
     'relation next(s: int, x: int)',
     'relation open()',
@@ -112,13 +113,13 @@ const log = [
   'seen@o(s, x) :~ ask(-3), log(s, (x, _), _), other(o)',
   'told@o(o, s) :~ ask(x), log(s, (x, "text"), _), other(o)',
 ];
-const questions = [1, 2, -1, -2, -3].map((s): ChannelInput => ['ask', s]);
+const queries = [1, 2, -1, -2, -3].map((s): ChannelInput => ['ask', s]);
 
 test.each<[string, (at: number) => readonly number[]]>([
-  ['tells facts apart', (at) => [at, at]],
-  ['is the same for many', (at) => [at % 3, at]],
+  ['is unique', (at) => [at, at]],
+  ['is shared by many facts', (at) => [at % 3, at]],
   ['differs in its high bits only', (at) => [1 + at * 1024, at]],
-])('a log grows and shrinks whose first number %s', (_, factOf) => {
+])('a log grows and shrinks when its first column %s', (_, factOf) => {
   const steps: readonly ChannelInput[] = [
     ['drop', 1],
     ['trim', 1],
@@ -129,14 +130,14 @@ test.each<[string, (at: number) => readonly number[]]>([
   ];
   const text = check(log, [
     ...adds(70, factOf),
-    ...questions,
-    ...steps.flatMap((step) => [step, ...questions]),
+    ...queries,
+    ...steps.flatMap((step) => [step, ...queries]),
   ]);
   expect(text).toMatch(/get c1\(\)/);
   expect(text).toMatch(/W_log_\d+ === 0 \? H_log/);
 });
 
-test('facts that go make others come, into the table that is being searched', () => {
+test('deletions may insert into the table that is being scanned', () => {
   const clauses = [
     'relation kept(s: int, x: int)',
     'relation known(s: int, x: int)',
@@ -154,7 +155,7 @@ test('facts that go make others come, into the table that is being searched', ()
 test.each([
   ['int', 'x'],
   ['peer', 'p'],
-])('counts of %s that a message raises, and what is sent to all or to some', (type, voter) => {
+])('counts of %s agree with the reference under broadcasts and selective sends', (type, voter) => {
   const votes = [
     `relation votes(s: int, x: ${type})`,
     'relation link(s: int, x: int)',

@@ -1,21 +1,26 @@
-/** Tails of logs and sweeps change nothing of what a role does, and are what a leader runs on. */
+/** Log tails and sweeps preserve behaviour, and a Paxos leader uses both. */
 import fc from 'fast-check';
 import { afterEach, expect, test, vi } from 'vitest';
 import { recordInputs } from '../../bench/recorded-inputs.ts';
-import { shippedText } from '../../bench/whole-run.ts';
-import { Tail } from '../../src/exec/codegen/storage/tail.ts';
+import { shippedText } from '../../bench/shipped.ts';
+import { Tail } from '../../src/exec/codegen/runtime/log-tail.ts';
 import { Machine } from '../../src/exec/machine.ts';
-import { Machine as Process } from '../../src/runtime/machine.ts';
-import { compare } from './both-ways.ts';
-import { type ChannelInput, compareRuns, messages, parseInputs } from './compare-runs.ts';
+import { CompiledEvaluator as Process } from '../../src/runtime/node/evaluator.ts';
 import { codeOf, programOf } from './role-runner.ts';
-import { logWith, tailRole } from './tail-role.ts';
+import { compareFastPath } from './support/compare-fast-path.ts';
+import {
+  type ChannelInput,
+  compareWithReference,
+  messages,
+  parseInputs,
+} from './support/compare-reference.ts';
+import { logWith, tailRole } from './support/tail-role.ts';
 
 afterEach(() => {
   vi.restoreAllMocks();
 });
 
-test('a tail is a queue, wherever its numbers begin, and keeps nothing of what it dropped', () => {
+test('a tail is a queue from any first sequence number, and clears dropped rows', () => {
   const starts = fc.constantFrom(0, -30, 2 ** 31 - 30, 2 ** 32 - 30, 2 ** 50);
   const property = fc.property(
     starts,
@@ -38,7 +43,7 @@ test('a tail is a queue, wherever its numbers begin, and keeps nothing of what i
   fc.assert(property, { seed: 20261225 });
 });
 
-test('a tail gives back the room of a burst', () => {
+test('a tail shrinks after a burst', () => {
   const tail = new Tail(1);
   for (let count = 0; count < 10_000; count++) tail.push();
   for (let count = 0; count < 20; count++) {
@@ -48,14 +53,15 @@ test('a tail gives back the room of a burst', () => {
   expect(tail.cells).toHaveLength(16);
 });
 
-test('random logs', () => {
+test('random logs agree with full ticks and the reference', () => {
   const push = vi.spyOn(Tail.prototype, 'push');
   const property = fc.property(fc.noBias(fc.nat()), (seed) => {
     const { text, inputs } = tailRole(seed);
     const code = codeOf(programOf(text), 'n');
-    // To look at a state is to unpack its tails, so what a long one leads to is seen at the end of a run only.
-    for (const end of [15, 30, inputs.length]) compare(code, 0, messages(inputs.slice(0, end)));
-    compareRuns(
+    // Saving a state unpacks its tails, so long tails are tested only by whole runs.
+    for (const end of [15, 30, inputs.length])
+      compareFastPath(code, 0, messages(inputs.slice(0, end)));
+    compareWithReference(
       text,
       inputs.slice(0, 30).map((input) => [input]),
     );
@@ -71,47 +77,59 @@ const swept = [
   'log(v, s, m) :+ log(v, s, m), !done(s), !tick()',
   'log(v, s, true) :+ log(v, s, _), !done(s), tick()',
 ];
-const asked = 'out@o(v, s, m) :~ ask(s, _), log(v, s, m), other(o)';
+const lookup = 'out@o(v, s, m) :~ ask(s, _), log(v, s, m), other(o)';
 const crowd = Array.from({ length: 70 }, (_, at) => `add 0 ${at}`).join(', ');
 const marked = 'out@o(v, s, true) :~ flip(_), log(v, s, true), other(o)';
 const open = 'persist vote; out@o((0, ""), s, true) :~ vote(s, _), !log(_, s, _), other(o)';
 
 test.each([
-  ['a number that a record has', asked, 'add 3 1, add 1 0, add 2 0, add 3 0, ask 3 0'],
-  ['a table that has taken a better hash', asked, `${crowd}, add 1 0, ask 1 0`],
-  ['a first bound that state says', 'low(s) :+ ask(s, _)', 'add 1 0, add 2 0, add 3 0, ask 2 0'],
-  ['a fact that a row says', asked, 'add 1 0, add 2 0, add 2 0, ask 2 0'],
-  ['a fact behind the bound', '', 'add 1 0, cut 5, add 2 0'],
-  ['a fact that comes marked', marked, 'add 1 0, add 2 2, flip 0'],
-  ['rows that a sweep has marked', marked, 'add 1 0, add 2 0, tick, add 3 0, flip 0'],
-  ['a fact that is there marked and unmarked', marked, 'add 1 0, tick, add 1 0, tick, flip 0'],
   [
-    'a row whose coming somebody follows',
+    'a record already has the sequence number',
+    lookup,
+    'add 3 1, add 1 0, add 2 0, add 3 0, ask 3 0',
+  ],
+  ['the table has switched to a better hash', lookup, `${crowd}, add 1 0, ask 1 0`],
+  [
+    'the first bound is derived from state',
+    'low(s) :+ ask(s, _)',
+    'add 1 0, add 2 0, add 3 0, ask 2 0',
+  ],
+  ['a row already has the fact', lookup, 'add 1 0, add 2 0, add 2 0, ask 2 0'],
+  ['a fact arrives below the bound', '', 'add 1 0, cut 5, add 2 0'],
+  ['a fact arrives already marked', marked, 'add 1 0, add 2 2, flip 0'],
+  ['a sweep has marked some rows', marked, 'add 1 0, add 2 0, tick, add 3 0, flip 0'],
+  ['a fact exists both marked and unmarked', marked, 'add 1 0, tick, add 1 0, tick, flip 0'],
+  [
+    'another clause reacts to an insertion',
     'persist vote(s, y) until log(_, s, _)',
     'ask 2 0, add 1 0, add 2 0',
   ],
-  ['a row whose going somebody follows', open, 'cut 0, add 1 0, add 2 0, add 3 0, ask 2 0, cut 4'],
-  ['a bound that state moves', 'low(s) :+ ask(s, _)', 'cut 0, add 1 0, add 2 0, add 3 0, ask 3 0'],
+  ['another clause reacts to a deletion', open, 'cut 0, add 1 0, add 2 0, add 3 0, ask 2 0, cut 4'],
   [
-    'a fact that another clause carries',
+    'a change of state moves the bound',
+    'low(s) :+ ask(s, _)',
+    'cut 0, add 1 0, add 2 0, add 3 0, ask 3 0',
+  ],
+  [
+    'another clause carries a fact',
     'persist vote; log((0, "a"), s, false) :+ vote(s, _)',
     'ask 1 0, tick',
   ],
   [
-    'a whole tick that carries a row on',
+    'a full tick carries a row',
     'log(v, s, m) :+ ask(s, _), log(v, s, m)',
     'add 1 0, add 2 0, ask 2 0, cut 3',
   ],
-])('%s', (_, clauses, inputs) => {
+])('a tail is correct when %s', (_, clauses, inputs) => {
   const code = codeOf(programOf(logWith([...swept, ...clauses.split('; ')], 0)), 'n');
   expect(code.text).toContain('newTail');
-  compare(code, 0, messages(parseInputs(inputs)));
+  compareFastPath(code, 0, messages(parseInputs(inputs)));
 });
 
 test.each([
   ['it marks fewer facts than are kept', '', ', off()'],
   ['the mark decides whether a fact is kept', ', wanted(m)', ', wanted(m)'],
-])('no sweep where %s', (_, keeps, marks) => {
+])('a sweep is not applied when %s', (_, keeps, marks) => {
   const clauses = [
     'relation wanted(m: bool)',
     'init wanted(false)',
@@ -120,20 +138,24 @@ test.each([
     `log(v, s, m) :+ log(v, s, m), !tick()${keeps}`,
     `log(v, s, true) :+ log(v, s, _), tick()${marks}`,
   ];
-  compare(codeOf(programOf(logWith(clauses, 0)), 'n'), 0, messages(parseInputs('add 1 0, tick')));
+  compareFastPath(
+    codeOf(programOf(logWith(clauses, 0)), 'n'),
+    0,
+    messages(parseInputs('add 1 0, tick')),
+  );
 });
 
-test('rows count as records, and a state that is loaded replaces them', () => {
+test('rows count as records, and loading a state replaces them', () => {
   const code = codeOf(programOf(logWith(swept, 0)), 'n');
   const machine = new Machine(code, 0);
   const add = (...numbers: readonly number[]): number =>
-    machine.react(messages(numbers.map((each): ChannelInput => ['add', each, 0])), 0);
+    machine.runFastPath(messages(numbers.map((each): ChannelInput => ['add', each, 0])), 0);
   machine.tick([]);
   machine.tick([]);
   const [empty, records] = [machine.save(), machine.records()];
   expect(add(0, 1, 2, 3)).toBe(4);
   expect(machine.records()).toBeGreaterThanOrEqual(records + 4);
-  expect(machine.react(messages([['cut', 1]]), 0)).toBe(1);
+  expect(machine.runFastPath(messages([['cut', 1]]), 0)).toBe(1);
   expect(machine.carriedCount(code.names.indexOf('log'))).toBe(2);
   expect(add(4)).toBe(1);
   machine.load(empty);
@@ -141,7 +163,7 @@ test('rows count as records, and a state that is loaded replaces them', () => {
   expect(machine.records()).toBe(records);
 });
 
-test('a leader keeps proposals and decisions as rows, and marks them without a whole tick', () => {
+test('a leader keeps proposals and decisions as rows, and marks them without a full tick', () => {
   const commands = 150;
   const recorded = recordInputs(programOf(shippedText('paxos')), {
     role: 'proposer',
@@ -150,15 +172,15 @@ test('a leader keeps proposals and decisions as rows, and marks them without a w
   });
   const leader = new Process(recorded.process.code, recorded.process.member, null);
   const push = vi.spyOn(Tail.prototype, 'push');
-  for (const inputs of [[], ...recorded.wakeUps]) leader.react(inputs);
+  for (const inputs of [[], ...recorded.batches]) leader.evaluate(inputs);
   expect(push.mock.calls.length).toBeGreaterThan(1.8 * commands);
-  leader.react(
+  leader.evaluate(
     messages([
       ['get', 0, 1000, 0],
       ['get', 0, 1001, 0],
     ]),
   );
   const tick = vi.spyOn(Machine.prototype, 'tick');
-  leader.react([{ kind: 'timer', timer: 'resend' }]);
+  leader.evaluate([{ kind: 'timer', timer: 'resend' }]);
   expect(tick).not.toHaveBeenCalled();
 });

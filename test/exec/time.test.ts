@@ -1,9 +1,11 @@
+/** State over time: expiry timers, stable views and restarts. */
+
 import { expect, test } from 'vitest';
 import { armedTimers, restart } from '../../src/exec/node.ts';
 import type { NodeInput } from '../../src/exec/node-state.ts';
 import { message, roleOf, runnerOf } from './role-runner.ts';
 
-test('a fact expires once while it holds, and again only after it was gone', () => {
+test('a fact expires once while it holds, and is armed again only after a deletion', () => {
   const program = roleOf(`
   relation pending(x: int)
   pending(x) :- ping(x)
@@ -48,7 +50,7 @@ test('`stable` holds from the tick after the flush', () => {
   expect(node.facts('stable log')).toEqual(['(4)']);
 });
 
-test('a restart keeps what is on disk and nothing else, and the last flush may be lost', () => {
+test('a restart keeps only the disk, and may lose the last flush', () => {
   const node = runnerOf(journal, 'n');
   node.settle();
   node.settle(message('in', 0, 0), message('ping', 1));
@@ -73,7 +75,7 @@ test('a restart keeps what is on disk and nothing else, and the last flush may b
   expect(after('lost')).toEqual(['(1)', '(9)', '(2)', ...again(1)]);
 });
 
-test('a process that never flushed starts afresh', () => {
+test('a process that never flushed restarts in its initial state', () => {
   const node = runnerOf(journal, 'n');
   node.tick();
   node.state = restart(node.code, node.state, { lastFlush: 'lost' });

@@ -1,3 +1,5 @@
+/** Order, keys, printing and sizes of run-time values. */
+
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { asValue } from '../../src/exec/functions.ts';
@@ -38,7 +40,7 @@ test('the order is total, and equality, order and key agree', () => {
   fc.assert(property, { seed: 3, numRuns: 1000 });
 });
 
-test('facts that differ have keys that differ', () => {
+test('distinct facts have distinct keys', () => {
   const fact = fc.array(value, { maxLength: 3 });
   const property = fc.property(fact, fact, (a, b) => {
     expect(keyOfFact(a) === keyOfFact(b)).toBe(compareValues(a, b) === 0);
@@ -46,7 +48,7 @@ test('facts that differ have keys that differ', () => {
   fc.assert(property, { seed: 4, numRuns: 1000 });
 });
 
-test('kinds of values stand in a fixed order', () => {
+test('the kinds of values have a fixed order', () => {
   const sorted: readonly Value[] = [
     false,
     true,
@@ -91,12 +93,12 @@ test('values print as the program writes them', () => {
   expect(printValue(makeMap([['k', 1]]))).toBe('{"k": 1}');
 });
 
-test('sizes count what goes over the wire', () => {
+test('sizes are the bytes that the cost model counts', () => {
   expect(sizeOfFact([1, true, 'abé'])).toBe(8 + 1 + 4 + 4);
   expect(sizeOfFact([[1, 2], makeSet([1]), makeMap([[1, 'x']])])).toBe(4 + 16 + 4 + 8 + 4 + 8 + 5);
 });
 
-test('what a bound function returns is taken only if it is a value', () => {
+test('JavaScript data converts to a value only if it is valid', () => {
   expect(asValue([1, 'x', true])).toEqual([1, 'x', true]);
   expect(asValue(new Set([2, 1]))).toEqual(makeSet([1, 2]));
   expect(asValue(new Map([['k', 1]]))).toEqual(makeMap([['k', 1]]));

@@ -1,14 +1,21 @@
-import { expect, test } from 'vitest';
-import { compareWithExperts, expertsCases, publishedRatio } from '../../bench/experts-plans.ts';
-import { workOfRoles } from '../../bench/plan-load.ts';
-import { throughputModel } from '../../cost-models/index.ts';
-import { timeOf } from '../../src/extract/cost.ts';
+/**
+ * Compares the optimizer's plans with plans that experts wrote by hand, under the same cost model.
+ */
 
-/** Work is counted to six digits. */
+import { expect, test } from 'vitest';
+import { workOfRoles } from '../../bench/cost-model/plan-load.ts';
+import { compareWithExperts, expertsCases, publishedRatio } from '../../bench/results/experts.ts';
+import { throughputModel } from '../../cost-models/index.ts';
+import { timeOf } from '../../src/extract/cost-model.ts';
+
+/** Work is counted to six significant digits. */
 const rounding = 1 - 1e-5;
 
-/** What is reached, so that a gain shows as well as a loss. 29 machines are the search for 20 with a looser cap. */
-const reached = [
+/**
+ * The expected results are exact, so that an improvement is noticed as well as a regression. Paxos
+ * with 29 machines is omitted, because it repeats the search for 20 with a looser limit.
+ */
+const expectedResults = [
   { label: 'voting', ratio: 2.44, experts: 2.44, used: 10 },
   { label: '2PC', ratio: 8.6, experts: 6.26, used: 23 },
   { label: 'Paxos, 20 machines', ratio: 2.16, experts: 2.16, used: 20 },
@@ -17,8 +24,8 @@ const reached = [
   { label: 'verified KVS', ratio: 3.39, experts: 3.23, used: 11 },
 ];
 
-for (const { label, ratio, experts, used } of reached) {
-  test(`${label}: at least as good as the experts' plan of the same program`, async () => {
+for (const { label, ratio, experts, used } of expectedResults) {
+  test(`${label}: the plan is at least as good as the experts' plan for the same program`, async () => {
     const found = await compareWithExperts(caseOf(label));
     expect(found.ratio).toBeGreaterThanOrEqual(found.experts.ratio * rounding);
     expect(found.ratio).toBeCloseTo(ratio, 2);
@@ -28,7 +35,7 @@ for (const { label, ratio, experts, used } of reached) {
   });
 }
 
-test('the published plan gains more over its own base than any plan of paxos.ir can with replicas as they are', () => {
+test('the published speedup of Paxos exceeds the bound that unchanged replicas put on paxos.ir', () => {
   const paxos = expertsCases.filter(
     (each) => each.published !== undefined && each.with === undefined,
   );
@@ -38,7 +45,7 @@ test('the published plan gains more over its own base than any plan of paxos.ir 
   expect(proposer / replica).toBeCloseTo(2.16, 2);
 });
 
-test("three proxies of each kind at 20 machines leave the acceptors' disk as the bottleneck of paxos.ir", () => {
+test('with three proxies of each kind on 20 machines, the acceptors are the bottleneck of paxos.ir', () => {
   const roles = times('test/experts/scalable-paxos.ir', {
     p2aProxies: 3,
     p2bProxies: 3,
@@ -56,7 +63,7 @@ function caseOf(label: string): (typeof expertsCases)[number] {
   return found;
 }
 
-/** Microseconds a command, by role. */
+/** Returns the predicted microseconds per command of each role. */
 function times(
   file: string,
   set: Readonly<Record<string, number>>,

@@ -1,20 +1,26 @@
-/** The plans that experts reached by hand are in the space of what `--rules published` finds, whatever is cheapest there. */
+/**
+ * Tests that the search space of `--rules published` contains the experts' hand-written plans,
+ * whether or not they are the cheapest in it.
+ */
 import { expect, test } from 'vitest';
-import { optimizeText, shippedText } from '../../bench/whole-run.ts';
+import { optimizeText, shippedText } from '../../bench/shipped.ts';
 import { defined } from '../../src/base/assert.ts';
-import { readRules } from '../../src/cli/flags.ts';
+import { readRules } from '../../src/cli/options/optimizer.ts';
 import type { Saturated } from '../../src/rewrite/saturate.ts';
 import { createSolver } from '../../src/smt/solver.ts';
-import { hasPlaces, type Place } from '../rules/support/places.ts';
-import { search } from '../rules/support/rules-at-work.ts';
+import { search } from '../rules/support/apply-rules.ts';
+import { type ComponentShape, hasPlanWithShapes } from '../rules/support/plan-shapes.ts';
 import { shipped } from '../support/protocols.ts';
 
-/** By role, the places of the published plan of each program, and places that no rule may make. */
+/**
+ * For each program and role: the components of the published plan (`plan`), and components that no
+ * rule may produce (`never`).
+ */
 const published: readonly {
   readonly name: string;
   readonly machines: number;
-  readonly plan: Readonly<Record<string, readonly Place[]>>;
-  readonly never: Readonly<Record<string, readonly Place[]>>;
+  readonly plan: Readonly<Record<string, readonly ComponentShape[]>>;
+  readonly never: Readonly<Record<string, readonly ComponentShape[]>>;
 }[] = [
   {
     name: 'voting',
@@ -23,7 +29,7 @@ const published: readonly {
       leader: [{ sends: [] }, { sends: ['ask'], by: '(id)' }, { sends: ['reply'], by: '(id)' }],
       participant: [{ sends: ['vote'], by: '(id)' }],
     },
-    // Who answers clients would have to be told by them where to send.
+    // Partitioning the whole leader would require clients to choose a partition.
     never: { leader: [{ sends: ['ask', 'reply'], by: '(id)' }] },
   },
   {
@@ -62,7 +68,7 @@ const published: readonly {
         },
       ],
     },
-    // Without a coordinator.
+    // The acceptor cannot be partitioned without a coordinator.
     never: { acceptor: [{ sends: ['p1b', 'p1bLog', 'p2b'], by: '(s)' }] },
   },
   {
@@ -84,7 +90,7 @@ const read = readRules('published');
 const rules = read.kind === 'ok' ? read.value : [];
 
 for (const { name, machines, plan, never } of published) {
-  test(`${name}: the published plan is in the space of the published rules`, async () => {
+  test(`${name}: the search space of the published rules contains the published plan`, async () => {
     const { saturated } = await optimizeText(
       { name, machines },
       shippedText(name),
@@ -93,21 +99,26 @@ for (const { name, machines, plan, never } of published) {
     );
     const missing = (wanted: typeof plan, space: Saturated): readonly string[] =>
       Object.keys(wanted).filter((role) => {
-        return !hasPlaces(space, role, defined(wanted[role], 'by its own name'));
+        return !hasPlanWithShapes(
+          space,
+          role,
+          defined(wanted[role], 'the role is a key of the record'),
+        );
       });
     expect(missing(plan, saturated)).toEqual([]);
     expect(missing(never, saturated)).toEqual(Object.keys(never));
   });
 }
 
-test('a place for what no run sends is left out, and for nothing else', async () => {
+test('a component for messages that no run sends is found when every clause counts as busy', async () => {
   const solver = createSolver({ workersMax: 1 });
-  const apart: readonly Place[] = [
+  const separated: readonly ComponentShape[] = [
     { sends: [] },
     ...['toStorage', 'certified', 'inconsistent'].map((name) => ({ sends: [name], by: '(v)' })),
   ];
-  // Storage nodes never disagree in a run without faults; here every clause counts as busy.
+  // Storage nodes never disagree in a fault-free run, so a profile would prune this component. This
+  // search has no profile.
   const busy = await search(shipped('verified-kvs'), rules, solver);
-  expect(hasPlaces(busy, 'leader', apart)).toBe(true);
+  expect(hasPlanWithShapes(busy, 'leader', separated)).toBe(true);
   await solver.dispose();
 });

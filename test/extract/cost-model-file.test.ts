@@ -1,25 +1,27 @@
+/** Reading and writing cost model files, and their diagnostics. */
+
 import { expect, test } from 'vitest';
 import { throughputModel } from '../../cost-models/index.ts';
 import { readCostModel, writeCostModel } from '../../src/extract/cost-model-file.ts';
 
 const text = writeCostModel(throughputModel);
 
-/** Code and message of each finding. */
+/** Returns the code and message of each diagnostic. */
 function problems(edited: string): readonly string[] {
   const read = readCostModel(edited, 'mine.json');
   return read.kind === 'ok' ? [] : read.error.map(({ code, message }) => `${code} ${message}`);
 }
 
-/** A change to `undefined` takes the field away. */
+/** Overrides top-level fields. `undefined` removes a field. */
 function edit(change: Readonly<Record<string, unknown>>): string {
   return JSON.stringify({ ...JSON.parse(text), ...change });
 }
 
-test('what is written is read back', () => {
+test('a cost model survives a round trip', () => {
   expect(readCostModel(text, 'mine.json')).toEqual({ kind: 'ok', value: throughputModel });
 });
 
-test('every missing, unknown and impossible term is reported at once', () => {
+test('all missing, unknown and invalid terms are reported at once', () => {
   const work = { ...throughputModel.work, wake: -1, recieve: 1, send: 'much' };
   const listed = Object.fromEntries(Object.entries(work).filter(([term]) => term !== 'receive'));
   const edited = edit({ work: listed, latency: undefined });
@@ -27,12 +29,12 @@ test('every missing, unknown and impossible term is reported at once', () => {
     'CM0005 mine.json: `work.wake` is -1, expected a number from 0 to 1000000000',
     'CM0003 mine.json lacks `work.receive`',
     'CM0005 mine.json: `work.send` is "much", expected a number from 0 to 1000000000',
-    'CM0004 mine.json has `work.recieve`, which is no term of a cost model',
+    'CM0004 mine.json has the unknown term `work.recieve`',
     'CM0003 mine.json lacks `latency`',
   ]);
 });
 
-test('another schema is one finding, whatever else is wrong', () => {
+test('a wrong schema is the only error reported', () => {
   expect(problems('{"schema": "compart/plan@1"}')).toEqual([
     'CM0002 mine.json has the schema "compart/plan@1", expected "compart/cost-model@1"',
   ]);
@@ -41,20 +43,20 @@ test('another schema is one finding, whatever else is wrong', () => {
   ]);
 });
 
-test('text that is no JSON is a finding', () => {
+test('invalid JSON is reported', () => {
   expect(problems('{"schema": ')).toHaveLength(1);
   expect(problems('')[0]).toMatch(/^CM0001 mine.json is not JSON/);
 });
 
-test('a model in which nothing costs anything is refused', () => {
+test('a model in which all work is free is rejected', () => {
   const zeros = Object.fromEntries(Object.keys(throughputModel.work).map((term) => [term, 0]));
   const free = edit({ work: zeros });
   expect(problems(free)).toEqual([
-    'CM0005 mine.json: `work` is nothing but zeros, expected at least one cost above 0',
+    'CM0005 mine.json: `work` is all zeros, expected at least one cost above 0',
   ]);
 });
 
-test('numbers that would make predictions infinite are refused, also as JSON writes them', () => {
+test('numbers that would make predictions infinite are rejected', () => {
   const work = JSON.stringify({ ...throughputModel.work, wake: 7, byte: 1e308 });
   const edited = edit({ dollarsPerMachineHour: 2e9 }).replace(/"work":\{.*?\}/, `"work":${work}`);
   expect(problems(edited.replace('"wake":7', '"wake":1e999'))).toEqual([
@@ -64,7 +66,7 @@ test('numbers that would make predictions infinite are refused, also as JSON wri
   ]);
 });
 
-test('what to add is said of what is missing: a cost, or a text', () => {
+test('the help for a missing field depends on whether it is a cost', () => {
   const read = readCostModel(
     edit({ provenance: undefined, dollarsPerMachineHour: undefined }),
     'a',

@@ -1,4 +1,4 @@
-/** Which of two plans answers a request better, where the program itself differs. */
+/** Compares the best plans of two different base programs for a request. */
 import { expect, test } from 'vitest';
 import { isBetter } from '../../src/extract/if-cheaper.ts';
 import type { Objective } from '../../src/plan/document.ts';
@@ -28,7 +28,7 @@ function better(
   return isBetter(found(one), found(other), { objective, target, machinesMax, model });
 }
 
-test('the faster plan, unless nobody offered machines for what the model cannot tell', () => {
+test('the faster plan wins, unless there is no cap and the gain is within the tolerance', () => {
   const [small, large] = [
     { throughput: 100, machines: 4 },
     { throughput: 102, machines: 9 },
@@ -40,7 +40,7 @@ test('the faster plan, unless nobody offered machines for what the model cannot 
   expect(better(small, small)).toBe(false);
 });
 
-test('the quicker one for latency, the smaller one for machines or a target, and one that reaches it before all', () => {
+test('the objective decides between two plans, and reaching the target comes first', () => {
   const [quick, cheap] = [
     { throughput: 100, machines: 9, latencyMs: 1 },
     { throughput: 50, machines: 4, latencyMs: 2 },

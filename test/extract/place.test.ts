@@ -1,3 +1,5 @@
+/** The source form of clauses in a placement. */
+
 import { expect, test } from 'vitest';
 import { throughputModel } from '../../cost-models/index.ts';
 import { provedRules as rules } from '../../rules/index.ts';
@@ -5,11 +7,11 @@ import { optimize } from '../../src/optimize.ts';
 import { searchLimits } from '../../src/rewrite/saturate.ts';
 import { shippedSource } from '../support/protocols.ts';
 
-test('clauses that no rewrite changed are as they were written, whatever the order of their literals', async () => {
+test('clauses that no rewrite changed keep their source form and literal order', async () => {
   const kept = 'votes(src, c, id, x) :+ !done(c, id, _), votes(src, c, id, x)';
   const { name, text } = shippedSource('voting');
   const source = { name, text: text.replace(/votes\(src, c, id, x\) :\+ .*/, kept) };
-  const made = await optimize({
+  const result = await optimize({
     source,
     objective: 'throughput',
     model: throughputModel,
@@ -20,8 +22,8 @@ test('clauses that no rewrite changed are as they were written, whatever the ord
     limits: searchLimits,
     functions: {},
   });
-  if (made.kind === 'err') throw new Error(made.error[0]?.message);
-  const { plan, trace } = made.value.document;
+  if (result.kind === 'err') throw new Error(result.error[0]?.message);
+  const { plan, trace } = result.value.document;
   expect(trace.length).toBeGreaterThan(0);
   expect(plan.roles.flatMap(({ clauses }) => clauses)).toContain(kept);
 });

@@ -1,3 +1,5 @@
+/** Predictions of throughput and latency, and the plans that they select. */
+
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -8,7 +10,7 @@ import type { Program } from '../../src/ir/program.ts';
 import { optimize } from '../../src/optimize.ts';
 import type { Objective, PlanDocument } from '../../src/plan/document.ts';
 import { searchLimits } from '../../src/rewrite/saturate.ts';
-import { defaultLoadOptions, measureLoad } from '../../src/sim/profile/load-profile.ts';
+import { defaultLoadOptions, measureLoad } from '../../src/sim/profile/profiler.ts';
 import { root } from '../support/files.ts';
 import { programOf, shipped, shippedSource } from '../support/protocols.ts';
 
@@ -18,14 +20,17 @@ function predicted(program: Program, commands: number = defaultLoadOptions.comma
   return predict({ program, profile: profile.value }, throughputModel);
 }
 
-interface Asked {
+interface PlanRequest {
   readonly objective?: Objective;
   readonly machinesMax?: number;
   readonly target?: number;
 }
 
-async function planFor(name: string, asked: Asked): Promise<PlanDocument & { reached: boolean }> {
-  const { objective = 'throughput', machinesMax = null, target = null } = asked;
+async function planFor(
+  name: string,
+  options: PlanRequest,
+): Promise<PlanDocument & { reached: boolean }> {
+  const { objective = 'throughput', machinesMax = null, target = null } = options;
   const source = shippedSource(name);
   const request = { source, objective, machinesMax, target, rules, seed: 0, functions: {} };
   const optimized = await optimize({ ...request, model: throughputModel, limits: searchLimits });
@@ -33,34 +38,34 @@ async function planFor(name: string, asked: Asked): Promise<PlanDocument & { rea
   return { ...optimized.value.document, reached: optimized.value.reached };
 }
 
-test('what a plan was chosen by is what its program shows when it runs', async () => {
+test('the prediction for a plan matches the prediction from profiling its program', async () => {
   const document = await planFor('voting', { machinesMax: 26 });
-  const { machines, predicted: promised } = document.plan;
+  const { machines, predicted: expected } = document.plan;
   const again = predicted(programOf({ name: 'plan.ir', text: document.ir }), 300);
   expect(document.plan.predicted.throughput).toBeGreaterThan(
     2 * document.original.predicted.throughput,
   );
   expect(again.machines).toBe(machines);
-  // Facts are spread by command id here; a run of a few hundred commands spreads them evenly within a few percent.
-  expect(again.prediction.throughput / promised.throughput).toBeCloseTo(1, 1);
-  expect(again.prediction.latencyMs).toBeCloseTo(promised.latencyMs ?? 0, 2);
-  expect(again.prediction.bottleneck).toBe(promised.bottleneck);
+  // The key is the command id, so a few hundred commands balance to within a few percent.
+  expect(again.prediction.throughput / expected.throughput).toBeCloseTo(1, 1);
+  expect(again.prediction.latencyMs).toBeCloseTo(expected.latencyMs ?? 0, 2);
+  expect(again.prediction.bottleneck).toBe(expected.bottleneck);
 });
 
-test('Paxos counts votes on several processes of a proposer, until its replicas are the busiest', async () => {
+test('the Paxos plan partitions vote counting until the replicas are the bottleneck', async () => {
   const document = await planFor('paxos', { machinesMax: 20 });
-  const { machines, predicted: promised, roles } = document.plan;
+  const { machines, predicted: expected, roles } = document.plan;
   expect(machines).toBe(20);
-  // As far as the published structure goes: replicas stay whole there, too.
-  expect(promised.throughput / document.original.predicted.throughput).toBeGreaterThan(2.1);
-  expect(promised.bottleneck).toBe('replica');
-  const spread = roles.filter(({ instances }) => instances > 1).map(({ by }) => by);
-  expect(spread).toEqual(['decouple/asymmetric-partitioned', 'partition/sealing']);
+  // The published plan also leaves the replicas whole.
+  expect(expected.throughput / document.original.predicted.throughput).toBeGreaterThan(2.1);
+  expect(expected.bottleneck).toBe('replica');
+  const partitioned = roles.filter(({ instances }) => instances > 1).map(({ by }) => by);
+  expect(partitioned).toEqual(['decouple/asymmetric-partitioned', 'partition/sealing']);
   const again = predicted(programOf({ name: 'plan.ir', text: document.ir }));
-  expect(again.prediction.throughput / promised.throughput).toBeCloseTo(1, 1);
+  expect(again.prediction.throughput / expected.throughput).toBeCloseTo(1, 1);
 });
 
-test('a target asks for the fewest machines, and is refused under a cap that is too low', async () => {
+test('a target selects the fewest machines, and is not reached under too low a cap', async () => {
   const plan = await planFor('voting', { target: 200_000 });
   const front = plan.frontier.find((point) => point.throughput >= 200_000);
   expect(plan.plan.machines).toBe(front?.machines);
@@ -69,7 +74,7 @@ test('a target asks for the fewest machines, and is refused under a cap that is 
   expect(capped.reached).toBe(false);
 });
 
-test('machines that nobody offered are not spent on a gain that the model cannot tell from none', async () => {
+test('without a cap, no machines are added for a gain within the tolerance', async () => {
   const { plan: small, runnerUp } = await planFor('voting', {});
   const { plan, frontier } = await planFor('voting', { machinesMax: 12 });
   const gain = plan.predicted.throughput / small.predicted.throughput - 1;
@@ -78,18 +83,18 @@ test('machines that nobody offered are not spent on a gain that the model cannot
   expect(gain).toBeLessThan(throughputModel.tolerance);
   expect(runnerUp?.machines).toBe(plan.machines);
   expect(runnerUp?.lost).toMatch(/^3 machines more for 1\.\d% more throughput, /);
-  // No smaller plan comes as near.
+  // No smaller plan is within the tolerance.
   const smaller = frontier.filter(({ machines }) => machines < small.machines);
   for (const { throughput } of smaller) {
     expect(plan.predicted.throughput / throughput - 1).toBeGreaterThan(throughputModel.tolerance);
   }
 });
 
-test('hops, flushes and the slowest of the awaited answers make the latency', () => {
+test('latency is the sum of hops, flushes, work and the wait for the slowest answer', () => {
   const { hopMs, jitterMs, syncMs } = throughputModel.latency;
   const voting = predicted(shipped('voting'));
   const workMs = voting.roles.reduce((sum, role) => sum + role.microseconds / 1000, 0);
-  // All three participants are awaited: the slowest of three.
+  // The leader waits for the slowest of three participants.
   const slowest = jitterMs * (1 / 3 + 1 / 2 + 1 / 1 - 1);
   expect(voting.prediction.latencyMs).toBeCloseTo(4 * hopMs + slowest + workMs, 6);
   const kvs = predicted(shipped('kvs'));
@@ -100,7 +105,7 @@ test('hops, flushes and the slowest of the awaited answers make the latency', ()
   expect(commit).toBeLessThan(6 * hopMs + 3 * syncMs + 0.5);
 });
 
-test('a decoupled plan has a hop more than its base program', () => {
+test('a decoupled plan has one more hop than its base program', () => {
   const file = 'cost-models/calibration/voting-plan.ir';
   const plan = predicted(programOf({ name: file, text: readFileSync(join(root, file), 'utf8') }));
   const more =

@@ -1,13 +1,15 @@
+/** Compares the fastest plan and the Pareto front with exhaustive enumeration. */
+
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { classId } from '../../src/egraph/ids.ts';
-import { forestOf } from '../../src/extract/choose.ts';
+import { forestOf } from '../../src/extract/cheapest-plan.ts';
 import type { RoleTable } from '../../src/extract/plan-table.ts';
 import { fastestWithin, paretoFront, sweep } from '../../src/extract/throughput.ts';
 import { allTrees } from './support/all-trees.ts';
 import { leafOf, roleTables, tableOf } from './support/random-table.ts';
 
-test('the fastest plan under a cap is the fastest of all plans, and as cheap as any as fast', () => {
+test('the plan found under a cap is the cheapest of the fastest plans', () => {
   fc.assert(
     fc.property(roleTables({ cyclic: false }), fc.integer({ min: 1, max: 8 }), (role, cap) => {
       const table = tableOf([role]);
@@ -27,7 +29,7 @@ test('the fastest plan under a cap is the fastest of all plans, and as cheap as 
   );
 });
 
-test('the front has the fastest plan for every number of machines, and no other', () => {
+test('the Pareto front has exactly the fastest plan for each machine count', () => {
   fc.assert(
     fc.property(roleTables({ cyclic: false }), roleTables({ cyclic: false }), (first, second) => {
       const table = tableOf([first, second]);
@@ -57,7 +59,7 @@ interface Outcome {
   readonly period: number;
 }
 
-/** Each pair of machines and time that some plan of the role has. */
+/** Returns the distinct pairs of machines and period over all plans of the role. */
 function outcomes(role: RoleTable): readonly Outcome[] {
   const found = new Map<string, Outcome>();
   for (const tree of allTrees(role, 4)) {
@@ -67,12 +69,12 @@ function outcomes(role: RoleTable): readonly Outcome[] {
   return [...found.values()];
 }
 
-test('more machines than any plan uses leave the front as it is', () => {
+test('raising the cap beyond the largest useful plan does not change the Pareto front', () => {
   const role: RoleTable = {
     role: 'leader',
     root: classId(0),
     cyclic: false,
-    // Four keys: a fifth process has nothing to do.
+    // With four keys, a fifth process would be idle.
     classes: [
       { id: classId(0), nodes: [leafOf({ time: 12, machines: 1, keys: 4, name: 'whole' })] },
     ],

@@ -1,15 +1,15 @@
-/** Programs as text: what is printed loads as the same program, and is laid out as the formatter does. */
+/** Tests of the program printer, the IR validator and constant evaluation. */
 import { expect, test } from 'vitest';
 import { evaluateInteger } from '../../src/ir/constant.ts';
 import type { Expression } from '../../src/ir/expression.ts';
-import { printProgram } from '../../src/ir/print.ts';
-import { printExpression } from '../../src/ir/print-expression.ts';
+import { printExpression } from '../../src/ir/print/expression.ts';
+import { printProgram } from '../../src/ir/print/program.ts';
 import { validateProgram } from '../../src/ir/validate.ts';
 import { format } from '../../src/syntax/format.ts';
 import { loadProgram } from '../../src/syntax/load.ts';
 import { shipped, shippedNames, shippedSource } from '../support/protocols.ts';
 
-test.each(shippedNames())('%s: printed, loaded, printed', (name) => {
+test.each(shippedNames())('%s prints as formatted text that loads as the same program', (name) => {
   const program = shipped(name);
   const text = printProgram(program);
   const source = { name: `${name}.ir`, text };
@@ -18,7 +18,7 @@ test.each(shippedNames())('%s: printed, loaded, printed', (name) => {
   expect(format(source)).toEqual({ kind: 'ok', value: text });
 });
 
-test.each(shippedNames())('%s: shipped without warnings, in canonical layout', (name) => {
+test.each(shippedNames())('%s loads without warnings and is already formatted', (name) => {
   const source = shippedSource(name);
   const loaded = loadProgram(source);
   expect(loaded.kind === 'ok' ? loaded.value.warnings : loaded.error).toEqual([]);
@@ -33,24 +33,24 @@ test('a parameter that was overridden is printed with its value', () => {
   ]);
 });
 
-test('a violated invariant of programs names its place', () => {
+test('validateProgram reports the invariant that is violated', () => {
   const program = shipped('voting');
   const [client, leader, participant] = program.roles;
   if (client === undefined || leader === undefined || participant === undefined) {
     throw new Error('voting has three roles');
   }
-  const [ask, ...clauses] = leader.clauses;
-  if (ask === undefined) throw new Error('the leader asks');
+  const [first, ...clauses] = leader.clauses;
+  if (first === undefined) throw new Error('the leader has a clause');
   const withLeader = (changed: typeof leader): typeof program => ({
     ...program,
     roles: [client, changed, participant],
   });
   expect(() => validateProgram(program)).not.toThrow();
-  const unbound = { ...ask, body: ask.body.slice(0, 1) };
+  const unbound = { ...first, body: first.body.slice(0, 1) };
   expect(() => validateProgram(withLeader({ ...leader, clauses: [unbound, ...clauses] }))).toThrow(
     '`p` has a value in clause leader.1',
   );
-  const twice = withLeader({ ...leader, clauses: [ask, ...leader.clauses] });
+  const twice = withLeader({ ...leader, clauses: [first, ...leader.clauses] });
   expect(() => validateProgram(twice)).toThrow('clause ids are unique');
   const foreign = withLeader({ ...leader, relations: [] });
   expect(() => validateProgram(foreign)).toThrow('derives a relation of its role');
@@ -69,7 +69,7 @@ function binary(
   return { kind: 'binary', operator, left, right };
 }
 
-test('expressions have the parentheses they need and no more', () => {
+test('expressions are printed with only the necessary parentheses', () => {
   const minus = binary('-', x, one);
   const choice: Expression = { kind: 'if', condition: x, then: one, otherwise: x };
   expect(printExpression(binary('-', minus, minus))).toBe('x - 1 - (x - 1)');
@@ -82,7 +82,7 @@ test('expressions have the parentheses they need and no more', () => {
   expect(printExpression({ kind: 'map', entries: [{ key: x, value: one }] })).toBe('{x: 1}');
 });
 
-test('constants: division rounds down, and what has no value says why', () => {
+test('constant division rounds down, and a failed evaluation gives a reason', () => {
   const value = (expression: Expression): unknown =>
     evaluateInteger(expression, new Map([['f', 2]]));
   const seven: Expression = { kind: 'int', value: -7 };

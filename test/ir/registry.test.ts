@@ -1,7 +1,7 @@
-/** Operators and built-in functions: one entry each, and they agree with each other and with the kernels. */
+/** Tests that the registries of operators and built-in functions are complete and consistent. */
 import { expect, test } from 'vitest';
-import { builtinKernel } from '../../src/exec/builtin-functions.ts';
-import { chargedTo } from '../../src/extract/cost.ts';
+import { builtinImplementation } from '../../src/exec/builtin-functions.ts';
+import { chargedTo } from '../../src/extract/cost-model.ts';
 import { builtinNames, builtinResult, builtins } from '../../src/ir/builtins.ts';
 import {
   type CostClass,
@@ -16,7 +16,7 @@ import {
 import { INT, STRING, type Type } from '../../src/ir/type.ts';
 import { shipped } from '../support/protocols.ts';
 
-test('what is not monotone is blocking, and the other way round', () => {
+test('an operator is blocking exactly when it is not monotone', () => {
   for (const name of operatorNames) {
     const { monotone, blocking, arity, doc } = operators[name];
     expect([name, monotone === 'no' || monotone === 'first']).toEqual([name, blocking]);
@@ -25,20 +25,22 @@ test('what is not monotone is blocking, and the other way round', () => {
   }
 });
 
-/** A table over one operator more than there are: what a forgotten row looks like to the compiler. */
-type With<Name extends string, Row> = Readonly<Record<Name, Row>>;
+/**
+ * A table with one row per name. The test adds a name to check that a missing row is a type error.
+ */
+type Table<Name extends string, Row> = Readonly<Record<Name, Row>>;
 
-test('an operator without a row does not compile, nor does a fold or a class of costs', () => {
+test('a missing row for an operator, a fold or a cost class does not compile', () => {
   // @ts-expect-error `window` has no row in the registry
-  const registry: With<OperatorName | 'window', Operator> = operators;
-  // @ts-expect-error `median` is not said to grow or not
-  const moving: With<FoldName | 'median', unknown> = folds;
-  // @ts-expect-error no term of the cost model pays for `matrix`
-  const charged: With<CostClass | 'matrix', unknown> = chargedTo;
-  expect([registry, moving, charged]).toEqual([operators, folds, chargedTo]);
+  const registry: Table<OperatorName | 'window', Operator> = operators;
+  // @ts-expect-error `median` has no row in `folds`
+  const monotonicity: Table<FoldName | 'median', unknown> = folds;
+  // @ts-expect-error `matrix` has no term in the cost model
+  const charged: Table<CostClass | 'matrix', unknown> = chargedTo;
+  expect([registry, monotonicity, charged]).toEqual([operators, folds, chargedTo]);
 });
 
-test('what folds is blocking and not monotone, and has a cost of its own', () => {
+test('folds are blocking, non-monotone, stateless and charged as aggregates', () => {
   for (const name of Object.keys(folds)) {
     const operator = operatorNames.find((each) => each === name);
     expect(operator).toBe(name);
@@ -61,7 +63,7 @@ test('what folds is blocking and not monotone, and has a cost of its own', () =>
   ]);
 });
 
-test('a clause is made of the operators of its literals and its head', () => {
+test('operatorsOf lists the operators of the body and then of the head', () => {
   const { roles } = shipped('voting');
   const leader = roles.find((role) => role.name === 'leader');
   expect(leader?.clauses.map((clause) => operatorsOf(clause).join(' '))).toEqual([
@@ -74,9 +76,9 @@ test('a clause is made of the operators of its literals and its head', () => {
   ]);
 });
 
-test('every built-in has a kernel, and dependencies over its parameters', () => {
+test('every built-in has a kernel, and its properties mention only its own parameters', () => {
   for (const name of builtinNames) {
-    expect(builtinKernel(name)).not.toBeNull();
+    expect(builtinImplementation(name)).not.toBeNull();
     for (const signature of builtins[name].signatures) {
       const parameters = signature.parameters.map((parameter) => parameter.name);
       const known = new Set([...parameters, 'result']);
@@ -86,7 +88,7 @@ test('every built-in has a kernel, and dependencies over its parameters', () => 
       expect(signature.growsIn.filter((each) => !parameters.includes(each))).toEqual([]);
     }
   }
-  expect(builtinKernel('nonsense')).toBeNull();
+  expect(builtinImplementation('nonsense')).toBeNull();
 });
 
 test('the result of a call follows from the types of its arguments', () => {

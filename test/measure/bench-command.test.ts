@@ -1,4 +1,6 @@
-/** The command `bench`: flags, a whole run on real processes, and what it leaves. */
+/**
+ * Tests the `bench` command: its flags, whole runs on real processes, and the files that it writes.
+ */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -16,20 +18,20 @@ test.each([
   [['--cap', '101'], '--cap'],
   [['--rate', 'much'], '--rate'],
   [['--model', 'proceses'], 'there is no cost model `proceses`'],
-] as const)('%j is said and starts nothing', async (flags, message) => {
+] as const)('%j is a usage error and starts nothing', async (flags, message) => {
   const { status, out, err } = await run('bench', 'voting.ir', ...flags);
   expect({ status, out }).toEqual({ status: 2, out: '' });
   expect(err).toContain(message);
 });
 
-test('a file that can not be written is said before anything is measured', async () => {
+test('an unwritable output file is reported before anything is measured', async () => {
   freshFolder();
   const { status, out, err } = await run('bench', 'voting.ir', '--plot', 'no/such/a.svg');
   expect({ status, out }).toEqual({ status: 2, out: '' });
   expect(err).toContain('no/such');
 });
 
-test('voting and its plan, paced: measured beside predicted, judged, and nothing left running', async () => {
+test('a paced run of voting and its plan matches the prediction, checks the histories and cleans up', async () => {
   const folder = freshFolder();
   const limits = ['--repeats', '1', '--duration', '1', '--warmup', '0', '--pace', '3000'];
   const argv = [
@@ -59,7 +61,7 @@ test('voting and its plan, paced: measured beside predicted, judged, and nothing
     expect(history).toMatchObject({ lost: 0, duplicated: 0, verdict: 'linearizable' });
     expect(history.commands).toBeGreaterThan(30);
     expect(measured.nodes).toHaveLength(side.machines);
-    // A wide margin: the machine of a test is busy, and the window short.
+    // The margin is wide because test machines are busy and the window is short.
     expect(measured.throughput / predicted.throughput).toBeGreaterThan(0.5);
     expect(measured.throughput / predicted.throughput).toBeLessThan(1.5);
     expect(measured.latencyMs.p99).toBeGreaterThanOrEqual(measured.latencyMs.p50);
@@ -75,14 +77,14 @@ test('voting and its plan, paced: measured beside predicted, judged, and nothing
   expect(existsSync(path('out/paced-original/data'))).toBe(false);
 });
 
-test('capped: every process gets its share of a core, or it is said why it can not', async () => {
+test('capped mode limits every process to its CPU share, or explains why it cannot', async () => {
   freshFolder();
   const argv = ['bench', 'voting.ir', '--set', 'participants=1', '--mode', 'capped', '--cap', '9'];
   const limits = ['--repeats', '1', '--duration', '1', '--warmup', '0', '--folder', 'out'];
   const model = ['--model', 'throughput'];
   const { status, out, err } = await runProcess([...argv, ...limits, ...model, '--json']);
   if (status === 4) {
-    // Making control groups takes rights that not everybody has.
+    // Creating control groups needs privileges that the test may not have.
     expect(err).toContain('control group');
     return;
   }
@@ -94,13 +96,13 @@ test('capped: every process gets its share of a core, or it is said why it can n
   for (const side of [original, optimized]) {
     expect(side.history).toMatchObject({ lost: 0, duplicated: 0, verdict: 'linearizable' });
     for (const { name, utilization } of side.measured.nodes) {
-      // A period of work may fall into the window or not.
+      // The window may include one extra quota period.
       expect({ name, isCapped: utilization < 0.09 * 1.25 }).toEqual({ name, isCapped: true });
     }
   }
 });
 
-test('Ctrl-C stops everything, and the status says so', async () => {
+test('Ctrl-C stops the benchmark with exit status 130', async () => {
   freshFolder();
   const argv = [
     'bench',

@@ -1,4 +1,4 @@
-/** What is said of a recorded history: right ones pass, each kind of wrong one is found. */
+/** Tests that correct client histories pass the check and that each kind of violation is found. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -19,7 +19,10 @@ const none = {
   stray: 0,
 };
 
-/** `w1 v` writes, `r1 v` reads, by process 1; `.` ends the operation that began last. */
+/**
+ * Writes a history file. `w1 v` is a write and `r1 v` a read of `v` by process 1. A suffix `?`
+ * gives only the invocation, and `!` only the response.
+ */
 function historyOf(lines: readonly string[]): string {
   const file = join(folder, 'history.jsonl');
   const events = lines.flatMap((line) => {
@@ -33,9 +36,9 @@ function historyOf(lines: readonly string[]): string {
     };
     if (word.endsWith('?')) return [{ ...event, type: 'invoke' }];
     if (word.endsWith('!')) return [{ ...event, type: 'ok' }];
-    const asked = f === 'read' ? { ...event, value: null } : event;
+    const invocation = f === 'read' ? { ...event, value: null } : event;
     return [
-      { ...asked, type: 'invoke' },
+      { ...invocation, type: 'invoke' },
       { ...event, type: 'ok' },
     ];
   });
@@ -44,17 +47,27 @@ function historyOf(lines: readonly string[]): string {
 }
 
 test.each([
-  ['reads of the last write', ['w1 a', 'r2 a', 'w1 b', 'r2 b'], 0, 'linearizable'],
   [
-    'writes at the same time, in either order',
+    'reads of the latest write are linearizable',
+    ['w1 a', 'r2 a', 'w1 b', 'r2 b'],
+    0,
+    'linearizable',
+  ],
+  [
+    'concurrent writes may take effect in either order',
     ['w1? a', 'w2? b', 'w1! a', 'w2! b', 'r1 a'],
     0,
     'linearizable',
   ],
-  ['a write that is gone', ['w1 a', 'w1 b', 'r2 a'], 1, 'violated'],
-  ['a first write that is gone', ['w1 a', 'r2'], 1, 'violated'],
-  ['a write that is done twice', ['w1 a', 'w2 b', 'r1 b', 'r1 a'], 1, 'violated'],
-  ['a value from nowhere', ['w1 a', 'r2 z'], 0, 'violated'],
+  ['a read of an overwritten value reveals a lost write', ['w1 a', 'w1 b', 'r2 a'], 1, 'violated'],
+  ['an empty read after a write reveals a lost write', ['w1 a', 'r2'], 1, 'violated'],
+  [
+    'a write that takes effect twice is a violation',
+    ['w1 a', 'w2 b', 'r1 b', 'r1 a'],
+    1,
+    'violated',
+  ],
+  ['a read of a value that was never written is a violation', ['w1 a', 'r2 z'], 0, 'violated'],
 ] as const)('%s', (_, lines, lost, verdict) => {
   const found = checkHistory(historyOf(lines), { ...none, issued: 4, answered: 4 }, true);
   expect(found).toMatchObject({ commands: 4, lost, verdict, duplicated: 0, object: 'key-value' });
@@ -78,11 +91,14 @@ test.each([
     { issued: 5, answered: 5, contradictory: 1 },
     { lost: 0, duplicated: 1, verdict: 'violated' },
   ],
-] as const)('commands that are each their own object: %j', (totals, expected) => {
-  expect(checkHistory('', { ...none, ...totals }, false)).toMatchObject(expected);
-});
+] as const)(
+  'without a key-value interface the verdict follows from the totals: %j',
+  (totals, expected) => {
+    expect(checkHistory('', { ...none, ...totals }, false)).toMatchObject(expected);
+  },
+);
 
-test('a long history is read in pieces', () => {
+test('a long history is read in chunks', () => {
   const file = join(folder, 'long.jsonl');
   const line = `${JSON.stringify({ process: 1, type: 'invoke', f: 'read', key: 'ä'.repeat(500), value: null, time: 1 })}\n`;
   writeFileSync(file, line.repeat(9000));

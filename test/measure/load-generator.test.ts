@@ -1,4 +1,7 @@
-/** The load generator without processes: loops, time-outs, retries, answers that come twice, and what is recorded. */
+/**
+ * Tests the load generator on a fake clock: loops, timeouts, retries, duplicate replies and
+ * recording.
+ */
 import { expect, test } from 'vitest';
 import { Prng } from '../../src/base/prng.ts';
 import type { Fact } from '../../src/exec/value.ts';
@@ -37,12 +40,12 @@ interface Sent {
   readonly channel?: string;
 }
 
-function bench(options: { readonly retryMs?: number | null; readonly timeoutMs?: number } = {}): {
+function setUp(options: { readonly retryMs?: number | null; readonly timeoutMs?: number } = {}): {
   readonly generator: LoadGenerator;
   readonly recorder: Recorder;
   readonly sent: Sent[];
-  /** Lets time pass, a millisecond at a time. */
-  readonly pass: (ms: number) => void;
+  /** Advances the clock in steps of one millisecond. */
+  readonly advance: (ms: number) => void;
   readonly answer: (sent: Sent | undefined, value?: string, node?: number) => void;
 } {
   const loaded = loadProgram({ name: 'store.ir', text });
@@ -54,10 +57,10 @@ function bench(options: { readonly retryMs?: number | null; readonly timeoutMs?:
   const generator = new LoadGenerator({
     program,
     members: () => 2,
-    // Nodes 0 and 1 are two parts of one member.
+    // Processes 0 and 1 belong to the same member.
     memberOf: (node) => (node < 2 ? 0 : 1),
     clients: 8,
-    patience: { retryMs: options.retryMs ?? null, timeoutMs: options.timeoutMs ?? 10_000 },
+    retryPolicy: { retryMs: options.retryMs ?? null, timeoutMs: options.timeoutMs ?? 10_000 },
     prng: Prng.fromSeed(1),
     now: () => now,
     send: (channel, member, fact) => {
@@ -66,24 +69,24 @@ function bench(options: { readonly retryMs?: number | null; readonly timeoutMs?:
     },
     recorder,
   });
-  const pass = (ms: number): void => {
+  const advance = (ms: number): void => {
     for (let left = ms; left > 0; left--) {
       now += 1;
-      generator.beat();
+      generator.poll();
     }
   };
   const answer = (to: Sent | undefined, value = 'v', node = 0): void => {
     const fact: Fact = [to?.id ?? -1, value];
-    generator.take(to?.client ?? 0, 'done', fact, node);
+    generator.receive(to?.client ?? 0, 'done', fact, node);
   };
-  return { generator, recorder, sent, pass, answer };
+  return { generator, recorder, sent, advance, answer };
 }
 
-test('a closed loop has one command open for each client, and latency from its sending', () => {
-  const { generator, sent, pass, answer } = bench();
+test('a closed loop keeps one command outstanding per client and measures latency from the send', () => {
+  const { generator, sent, advance, answer } = setUp();
   generator.start({ kind: 'closed', clients: 3, commands: null });
   expect(sent.map(({ client }) => client)).toEqual([0, 1, 2]);
-  pass(5);
+  advance(5);
   answer(sent[1]);
   expect(sent.map(({ client }) => client)).toEqual([0, 1, 2, 1]);
   expect(new Set(sent.map(({ id }) => id)).size).toBe(4);
@@ -95,21 +98,21 @@ test('a closed loop has one command open for each client, and latency from its s
   generator.pause();
   for (const each of sent) answer(each);
   expect(sent).toHaveLength(4);
-  expect(generator.isQuiet).toBe(true);
+  expect(generator.isDrained).toBe(true);
 });
 
-test('a closed loop of so many commands ends by itself', () => {
-  const { generator, sent, answer } = bench();
+test('a closed loop with a command limit ends by itself', () => {
+  const { generator, sent, answer } = setUp();
   generator.start({ kind: 'closed', clients: 2, commands: 5 });
   for (let at = 0; at < 5; at++) answer(sent[at]);
-  expect([sent.length, generator.isQuiet]).toEqual([5, true]);
+  expect([sent.length, generator.isDrained]).toEqual([5, true]);
 });
 
-test('an open loop counts the wait of arrivals that no client was free for', () => {
-  const { generator, sent, pass, answer } = bench();
-  // One client, an arrival every 10 ms on average, and a server that stalls for a second.
+test('an open loop includes the wait for a free client in the latency', () => {
+  const { generator, sent, advance, answer } = setUp();
+  // One client, an arrival every 10 ms on average, and a server that pauses for a second.
   generator.start({ kind: 'open', clients: 1, perSecond: 100, seconds: 1 });
-  pass(1000);
+  advance(1000);
   expect(sent).toHaveLength(1);
   const { waiting } = generator.read();
   expect(waiting).toBeGreaterThan(70);
@@ -117,17 +120,17 @@ test('an open loop counts the wait of arrivals that no client was free for', () 
   for (let at = 0; at < sent.length; at++) answer(sent[at]);
   const { latency, totals } = generator.read();
   expect(totals.answered).toBe(waiting + 1);
-  // Measured from when it was sent, all but the first would have taken no time.
+  // Measured from the send, every command but the first would have zero latency.
   expect(latency?.p50).toBeGreaterThan(300);
-  expect(generator.isQuiet).toBe(true);
+  expect(generator.isDrained).toBe(true);
 });
 
-test('arrivals are the same for the same seed, and a slow answer puts none off', () => {
+test('arrivals depend only on the seed, and slow replies do not delay them', () => {
   const times = (isSlow: boolean): readonly number[] => {
-    const { generator, sent, pass, answer } = bench();
+    const { generator, sent, advance, answer } = setUp();
     generator.start({ kind: 'open', clients: 8, perSecond: 50, seconds: 1 });
     for (let at = 0; at < 1000; at++) {
-      pass(1);
+      advance(1);
       const last = sent.at(-1);
       if (!isSlow || at % 40 === 0) answer(last);
     }
@@ -138,18 +141,18 @@ test('arrivals are the same for the same seed, and a slow answer puts none off',
   expect(times(true).slice(0, 8)).toEqual(fast.slice(0, 8));
 });
 
-test('without an answer the same request goes to the next member, and is given up in the end', () => {
-  const { generator, recorder, sent, pass, answer } = bench({ retryMs: 20, timeoutMs: 50 });
+test('an unanswered request is retried at the next member and finally abandoned', () => {
+  const { generator, recorder, sent, advance, answer } = setUp({ retryMs: 20, timeoutMs: 50 });
   generator.start({ kind: 'closed', clients: 1, commands: 1 });
-  pass(41);
+  advance(41);
   expect(sent.map(({ id, member }) => [id, member])).toEqual([
     [0, 0],
     [0, 1],
     [0, 0],
   ]);
-  pass(20);
+  advance(20);
   expect([generator.totals.retried, generator.totals.timedOut]).toEqual([2, 1]);
-  // Too late: it is of no command that is open, and no contradiction either.
+  // A reply after the timeout neither completes a command nor counts as an anomaly.
   answer(sent[0]);
   expect(generator.totals).toMatchObject({
     answered: 0,
@@ -161,14 +164,14 @@ test('without an answer the same request goes to the next member, and is given u
   expect(lines.map((line) => JSON.parse(line).type)).toEqual(['invoke', 'info']);
 });
 
-test('a member may answer a request once for each time it was asked, and always alike', () => {
-  const { generator, sent, answer } = bench();
+test('a member may reply once per attempt, and all replies must be equal', () => {
+  const { generator, sent, answer } = setUp();
   generator.start({ kind: 'closed', clients: 1, commands: 2 });
   answer(sent[0], 'v', 0);
-  // The other member answers too, as replicas do.
+  // The other member replies too, as replicas do.
   answer(sent[0], 'v', 2);
   expect(generator.totals.duplicated).toBe(0);
-  // Another part of the first member: the command was done twice there.
+  // A second process of the first member replies, so that member executed the command twice.
   answer(sent[0], 'v', 1);
   expect(generator.totals).toMatchObject({ answered: 1, duplicated: 1, contradictory: 0 });
   answer(sent[0], 'w', 3);
@@ -177,11 +180,11 @@ test('a member may answer a request once for each time it was asked, and always 
   expect(generator.totals.stray).toBe(1);
 });
 
-test('the history has invocations and answers in the form that the judge takes', () => {
-  const { generator, recorder, sent, pass, answer } = bench();
+test("the history records invocations and responses in the linearizability checker's format", () => {
+  const { generator, recorder, sent, advance, answer } = setUp();
   generator.start({ kind: 'closed', clients: 1, commands: 12 });
   for (let at = 0; at < 12; at++) {
-    pass(1);
+    advance(1);
     answer(sent[at], 'seen');
   }
   const events = recorder
@@ -204,7 +207,7 @@ test('the history has invocations and answers in the form that the judge takes',
 });
 
 test('an audit reads every key once', () => {
-  const { generator, recorder, sent, answer } = bench();
+  const { generator, recorder, sent, answer } = setUp();
   generator.start({ kind: 'audit' });
   for (const each of sent) answer(each, '');
   const events = recorder
@@ -216,15 +219,15 @@ test('an audit reads every key once', () => {
     ({ type, f, value }) => type === 'ok' && f === 'read' && value === null,
   );
   expect(read.map(({ key }) => key)).toEqual(['0', '1', '2', '3']);
-  expect(generator.isQuiet).toBe(true);
+  expect(generator.isDrained).toBe(true);
 });
 
-test('a read that is asked again may see something newer, and a write has one answer', () => {
-  const { generator, sent, pass, answer } = bench({ retryMs: 20 });
+test('a retried read may return a newer value, but the replies to a write must agree', () => {
+  const { generator, sent, advance, answer } = setUp({ retryMs: 20 });
   generator.start({ kind: 'closed', clients: 8, commands: null });
   let writes = 0;
   for (let round = 0; round < 8; round++) {
-    pass(21);
+    advance(21);
     const open = new Map(sent.splice(0).map((each) => [each.client, each]));
     for (const each of open.values()) {
       answer(each, 'v', 0);

@@ -1,3 +1,5 @@
+/** The comparison of a plan with its original. */
+
 import { expect, test } from 'vitest';
 import { arrowsOf, countChanges, roleChanges } from '../../src/plan/changes.ts';
 import { samplePlan } from '../support/sample-plan.ts';
@@ -13,8 +15,11 @@ test('roles are new, changed, kept or removed', () => {
     ['kept', 'log'],
     ['removed', 'old'],
   ]);
-  expect(changes[0]).toMatchObject({ given: ['c@d(x) :~ a(x)'], taken: ['f@me(x) :~ a(x)'] });
-  expect(changes[2]).toMatchObject({ given: [], taken: [] });
+  expect(changes[0]).toMatchObject({
+    removedClauses: ['c@d(x) :~ a(x)'],
+    addedClauses: ['f@me(x) :~ a(x)'],
+  });
+  expect(changes[2]).toMatchObject({ removedClauses: [], addedClauses: [] });
   expect(countChanges(changes)).toEqual({ new: 1, changed: 2, removed: 1, kept: 1 });
 });
 

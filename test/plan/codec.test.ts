@@ -1,3 +1,5 @@
+/** Reading and writing plan documents, and their diagnostics. */
+
 import { expect, test } from 'vitest';
 import { readPlan, writePlan } from '../../src/plan/codec.ts';
 import { samplePlan } from '../support/sample-plan.ts';
@@ -7,7 +9,7 @@ function problems(text: string): readonly string[] {
   return read.kind === 'ok' ? [] : read.error.map((found) => `${found.code} ${found.message}`);
 }
 
-/** The sample with values put at paths; `undefined` takes the field away. */
+/** Returns the sample plan with values replaced at dotted paths. `undefined` removes a field. */
 function changed(...changes: readonly (readonly [path: string, value: unknown])[]): string {
   const plan: unknown = JSON.parse(writePlan(samplePlan));
   for (const [path, value] of changes) {
@@ -19,11 +21,11 @@ function changed(...changes: readonly (readonly [path: string, value: unknown])[
   return JSON.stringify(plan);
 }
 
-test('a plan that is written and read is the same', () => {
+test('a plan survives a round trip', () => {
   expect(readPlan(writePlan(samplePlan), 'p.json')).toEqual({ kind: 'ok', value: samplePlan });
 });
 
-test('a field of a later version is no mistake', () => {
+test('unknown fields are ignored', () => {
   const text = JSON.stringify({ ...samplePlan, more: 1 });
   expect(readPlan(text, 'p.json')).toEqual({ kind: 'ok', value: samplePlan });
 });
@@ -39,11 +41,11 @@ test.each([
     '{"schema":"compart/bench@1"}',
     ['PL0102 p.json has the schema "compart/bench@1", expected "compart/plan@1"'],
   ],
-])('%s', (text, expected) => {
+])('the text %s is rejected', (text, expected) => {
   expect(problems(text).map((each) => each.replace(/ \(line .*\)$/, ''))).toEqual(expected);
 });
 
-test('every wrong field is named with its place', () => {
+test('every invalid field is reported with its path', () => {
   const text = changed(
     ['seed', 'x'],
     ['plan.roles.0.of', undefined],
@@ -58,9 +60,9 @@ test('every wrong field is named with its place', () => {
   ]);
 });
 
-test('a program that is not the one that was hashed is refused', () => {
+test('a program that does not match its hash is rejected', () => {
   const text = changed(['program.text', 'role other {\n}\n']);
   expect(problems(text)).toEqual([
-    'PL0105 p.json: `program.text` does not have the hash that `program.sha256` says',
+    'PL0105 p.json: `program.text` does not match the hash in `program.sha256`',
   ]);
 });

@@ -1,9 +1,9 @@
-/** What becomes of a program's invariants when a role is split. */
+/** The invariants that survive when a role is split into components. */
 import { expect, test } from 'vitest';
 import type { Clause } from '../../src/ir/clause.ts';
 import { lowerPlacement } from '../../src/plan/lower.ts';
-import type { PlacedPart } from '../../src/plan/placement.ts';
-import { load } from '../verify/judge.ts';
+import type { PlacedComponent } from '../../src/plan/placement.ts';
+import { load } from '../verify/support.ts';
 
 const program = load(`
 role client external
@@ -25,7 +25,7 @@ invariant ever: seen(x), other(y) => x != y
 
 const [seen, other] = program.roles.find((role) => role.name === 'server')?.clauses ?? [];
 
-function part(home: boolean, clauses: readonly (Clause | undefined)[]): PlacedPart {
+function component(home: boolean, clauses: readonly (Clause | undefined)[]): PlacedComponent {
   return {
     role: 'server',
     home,
@@ -37,13 +37,13 @@ function part(home: boolean, clauses: readonly (Clause | undefined)[]): PlacedPa
   };
 }
 
-function invariantsOf(...parts: readonly PlacedPart[]): readonly string[] {
-  const lowered = lowerPlacement(program, { parts, forwards: [], kept: [] });
+function invariantsOf(...components: readonly PlacedComponent[]): readonly string[] {
+  const lowered = lowerPlacement(program, { components, forwards: [], kept: [] });
   return lowered.program.invariants.map((invariant) => invariant.name);
 }
 
-// A plan may take a message in a later tick than the one in which it arrives, where processes take turns.
-test('what an invariant says of one node is kept where one process has all of it, and it names no message', () => {
-  expect(invariantsOf(part(true, [seen, other]))).toEqual(['both', 'ever']);
-  expect(invariantsOf(part(true, [seen]), part(false, [other]))).toEqual(['ever']);
+// A plan may process a message in a later tick than the one in which it arrives.
+test('a `now` invariant is kept only if one process has all its relations and it reads no channel', () => {
+  expect(invariantsOf(component(true, [seen, other]))).toEqual(['both', 'ever']);
+  expect(invariantsOf(component(true, [seen]), component(false, [other]))).toEqual(['ever']);
 });

@@ -1,3 +1,5 @@
+/** Simulates Paxos under faults: leader changes, bounded state, state transfer and hole filling. */
+
 import { expect, test } from 'vitest';
 import type { Program } from '../../src/ir/program.ts';
 import { defaultFaultRates } from '../../src/sim/faults.ts';
@@ -14,11 +16,14 @@ const paxos = shipped('paxos');
 
 interface Term {
   readonly proposer: number;
-  /** Answers that clients had got when it was first seen to lead. */
+  /**
+   * The most client sessions at any replica when the term began. It is positive once a command has
+   * been answered.
+   */
   readonly answersBefore: number;
 }
 
-/** Who led, in the order in which each began to. */
+/** Simulates the program and returns its leader terms in order. */
 function terms(
   program: Program,
   options: Partial<SimulationOptions>,
@@ -41,10 +46,10 @@ function terms(
   return { terms: found, result };
 }
 
-// A slow network makes runs long in simulated time, so that faults meet commands.
+// A slow network stretches runs in simulated time, so that faults overlap with commands.
 const slow = { ...defaultFaultRates, delayUs: 10_000, lastsUs: 500_000, eachMax: 12 };
 
-/** Another proposer than the first one began to lead after clients had been answered. */
+/** Returns true if a different proposer took over after some commands had been answered. */
 function isHandedOver(found: readonly Term[]): boolean {
   const [first] = found;
   return found.some((term) => term.proposer !== first?.proposer && term.answersBefore > 0);
@@ -64,8 +69,8 @@ test('the leader changes, and commands are answered before and after', () => {
   expect(changed.length).toBeGreaterThan(1);
 });
 
-test('a leader that is gone for good is replaced, and no answered command is lost', () => {
-  // One member of eight crashes for ever: in some seeds it is the proposer that leads.
+test('a leader that crashes permanently is replaced, and no answered command is lost', () => {
+  // One of the eight members crashes permanently. With some seeds it is the leader.
   const replaced = [0, 1, 2, 3, 4, 5, 6, 7, 8, 9].filter((seed) => {
     const rates = { ...slow, betweenUs: 1_000_000 };
     const faults = ['crash', 'loss'] as const;
@@ -78,7 +83,7 @@ test('a leader that is gone for good is replaced, and no answered command is los
   expect(replaced.length).toBeGreaterThan(0);
 });
 
-test('with f = 2 it outlives two members', () => {
+test('with f = 2 Paxos stays safe and live under crashes and message loss', () => {
   const program = shipped('paxos', { set: { f: 2 } });
   for (const seed of [1, 2]) {
     const rates = { ...defaultFaultRates, betweenUs: 300_000 };
@@ -92,17 +97,17 @@ test('with f = 2 it outlives two members', () => {
   }
 });
 
-test('nothing that a member holds grows with history', () => {
+test('no relation grows with history', () => {
   const run = watch(paxos, { seed: 5, commands: 400, faults: ['loss'] });
   expect(run.stop).toBe('done');
   for (const [relation, size] of run.sizes) {
-    // The store has 100 keys; everything else is bounded by what is on its way.
+    // The store has 100 keys. Everything else is bounded by the commands in flight.
     const bound = relation.endsWith('.cell') ? 100 : 40;
     expect({ relation, size: Math.min(size, bound) }).toEqual({ relation, size });
   }
 });
 
-test('a replica that is behind the watermark takes over the state of another one', () => {
+test('a replica that is behind the watermark installs a snapshot from another replica', () => {
   const rates = { ...slow, betweenUs: 150_000 };
   const installed = [0, 4, 5].filter((seed) => {
     const run = watch(paxos, { seed, commands: 80, clients: 3, faults: ['restart'], rates });

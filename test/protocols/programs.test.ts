@@ -1,11 +1,13 @@
+/** Static checks of the shipped protocols and their mutants. */
+
 import { expect, test } from 'vitest';
 import { format } from '../../src/syntax/format.ts';
 import { loadProgram } from '../../src/syntax/load.ts';
-import { brokenPrograms, shipped, shippedNames, shippedSource } from '../support/protocols.ts';
+import { protocolMutants, shipped, shippedNames, shippedSource } from '../support/protocols.ts';
 
 const names = shippedNames();
 
-test('the shipped programs are those that the documentation speaks of', () => {
+test('every documented protocol is shipped', () => {
   expect(names).toEqual(
     expect.arrayContaining([
       '2pc',
@@ -30,11 +32,11 @@ test.each(names)('%s loads without a warning', (name) => {
   expect(loaded.value.warnings).toEqual([]);
 });
 
-test.each(names)('%s is written as `fmt` writes it', (name) => {
+test.each(names)('%s is formatted as `fmt` would format it', (name) => {
   expect(format(shippedSource(name))).toEqual({ kind: 'ok', value: shippedSource(name).text });
 });
 
-test.each(names)('%s says where it comes from, what it models, and what must hold', (name) => {
+test.each(names)('the header of %s gives its source, scope, invariants and workload', (name) => {
   const header = shippedSource(name).text.split('\n\n')[0] ?? '';
   for (const part of ['Source', 'Modelled:', 'Left out:', 'Invariants:', 'Workload:']) {
     expect(header).toContain(part);
@@ -50,7 +52,7 @@ test.each(names)('%s declares invariants and a workload', (name) => {
 test.each([
   ['paxos', 1, 8],
   ['paxos', 2, 13],
-])('%s has its published machines at f = %i', (name, f, machines) => {
+])('%s has the published number of machines for f = %i', (name, f, machines) => {
   const program = shipped(name, { set: { f } });
   const sizes = { proposer: f + 1, acceptor: 2 * f + 1, replica: 2 * f + 1 };
   const internal = program.roles.filter((role) => !role.external).map((role) => role.name);
@@ -58,8 +60,8 @@ test.each([
   expect(Object.values(sizes).reduce((sum, size) => sum + size, 0)).toBe(machines);
 });
 
-test('every broken program differs from a shipped one and loads', () => {
-  const broken = brokenPrograms();
+test('every mutant loads and differs from its original', () => {
+  const broken = protocolMutants();
   expect(broken.length).toBeGreaterThan(20);
   for (const { name, base, source } of broken) {
     const loaded = loadProgram(source);

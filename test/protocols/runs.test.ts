@@ -1,3 +1,5 @@
+/** Simulates every shipped protocol with and without faults, and checks safety and liveness. */
+
 import { expect, test } from 'vitest';
 import type { FaultName } from '../../src/sim/faults.ts';
 import { checkLinearizable } from '../../src/verify/history/linearizability.ts';
@@ -7,8 +9,8 @@ import { operationsOf, watch } from '../support/watch.ts';
 const network: readonly FaultName[] = ['loss', 'duplicate', 'reorder'];
 const seeds = [0, 1];
 
-/** What each program promises beside its invariants: under which faults every command is answered. */
-const answers: Readonly<Record<string, readonly FaultName[]>> = {
+/** For each protocol, the faults under which it must still answer every command. */
+const toleratedFaults: Readonly<Record<string, readonly FaultName[]>> = {
   '2pc': ['duplicate', 'reorder'],
   '2pc-recovery': [...network, 'restart', 'partition'],
   abd: [...network, 'restart', 'partition'],
@@ -23,16 +25,16 @@ const answers: Readonly<Record<string, readonly FaultName[]>> = {
   voting: ['duplicate', 'reorder'],
 };
 
-/** Under which the invariants hold. */
+/** The faults under which every protocol must keep its invariants. */
 const safeUnder: readonly FaultName[] = [...network, 'partition', 'crash', 'restart'];
 
-const promised = shippedNames().filter((name) => name in answers);
+const names = shippedNames().filter((name) => name in toleratedFaults);
 
-test('every program that is listed here is shipped', () => {
-  expect(promised).toHaveLength(Object.keys(answers).length);
+test('every protocol listed here is shipped', () => {
+  expect(names).toHaveLength(Object.keys(toleratedFaults).length);
 });
 
-test.each(promised)('%s answers every command of a quiet world', (name) => {
+test.each(names)('%s answers every command in a run without faults', (name) => {
   for (const seed of seeds) {
     const run = watch(shipped(name), { seed, commands: 60 });
     expect({ seed, fault: run.fault, stop: run.stop, violated: run.violated }).toEqual({
@@ -45,9 +47,9 @@ test.each(promised)('%s answers every command of a quiet world', (name) => {
   }
 });
 
-test.each(promised)('%s answers every command under the faults it is made for', (name) => {
+test.each(names)('%s answers every command under the faults that it tolerates', (name) => {
   for (const seed of seeds) {
-    const run = watch(shipped(name), { seed, commands: 40, faults: answers[name] ?? [] });
+    const run = watch(shipped(name), { seed, commands: 40, faults: toleratedFaults[name] ?? [] });
     expect({ seed, fault: run.fault, stop: run.stop, violated: run.violated }).toEqual({
       seed,
       fault: null,
@@ -57,7 +59,7 @@ test.each(promised)('%s answers every command under the faults it is made for', 
   }
 });
 
-test.each(promised)('%s keeps its invariants under every fault', (name) => {
+test.each(names)('%s keeps its invariants under every fault', (name) => {
   for (const seed of seeds) {
     const run = watch(shipped(name), { seed, commands: 30, faults: safeUnder });
     expect({ seed, fault: run.fault, violated: run.violated }).toEqual({
@@ -69,11 +71,15 @@ test.each(promised)('%s keeps its invariants under every fault', (name) => {
 });
 
 test.each(['abd', 'chain', 'kvs', 'paxos'])(
-  '%s is linearizable under the faults it is made for',
+  '%s is linearizable under the faults that it tolerates',
   (name) => {
     const program = shipped(name);
     for (const seed of seeds) {
-      const { history } = watch(program, { seed, commands: 80, faults: answers[name] ?? [] });
+      const { history } = watch(program, {
+        seed,
+        commands: 80,
+        faults: toleratedFaults[name] ?? [],
+      });
       const operations = operationsOf(program, history);
       expect(operations.length).toBeGreaterThan(60);
       expect({ seed, ...checkLinearizable(operations) }).toMatchObject({
@@ -84,7 +90,7 @@ test.each(['abd', 'chain', 'kvs', 'paxos'])(
   },
 );
 
-test('a store that isn’t durable isn’t linearizable once it has restarted', () => {
+test('a store without durability is not linearizable after a restart', () => {
   const program = shipped('kvs');
   const found = [0, 1, 2, 3, 4, 5, 6, 7].find((seed) => {
     const { history } = watch(program, { seed, commands: 400, faults: ['restart'] });
@@ -100,7 +106,7 @@ test('two-phase commit commits and aborts, and participants vote differently', (
   expect(answered.filter((ok) => ok === true).length).toBeGreaterThan(60);
 });
 
-test('a lost message stalls a command of two-phase commit without recovery, and nothing else', () => {
+test('in two-phase commit without recovery, a lost message blocks its command but violates no invariant', () => {
   const run = watch(shipped('2pc'), { seed: 1, commands: 40, faults: ['loss'] });
   expect(run.stop).toBe('stuck');
   expect(run.violated).toEqual([]);

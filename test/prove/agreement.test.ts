@@ -1,18 +1,21 @@
-/** Agreement by majorities, proved of a whole program by induction on its ticks; and programs that break it, of which it isn't. */
+/** Tests induction on ticks: agreement is proved for Paxos, and is not proved for its mutants. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { proveByTicks } from '../../src/prove/invariants/by-ticks.ts';
+import { proveByTicks } from '../../src/prove/invariants/tick-induction.ts';
 import { createSolver } from '../../src/smt/solver.ts';
 import { root } from '../support/files.ts';
 import { programOf } from '../support/protocols.ts';
 
 const solver = createSolver();
-/** Enough to prove the synod, so that what it doesn't prove of a broken one isn't for want of work. */
-const hasty = createSolver({ rlimit: 700_000 });
+/**
+ * This smaller budget suffices for the correct synod, so mutants do not fail merely for lack of
+ * budget.
+ */
+const limited = createSolver({ rlimit: 700_000 });
 afterAll(async () => {
   await solver.dispose();
-  await hasty.dispose();
+  await limited.dispose();
 });
 
 const file = 'test/data/programs/agreement/synod.ir';
@@ -26,16 +29,16 @@ async function unproved(text: string, by = solver): Promise<readonly string[]> {
     .map(({ name }) => name);
 }
 
-test('the synod: every invariant, agreement among them', async () => {
-  expect(await unproved(synod, hasty)).toEqual([]);
+test('all invariants of the synod are proved, including agreement', async () => {
+  expect(await unproved(synod, limited)).toEqual([]);
 });
 
-interface Break {
+interface Mutant {
   readonly name: string;
   readonly changes: readonly (readonly [from: string, to: string])[];
 }
 
-const breaks: readonly Break[] = [
+const mutants: readonly Mutant[] = [
   {
     name: 'f votes decide',
     changes: [
@@ -44,7 +47,7 @@ const breaks: readonly Break[] = [
     ],
   },
   { name: 'f promises are enough', changes: [['quorum(k, n), k > f', 'quorum(k, n), k >= f']] },
-  { name: 'two majorities apart', changes: [['acceptor[2 * f + 1]', 'acceptor[2 * f + 2]']] },
+  { name: 'quorums need not intersect', changes: [['acceptor[2 * f + 1]', 'acceptor[2 * f + 2]']] },
   { name: 'the value of the lowest ballot', changes: [['best(max<m, j>', 'best(min<m, j>']] },
   {
     name: 'any value that was reported',
@@ -58,7 +61,7 @@ const breaks: readonly Break[] = [
   },
   { name: 'votes below a promise', changes: [['p2a(i, x, n), top(n, i)', 'p2a(i, x, n)']] },
   {
-    name: 'numbers that a restart forgets',
+    name: 'ballot numbers are lost in a restart',
     changes: [
       ['durable relation used', 'relation used'],
       ['stable used', 'used'],
@@ -66,21 +69,21 @@ const breaks: readonly Break[] = [
   },
 ];
 
-test.each(breaks)('not shown: $name', async ({ changes }) => {
+test.each(mutants)('agreement is not proved for the mutant: $name', async ({ changes }) => {
   const broken = changes.reduce((text, [from, to]) => {
     expect(text).toContain(from);
     return text.replaceAll(from, to);
   }, synod);
-  expect(await unproved(broken, hasty)).toContain('agreement');
+  expect(await unproved(broken, limited)).toContain('agreement');
 });
 
-test('MultiPaxos: every invariant and lemma but what is shown by origins, and the one about answers', async () => {
+test('induction on ticks proves everything in MultiPaxos except oneAnswer and validity', async () => {
   const paxos = readFileSync(join(root, 'protocols/paxos.ir'), 'utf8');
-  const lost = await unproved(paxos);
-  expect(lost).toEqual(['oneAnswer', 'validity']);
+  const names = await unproved(paxos);
+  expect(names).toEqual(['oneAnswer', 'validity']);
 });
 
-/** What f + 1 voters have on disk is elected. */
+/** A program that elects a value once f + 1 voters have it on disk. */
 const election = (least: string): string => `
 param f = 1
 role client external
@@ -109,7 +112,7 @@ lemma counted: elected(x) => tally(k, x), k > f
 lemma backed: elected(x) => voters > ${least} where voters = count<a>: stable chosen@a(x)
 lemma never: elected(x), !vote(_, x) => false`;
 
-test('a lemma counts who has it on disk, and speaks of what never was', async () => {
+test('a lemma can count and negate facts of the history', async () => {
   expect(await unproved(election('f'))).toEqual([]);
   expect(await unproved(election('f + 1'))).toEqual(['backed']);
 });

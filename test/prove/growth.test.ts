@@ -1,3 +1,5 @@
+/** Tests the inference of growing columns. */
+
 import { afterAll, expect, test } from 'vitest';
 import { inferGrowth } from '../../src/prove/encode/growth.ts';
 import { atom, type Clause, relation } from '../../src/prove/encode/relational.ts';
@@ -51,13 +53,13 @@ const threshold = (condition = atLeast(c, integer(2))): Clause =>
     conditions: [condition],
   });
 
-test('a count grows, also when it is kept', () => {
+test('a count column grows, even when it is persisted', () => {
   expect(growthOf([counting], 'votes')).toEqual(['fixed', 'fixed', 'up']);
   expect(growthOf([keeping, counting], 'votes')).toEqual(['fixed', 'fixed', 'up']);
   expect(growthOf([keeping], 'votes')).toEqual(['fixed', 'fixed', 'fixed']);
 });
 
-test('a count that another clause sets to a constant does, one that it computes does not', () => {
+test('a count column still grows if another clause sets a constant, but not a computed value', () => {
   const set = (count: Term): Clause =>
     clause({
       name: 'set',
@@ -68,11 +70,11 @@ test('a count that another clause sets to a constant does, one that it computes 
   expect(growthOf([counting, set(add([q, q]))], 'votes')).toEqual(['fixed', 'fixed', 'fixed']);
 });
 
-test('messages keep their columns', () => {
+test('the columns of a message stay fixed', () => {
   expect(growthOf([{ ...counting, kind: 'send' }], 'votes')).toEqual(['fixed', 'fixed', 'fixed']);
 });
 
-test('thresholds over counts are monotonic, and what shows the count is not', async () => {
+test('a threshold on a count is monotonic, but sending the count is not', async () => {
   expect(await verdicts([counting, keeping, threshold()])).toEqual(['proved', 'proved', 'proved']);
   expect(await verdicts([counting, threshold(atLeast(integer(2), c))])).toEqual([
     'proved',

@@ -1,9 +1,12 @@
-/** Declared invariants by induction on how facts come about: what is shown of the shipped programs, and what must not be. */
+/**
+ * Tests which invariants are proved for the shipped protocols, and that no violated invariant is
+ * proved.
+ */
 import { afterAll, expect, test } from 'vitest';
 import type { Program } from '../../src/ir/program.ts';
 import { proveInvariants } from '../../src/prove/invariants/prove-invariants.ts';
 import { createSolver } from '../../src/smt/solver.ts';
-import { brokenPrograms, programOf, shipped } from '../support/protocols.ts';
+import { programOf, protocolMutants, shipped } from '../support/protocols.ts';
 
 const solver = createSolver();
 afterAll(() => solver.dispose());
@@ -21,18 +24,18 @@ test.each([
   ['2pc-recovery', ['voteOnDisk', 'commitOnDisk']],
   ['abd', ['validity', 'writingOnDisk']],
   ['blob-store', ['genuine']],
-  // One value a version follows from the others, and from what clients promise of their ids.
+  // `oneValue` follows from the other invariants and from the keys of client messages.
   ['chain', ['oneValue', 'validity', 'sentOnDisk']],
   ['kvs', ['validity']],
   ['quota', ['asked']],
-  // With the lemmas that the program declares.
+  // This uses the lemmas that the program declares.
   ['tickets', ['unique']],
   ['voting', ['asked']],
-])('of %s are shown: %s', async (name, names) => {
+])('the invariants of %s are proved: %s', async (name, names) => {
   expect(await provedIn(shipped(name), names)).toEqual(names);
 });
 
-const violated = brokenPrograms().flatMap(({ name, source, expectation }) =>
+const violated = protocolMutants().flatMap(({ name, source, expectation }) =>
   expectation.kind === 'violates' ? [{ name, source, invariants: expectation.invariants }] : [],
 );
 
@@ -40,13 +43,13 @@ test('there are broken programs that violate invariants', () => {
   expect(violated.length).toBeGreaterThan(15);
 });
 
-test.each(violated)('$name: nothing that it violates is shown', async ({ source, invariants }) => {
-  // With its lemmas Paxos takes a minute.
+test.each(violated)('$name: no violated invariant is proved', async ({ source, invariants }) => {
+  // Drop the lemmas, with which Paxos takes a minute.
   expect(await provedIn({ ...programOf(source), lemmas: [] }, invariants)).toEqual([]);
 });
 
-/** A server that says what it was told; `x` holds in each of them, or seems to. */
-const told = (clauses: string, invariant: string): Program =>
+/** Builds a server that answers queries from stored facts, with one invariant named `x`. */
+const storeWith = (clauses: string, invariant: string): Program =>
   programOf({
     name: 'told.ir',
     text: `
@@ -65,41 +68,37 @@ invariant x: ${invariant}`,
 const keeping = 'known(k, v) :- tell(k, v) persist known';
 
 test.each([
-  ['what holds at one member holds at all', keeping, 'known(k, v), server(p) => known@p(k, v)'],
-  ['another value of the same fact', keeping, 'said(k, v) => tell(v, k)'],
+  ['a fact at one member is at all members', keeping, 'known(k, v), server(p) => known@p(k, v)'],
+  ['swapped columns', keeping, 'said(k, v) => tell(v, k)'],
   [
-    'a value that a count gives',
+    'a value computed by a count',
     'known(count<v>, k) :- tell(k, v) persist known',
     'known(k, v) => tell(v, k)',
   ],
   [
-    'what only one of two clauses says',
+    'a property of only one of two clauses',
     `${keeping} known(k, 0) :- ask(_, k)`,
     'known(k, v) => tell(k, v)',
   ],
   ['an initial fact', `${keeping} init known(1, 2)`, 'known(k, v) => tell(k, v)'],
   ['two facts of one key', keeping, 'known(k, v), known(k, w) => v == w'],
-])('not shown: %s', async (_, clauses, invariant) => {
-  expect(await provedIn(told(clauses, invariant), ['x'])).toEqual([]);
+])('not proved: %s', async (_, clauses, invariant) => {
+  expect(await provedIn(storeWith(clauses, invariant), ['x'])).toEqual([]);
 });
 
 test.each([
-  ['what was said was told', keeping, 'said(k, v) => tell(k, v)'],
-  [
-    'the greatest of several is one of them',
-    'known(k, max<v>) :- tell(k, v)',
-    'known(k, v) => tell(k, v)',
-  ],
+  ['every answer was stored by a client', keeping, 'said(k, v) => tell(k, v)'],
+  ['a maximum is one of its inputs', 'known(k, max<v>) :- tell(k, v)', 'known(k, v) => tell(k, v)'],
   [
     'by induction through a loop',
     `${keeping} known(k, v) :+ known(k, v), ask(_, k)`,
     'known(k, v) => tell(k, v)',
   ],
   [
-    'what an initial fact is, too',
+    'a property that excludes the initial fact',
     `${keeping} init known(1, 2)`,
     'known(k, v), k != 1 => tell(k, v)',
   ],
-])('shown: %s', async (_, clauses, invariant) => {
-  expect(await provedIn(told(clauses, invariant), ['x'])).toEqual(['x']);
+])('proved: %s', async (_, clauses, invariant) => {
+  expect(await provedIn(storeWith(clauses, invariant), ['x'])).toEqual(['x']);
 });

@@ -1,4 +1,7 @@
-/** One case a line of reasoning: the obligations of a lemma on a small clause, and their verdicts. */
+/**
+ * All lemma cases. Each has the obligations of a lemma on small clauses, and their expected
+ * verdicts.
+ */
 
 import { coPartitions } from './cases/co-partition.ts';
 import { functionalDependencies } from './cases/functional-dependency.ts';

@@ -1,3 +1,5 @@
+/** Checks every lemma case with the solver. */
+
 import { afterAll, expect, test } from 'vitest';
 import { createSolver } from '../../src/smt/solver.ts';
 import { lemmaCases } from './lemma-cases.ts';

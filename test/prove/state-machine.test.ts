@@ -1,4 +1,4 @@
-/** What the analysis says of ticks without input by names, the solver proves of the clauses, in all shipped programs. */
+/** Tests that the solver confirms the existence and no-change analyses on the shipped protocols. */
 import { afterAll, expect, test } from 'vitest';
 import { asDeclared } from '../../src/prove/encode/dependencies.ts';
 import { confirmStateMachines, stateMachineLemmas } from '../../src/prove/state-machine.ts';
@@ -19,7 +19,7 @@ const names = [
   'verified-kvs',
 ];
 
-test.each(names)('%s: empty or steady, as the analysis says', async (name) => {
+test.each(names)('%s: the solver confirms the analysis of ticks without input', async (name) => {
   const found = await confirmStateMachines(
     { program: protocol(name), declared: asDeclared },
     solver,
@@ -29,7 +29,7 @@ test.each(names)('%s: empty or steady, as the analysis says', async (name) => {
     expect([each.role, each.verdict, each.open]).toEqual([each.role, 'proved', []]);
 });
 
-test('claims are about event relations and about what is kept', () => {
+test('there are lemmas for event relations and for persisted relations', () => {
   const program = node(
     `relation r(x: int)\nrelation news(x: int)\nrelation late(x: int)
      news(x) :- put(x), !r(x)\nr(x) :- put(x)\npersist r\nlate(x) :- after 5 since r(x)

@@ -1,4 +1,4 @@
-/** Bounds count work, and reaching one is said: the same program stops at the same place everywhere. */
+/** Limits count work and not time, so a search always stops at the same point, and reports it. */
 
 import { expect, test } from 'vitest';
 import { syntheticProgram } from '../../bench/synthetic.ts';
@@ -6,12 +6,12 @@ import { throughputModel } from '../../cost-models/index.ts';
 import { provedRules as rules } from '../../rules/index.ts';
 import { type Optimized, optimize } from '../../src/optimize.ts';
 import { type SearchLimits, searchLimits } from '../../src/rewrite/saturate.ts';
+import { measuredRoleClausesMax, measureWorkload } from '../../src/sim/profile/measure-workload.ts';
 import {
   defaultLoadOptions,
-  measureInTurns,
   measureLoad,
-} from '../../src/sim/profile/load-profile.ts';
-import { measuredRoleClausesMax, measureWorkload } from '../../src/sim/profile/measure-workload.ts';
+  measureLoadTimeSliced,
+} from '../../src/sim/profile/profiler.ts';
 import { loadProgram } from '../../src/syntax/load.ts';
 
 const source = { name: 'stages.ir', text: syntheticProgram(20) };
@@ -36,7 +36,7 @@ async function optimized(limits: Partial<SearchLimits>): Promise<Optimized> {
   return result.value;
 }
 
-test('a part of too many clauses stays whole, and the others are still cut', async () => {
+test('a component with too many clauses is left uncut and reported', async () => {
   const server = program.roles.find(({ name }) => name === 'server')?.clauses.length ?? 0;
   const { document } = await optimized({ clausesMax: server - 1 });
   expect(document.search.cutOff).toEqual({ 'parts of too many clauses': 1 });
@@ -44,13 +44,13 @@ test('a part of too many clauses stays whole, and the others are still cut', asy
   expect(document.plan.roles.find(({ name }) => name === 'server')?.by).toBe('original');
 });
 
-test('proposals stop when the whole program was looked at often enough', async () => {
+test('proposals stop at the limit on whole-program work', async () => {
   const { document, saturated } = await optimized({ programWorkMax: 2 * clauses });
   expect(document.search.cutOff['clauses looked at']).toBeGreaterThan(0);
   expect(saturated.applications.size).toBeLessThanOrEqual(2);
 });
 
-test('a run that is too much work has fewer commands, and the profile is per command all the same', () => {
+test('a run that exceeds its work limit issues fewer commands and has the same per-command profile', () => {
   const { limits } = defaultLoadOptions;
   const whole = measureLoad(program, defaultLoadOptions);
   const short = measureLoad(program, {
@@ -67,7 +67,7 @@ test('a run that is too much work has fewer commands, and the profile is per com
   expect(roles[0]?.sent).toEqual(whole.value.roles[0]?.sent);
 });
 
-test('a program too long to be run costs what its clauses say, and no command is counted', async () => {
+test('a program too large to simulate gets a static load estimate', async () => {
   const roles = program.roles.map((role) => ({
     ...role,
     clauses: Array.from({ length: measuredRoleClausesMax + 1 }, () => role.clauses[0]).flatMap(
@@ -75,24 +75,24 @@ test('a program too long to be run costs what its clauses say, and no command is
     ),
   }));
   const found = await measureWorkload({ ...program, roles }, { seed: 0, functions: {} });
-  if (found.kind === 'err') throw new Error('it needs no run');
+  if (found.kind === 'err') throw new Error('the estimate needs no run');
   expect(found.value).toMatchObject({ commandsLeftOut: 60, path: null });
   const [role] = roles.filter((each) => !each.external);
   const send = role?.clauses.find((clause) => clause.kind === 'send')?.id ?? '';
   expect(found.value.roles[0]?.sent[send]).toEqual({ messages: 1, bytes: 16 });
 });
 
-test('a long command takes several turns, so that a signal is heard before its end', () => {
-  // Processes and commands are the same; only messages differ.
-  expect(turnsOf(syntheticProgram(300))).toBeGreaterThan(turnsOf(syntheticProgram(20)));
+test('a long command is simulated in several time slices, so that it can be interrupted', () => {
+  // Both programs have the same processes and commands, and differ only in messages.
+  expect(timeSlicesOf(syntheticProgram(300))).toBeGreaterThan(timeSlicesOf(syntheticProgram(20)));
 });
 
-function turnsOf(text: string): number {
+function timeSlicesOf(text: string): number {
   const stages = loadProgram({ name: 'stages.ir', text });
   if (stages.kind === 'err') throw new Error(stages.error[0]?.message);
   const options = { ...defaultLoadOptions, commands: 1, warmup: 1 };
-  const work = measureInTurns(stages.value.program, options);
-  let turns = 0;
-  while (work.next(false).done !== true) turns += 1;
-  return turns;
+  const work = measureLoadTimeSliced(stages.value.program, options);
+  let slices = 0;
+  while (work.next(false).done !== true) slices += 1;
+  return slices;
 }

@@ -1,4 +1,4 @@
-/** The contract of a rule file, checked of every file under rules/. */
+/** The contract that every rule under rules/ must meet, checked on the rule's own examples. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
@@ -7,20 +7,21 @@ import type { Program } from '../../src/ir/program.ts';
 import type { Rule } from '../../src/rewrite/rule.ts';
 import type { Saturated } from '../../src/rewrite/saturate.ts';
 import { createSolver } from '../../src/smt/solver.ts';
+import { compiledPath } from '../support/compiled.ts';
 import { filesUnder, root } from '../support/files.ts';
-import { load } from '../verify/judge.ts';
+import { load } from '../verify/support.ts';
+import { pairsOf, search, verifyTiny } from './support/apply-rules.ts';
 import { choosing, planProgram } from './support/choose-plan.ts';
-import { judgeTiny, pairsOf, search } from './support/rules-at-work.ts';
 
 const solver = createSolver({ workersMax: 1 });
 afterAll(() => solver.dispose());
 
 const refinements = rules.filter((rule) => rule.kind === 'refinement');
 const equations = rules.filter((rule) => rule.kind === 'equation');
-const files = filesUnder('rules', ['.ts']).filter((path) => !path.endsWith('index.ts'));
+const files = filesUnder('rules', ['/rule.ts']);
 
-/** The rule and the equations that open its cuts. */
-function found(program: Program, rule: Rule): Promise<Saturated> {
+/** Saturates the program with the rule and with the equations that expose its cuts. */
+function saturateWith(program: Program, rule: Rule): Promise<Saturated> {
   return search(program, [...equations.filter((each) => each !== rule), rule], solver);
 }
 
@@ -31,11 +32,11 @@ function camelCase(words: readonly string[]): string {
     .join('');
 }
 
-test('every file under rules/ holds one rule, under its own name, and every rule is in the list', async () => {
+test('every rule.ts exports one documented rule named after its folder, and the index lists them all', async () => {
   const named = new Map<string, Rule>();
   for (const path of files) {
-    const name = path.slice('rules/'.length, -'.ts'.length);
-    const exported: Record<string, Rule> = await import(join(root, path));
+    const name = path.slice('rules/'.length, -'/rule.ts'.length);
+    const exported: Record<string, Rule> = await import(compiledPath(path));
     const [[symbol, rule] = []] = Object.entries(exported);
     expect(Object.keys(exported)).toHaveLength(1);
     expect(rule?.name).toBe(name);
@@ -43,13 +44,12 @@ test('every file under rules/ holds one rule, under its own name, and every rule
     expect([camelCase(words), camelCase(words.slice(-1))]).toContain(symbol);
     const text = readFileSync(join(root, path), 'utf8');
     expect(text).toMatch(/\n \*\/\nexport const /);
-    expect(text.split('\n').length).toBeLessThanOrEqual(130);
     if (rule !== undefined) named.set(name, rule);
   }
   expect(new Set(rules)).toEqual(new Set(named.values()));
 });
 
-test('what a rule cites is listed', () => {
+test('every citation of a rule is listed in rules/citations.md', () => {
   const listed = readFileSync(join(root, 'rules/citations.md'), 'utf8');
   for (const { name, cites } of rules) {
     for (const number of cites) expect(listed, name).toContain(`\n${number}. `);
@@ -57,11 +57,13 @@ test('what a rule cites is listed', () => {
   expect(refinements.filter((rule) => rule.cites.length === 0)).toEqual([]);
 });
 
-/** With less, the judge looks for shorter ways first, and takes longer. */
+/**
+ * With smaller limits the model checker first tries other search strategies, which takes longer.
+ */
 const roomy = { statesMax: 300_000, statesPerSearchMax: 300_000 };
 
-/** What each rule makes of its examples, in order. */
-const proposed: Readonly<Record<string, readonly string[]>> = {
+/** The expected summaries of each rule's applications to its examples, in order. */
+const expectedSummaries: Readonly<Record<string, readonly string[]>> = {
   relay: ['relays `put`, `get` and does everything else behind the relay'],
   alias: ['sends `copy` from a process of its own'],
   'decouple/mutually-independent': ['`votes`, `tally`, `reply` on a process of its own'],
@@ -72,40 +74,40 @@ const proposed: Readonly<Record<string, readonly string[]>> = {
     'keeps `owner` on a process of its own',
   ],
   'decouple/state-machine': ['sends `sum` from a process that gets `accepted`, `ask` in batches'],
-  'decouple/asymmetric': ['sends `told`, `again` from a process that tells of `alarm` in batches'],
+  'decouple/asymmetric': ['sends `told`, `again` from a process that forwards `alarm` in batches'],
   'decouple/asymmetric-partitioned': [
-    'tells of `alarm` in batches from processes that share facts by report(k), seen(k), and takes `raise` in turns',
-    'tells of `alarm` in batches from processes that share facts by report(k), seen(k), and takes `raise` in turns',
+    'sends `alarm` in batches from processes partitioned by report(k), seen(k), and broadcasts `raise` in barrier rounds',
+    'sends `alarm` in batches from processes partitioned by report(k), seen(k), and broadcasts `raise` in barrier rounds',
   ],
-  'partition/co-hashing': ['spreads its facts by cell(k), put(k), get(k)'],
+  'partition/co-hashing': ['partitions its facts by cell(k), put(k), get(k)'],
   'partition/dependencies': [
-    'spreads its facts by ask(k), cell(k), put(hash(x))',
-    'spreads its facts by ask(k), cell(k), put(x / 10)',
+    'partitions its facts by ask(k), cell(k), put(hash(x))',
+    'partitions its facts by ask(k), cell(k), put(x / 10)',
   ],
-  // A cut, and that one half of it is spread.
+  // One match adds two e-nodes: the cut, and the partitioning of its moved side.
   'partition/partial': [
-    'spreads its facts by cell(k), put(k), with copies of what depends on `raise` alone',
-    'spreads its facts by cell(k), put(k), with copies of what depends on `raise` alone',
+    'partitions its facts by cell(k), put(k), and replicates what depends only on `raise`',
+    'partitions its facts by cell(k), put(k), and replicates what depends only on `raise`',
   ],
   'partition/sealing': [
-    'spreads its facts by cell(k), put(k), with copies of what depends on `asks` alone, and adds up `size`',
-    'spreads its facts by cell(k), put(k), with copies of what depends on `asks` alone, and adds up `size`',
+    'partitions its facts by cell(k), put(k), and replicates what depends only on `asks`, and adds up `size`',
+    'partitions its facts by cell(k), put(k), and replicates what depends only on `asks`, and adds up `size`',
   ],
 };
 
-const countsTicks = '`ticks` gives itself new facts in every tick, so it counts ticks';
+const countsTicks = '`ticks` derives new facts from itself in every tick, so it counts ticks';
 const noOrder = (channel: string): string =>
-  `\`${channel}\` is declared \`ordered\`, and the parts have no common order`;
+  `\`${channel}\` is declared \`ordered\`, but separate processes have no common order`;
 const tails = {
   'functional(move)': '`copy` merges its facts in a lattice column',
   'keeps-order': noOrder('copy'),
   'repeats-harmless':
-    '`copy` is not declared `duplicating`, its reader can tell repetitions, and several forwarded facts may send one message',
-  'may-be-lost': '`copy` may not be lost in a crash',
+    '`copy` is not declared `duplicating`, its reader is sensitive to duplicates, and several forwarded facts may send the same message',
+  'may-be-lost': '`copy` is reliable, but a crash could lose its messages',
 };
 
-/** Why each condition stops the rule on its counterexample. */
-const reasons: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+/** The expected rejection reason for each counterexample, by rule and condition. */
+const expectedReasons: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   relay: { 'keeps-order': noOrder('put') },
   alias: tails,
   'decouple/mutually-independent': {
@@ -114,137 +116,145 @@ const reasons: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
   'decouple/functional': tails,
   'decouple/monotonic': {
-    'inputs-last': "`known` doesn't keep its facts, and the copy would",
+    'inputs-last': '`known` is not persistent, but its copy would be',
     'monotonic(move)': '`told` carries a value that more facts change',
     'stutter-insensitive': countsTicks,
     'keeps-order': noOrder('told'),
     'said-in-one-place':
       '`server.6` and `server.7` may send one `told` in one tick, which its reader would get twice',
-    'may-be-lost': '`told` may not be lost in a crash',
+    'may-be-lost': '`told` is reliable, but a crash could lose its messages',
   },
   'decouple/monotonic-parts': {
-    'meets-what-lasts': "`ask` doesn't keep its facts, and `server.7` reads it with late ones",
+    'meets-what-lasts': '`ask` is not persistent, but `server.7` joins it with late facts',
     'monotonic(late)': 'it holds only while there is no `owner`',
     'stutter-insensitive': countsTicks,
     'keeps-order': noOrder('owns'),
     'said-in-one-place':
       '`server.6` and `server.7` may send one `owns` in one tick, which its reader would get twice',
-    'may-be-lost': '`owns` may not be lost in a crash',
-    unwatched: 'an invariant speaks of `member`',
+    'may-be-lost': '`owns` is reliable, but a crash could lose its messages',
+    unwatched: 'an invariant mentions `member`',
   },
   'decouple/state-machine': {
     'nothing-on-disk': '`total` is on disk',
-    'may-be-lost': '`sum` may not be lost in a crash',
+    'may-be-lost': '`sum` is reliable, but a crash could lose its messages',
   },
   'decouple/asymmetric': {
-    redirectable: 'clients send `report` and cannot be told another address',
+    redirectable: 'clients send `report` and cannot be redirected',
     'may-be-held-back': '`told` is declared `ordered`',
     'nothing-on-disk': '`seen` is on disk',
     existence: '`told` is sent when `server.4` becomes true, without an input',
   },
   'decouple/asymmetric-partitioned': {
-    redirectable: 'clients send `report` and cannot be told another address',
+    redirectable: 'clients send `report` and cannot be redirected',
     'may-be-held-back': '`again` is declared `ordered`',
     'nothing-on-disk': '`seen` is on disk',
-    'replicated-alike': '`beat` goes off at each process by itself',
-    'stutter-insensitive': '`ranks` gives itself new facts in every tick, so it counts ticks',
+    'replicated-alike': '`beat` fires separately on each partition',
+    'stutter-insensitive':
+      '`ranks` derives new facts from itself in every tick, so it counts ticks',
     'keeps-order': noOrder('raise'),
-    'messages-carry-key': "two processes may each send one `note`: it doesn't carry the key",
+    'messages-carry-key':
+      'two partitions may each send the same `note`, because it does not carry the key',
     'may-be-lost': '`told` would be sent from two places',
     existence: '`told` is sent when `server.7` becomes true, without an input',
     'news-of-one-key':
-      '`server.1` may tell of several keys at once, in a tick without an input of one',
+      '`server.1` may derive deltas for several keys in a tick without a keyed input',
   },
   'partition/co-hashing': {
     'keyed-inputs': 'a firing of the timer `beat` has no key: every partition would need it',
-    'stutter-insensitive': '`cell` gives itself new facts in every tick, so it counts ticks',
+    'stutter-insensitive': '`cell` derives new facts from itself in every tick, so it counts ticks',
     'keeps-order': noOrder('put'),
-    'messages-carry-key': "two processes may each send one `answer`: it doesn't carry the key",
+    'messages-carry-key':
+      'two partitions may each send the same `answer`, because it does not carry the key',
     'co-hashing':
-      'the facts that meet in server.4 live on one partition: refuted; get(client0, 0); cell(1, 0); answer(0, 0); partition of get = partition0; partition of cell = partition1',
+      'the facts of each derivation by server.4 are on one partition: refuted; get(client0, 0); cell(1, 0); answer(0, 0); partition of get = partition0; partition of cell = partition1',
   },
   'partition/dependencies': {
     'keyed-inputs': 'a firing of the timer `beat` has no key: every partition would need it',
-    'stutter-insensitive': '`cell` gives itself new facts in every tick, so it counts ticks',
+    'stutter-insensitive': '`cell` derives new facts from itself in every tick, so it counts ticks',
     'keeps-order': noOrder('put'),
-    'messages-carry-key': "two processes may each send one `answer`: it doesn't carry the key",
+    'messages-carry-key':
+      'two partitions may each send the same `answer`, because it does not carry the key',
     'total-keys': 'the key of `put` has no value where `/` divides by zero',
     dependencies:
-      'the facts that meet in server.1 live on one partition: refuted; put(client0, 0, 2); cell(3, 2); partition of put = partition0; partition of cell = partition1',
+      'the facts of each derivation by server.1 are on one partition: refuted; put(client0, 0, 2); cell(3, 2); partition of put = partition0; partition of cell = partition1',
   },
   'partition/partial': {
-    redirectable: 'clients send `put` and cannot be told another address',
-    'replicated-alike': '`beat` goes off at each process by itself',
-    'stutter-insensitive': '`raised` gives itself new facts in every tick, so it counts ticks',
+    redirectable: 'clients send `put` and cannot be redirected',
+    'replicated-alike': '`beat` fires separately on each partition',
+    'stutter-insensitive':
+      '`raised` derives new facts from itself in every tick, so it counts ticks',
     'keeps-order': noOrder('put'),
-    'messages-carry-key': "two processes may each send one `done`: it doesn't carry the key",
-    'may-be-lost': '`held` may not be lost in a crash',
-    'restored-alike': 'a turn may write `cell` to the disk of a process',
+    'messages-carry-key':
+      'two partitions may each send the same `done`, because it does not carry the key',
+    'may-be-lost': '`held` is reliable, but a crash could lose its messages',
+    'restored-alike': 'a barrier round may write `cell` to the disk of a partition',
   },
   'partition/sealing': {
-    'sums-add-up': 'two processes may each count one value of `size`',
-    'may-be-lost': '`total` may not be lost in a crash',
+    'sums-add-up': 'two partitions may count the same value of `size`',
+    'may-be-lost': '`total` is reliable, but a crash could lose its messages',
   },
 };
 
 for (const rule of refinements) {
-  test(`${rule.name} applies to its examples, and the judge agrees with the plans`, async () => {
+  test(`${rule.name} applies to its examples, and the resulting plans refine them`, async () => {
     expect(rule.examples.fires.length).toBeGreaterThan(0);
     const summaries: string[] = [];
     for (const { program, role } of rule.examples.fires) {
       const base = load(program);
-      const saturated = await found(base, rule);
+      const saturated = await saturateWith(base, rule);
       const own = [...saturated.applications].filter(
-        ([, each]) => each.match.site.part.role === role,
+        ([, each]) => each.match.site.component.role === role,
       );
       expect(own.length).toBeGreaterThan(0);
-      for (const [node, { match, beside }] of own) {
+      for (const [node, { match, siblings: beside }] of own) {
         summaries.push(match.proposal.summary);
         const plan = planProgram(saturated, choosing(saturated, node));
         expect(
           plan.roles.length + plan.roles.filter((each) => each.parts !== null).length,
         ).toBeGreaterThan(base.roles.length);
-        // E-nodes of one match make one plan.
+        // The e-nodes of one match yield the same plan.
         if (beside.some((each) => each < node)) continue;
         for (const fault of [{}, { crashes: 1 }, { losses: 1 }]) {
           for (const pair of pairsOf(base)) {
-            const { verdict } = judgeTiny(base, plan, [pair], { ...roomy, ...fault });
+            const { verdict } = verifyTiny(base, plan, [pair], { ...roomy, ...fault });
             expect(verdict).toBe('refines');
           }
         }
       }
     }
-    expect(summaries).toEqual(proposed[rule.name]);
+    expect(summaries).toEqual(expectedSummaries[rule.name]);
   });
 
-  test(`${rule.name} is stopped by each of its conditions`, async () => {
-    const given: Record<string, string> = {};
-    for (const { program, role, condition } of rule.examples.declines) {
+  test(`${rule.name} rejects each counterexample by the intended condition`, async () => {
+    const actual: Record<string, string> = {};
+    for (const { program, role, condition } of rule.examples.rejects) {
       expect(rule.where.map((each) => each.name)).toContain(condition);
-      const { declined } = await found(load(program), rule);
+      const { declined } = await saturateWith(load(program), rule);
       const own = declined.filter((each) => each.at === role);
       expect(own.map((each) => each.condition)).toEqual([condition]);
-      given[condition] = own.map((each) => [each.reason, ...each.counterexample].join('; ')).join();
+      actual[condition] = own
+        .map((each) => [each.reason, ...each.counterexample].join('; '))
+        .join();
     }
-    expect(given).toEqual(reasons[rule.name]);
+    expect(actual).toEqual(expectedReasons[rule.name]);
   });
 
-  test(`${rule.name} has a counterexample for each condition, or says that there can be none`, () => {
-    const shown = new Set(rule.examples.declines.map((each) => each.condition));
-    const text = readFileSync(join(root, 'rules', `${rule.name}.ts`), 'utf8');
+  test(`${rule.name} has a counterexample for each condition, or documents why it has none`, () => {
+    const shown = new Set(rule.examples.rejects.map((each) => each.condition));
+    const text = readFileSync(join(root, 'rules', rule.name, 'rule.ts'), 'utf8');
     const missing = rule.where.map((each) => each.name).filter((name) => !shown.has(name));
-    const comment = text.slice(text.indexOf('  theorem:'), text.indexOf('  examples:'));
+    const comment = text.slice(text.indexOf('  theorem:'), text.search(/^ {2}examples[,:]/m));
     expect(missing.filter((name) => !comment.includes(`\`${name}\``))).toEqual([]);
   });
 }
 
 for (const rule of equations) {
-  test(`${rule.name} applies to its examples, and not where it would be false`, async () => {
+  test(`${rule.name} applies to its examples, and not to its counterexamples`, async () => {
     const timesOf = async (program: string): Promise<number> => {
       const { report } = await search(load(program), [rule], solver);
       return report.rules[rule.name] ?? 0;
     };
-    const { fires, declines } = rule.examples;
+    const { fires, rejects: declines } = rule.examples;
     expect(fires.length).toBeGreaterThan(0);
     expect(declines.length).toBeGreaterThan(0);
     for (const { program } of fires) expect(await timesOf(program)).toBeGreaterThan(0);

@@ -1,3 +1,5 @@
+/** The write-ahead log: recovery, snapshots, disk failures, power failures and corruption. */
+
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -11,8 +13,8 @@ import { type Disk, folderDisk } from '../../src/runtime/log/disk.ts';
 import { type Durability, DurableLog } from '../../src/runtime/log/durable-log.ts';
 import { viewOf } from '../../src/wire/byte-writer.ts';
 import { factCodec } from '../../src/wire/fact-codec.ts';
-import { type MemoryDisk, memoryDisk } from './memory-disk.ts';
-import { programOf } from './values.ts';
+import { type MemoryDisk, memoryDisk } from './support/memory-disk.ts';
+import { programOf } from './support/values.ts';
 
 const program = programOf(
   'role client external\nrole node { pong@c(x) :~ ping(c, x) }\nchannel ping(c: client, x: string): client -> node\nchannel pong(x: string): node -> client',
@@ -20,11 +22,11 @@ const program = programOf(
 const codec = factCodec(program.channels[1]?.columns ?? [], { program, members: () => 1 });
 const owner = { plan: 'p', node: 'acceptor:0' };
 
-/** A log with the states that it went through, as text. */
+/** A log that records its state after every tick, as text. */
 class Writer {
   readonly log: DurableLog;
   readonly image: Map<string, Fact>;
-  readonly cut: string | null;
+  readonly truncated: string | null;
   readonly states: string[] = [];
   flushed = 0;
   failed: string | null = null;
@@ -33,7 +35,7 @@ class Writer {
     const opened = DurableLog.open({ disk, owner, codecs: [codec], durability, bytesMax });
     if (opened.kind === 'err') throw new Error(opened.error);
     this.log = opened.value.log;
-    this.cut = opened.value.cut;
+    this.truncated = opened.value.truncated;
     this.image = new Map((opened.value.image?.[0] ?? []).map((fact) => [keyOfFact(fact), fact]));
     this.flushed = this.log.flushed;
     this.states[this.flushed] = this.text();
@@ -67,13 +69,13 @@ class Writer {
   }
 }
 
-function refusal(disk: Disk): string {
+function openError(disk: Disk): string {
   const options = { disk, owner, codecs: [codec], durability: 'group', bytesMax: 1 } as const;
   const opened = DurableLog.open(options);
   return opened.kind === 'err' ? opened.error : 'opened';
 }
 
-test('the checksum is that of RFC 3720, B.4', () => {
+test('the checksum matches the test vectors of RFC 3720, B.4', () => {
   const rising = Buffer.from(Array.from({ length: 32 }, (_, at) => at));
   expect(crc32c(viewOf(Buffer.alloc(32)))).toBe(0x8a9136aa);
   expect(crc32c(viewOf(Buffer.alloc(32, 0xff)))).toBe(0x62a8ab43);
@@ -83,7 +85,7 @@ test('the checksum is that of RFC 3720, B.4', () => {
 });
 
 describe.each(['none', 'group', 'each'] as const)('durability %s', (durability) => {
-  test('reads back what was written, and goes on from there', async () => {
+  test('recovers what was written and continues from there', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'log-test-'));
     try {
       const first = new Writer(folderDisk(folder), durability);
@@ -103,7 +105,7 @@ describe.each(['none', 'group', 'each'] as const)('durability %s', (durability) 
     }
   });
 
-  test('a snapshot takes the place of a long log', async () => {
+  test('a snapshot replaces a long log', async () => {
     const disk = memoryDisk();
     const writer = new Writer(disk, durability, 500);
     for (let at = 0; at < 200; at++) {
@@ -122,33 +124,30 @@ describe.each(['none', 'group', 'each'] as const)('durability %s', (durability) 
     expect(new Writer(disk, durability).text()).toBe(writer.text());
   });
 
-  test.each(['write', 'sync'] as const)(
-    'after a failed %s nothing is safe any more',
-    async (at) => {
-      const disk = memoryDisk();
-      const writer = new Writer(disk, durability);
-      writer.tick(['a']);
-      await writer.idle();
-      const safe = writer.flushed;
-      disk.fail = { at, code: 'EIO' };
-      writer.tick(['b']);
-      await writer.idle();
-      // Nothing is ever flushed with `none`.
-      if (durability === 'none' && at === 'sync') return;
-      expect(writer.failed).toContain('EIO');
-      disk.fail = null;
-      writer.tick(['c']);
-      await new Promise(setImmediate);
-      expect(writer.flushed).toBe(safe);
-    },
-  );
-
-  test('a full disk: what was safe before is read back', async () => {
+  test.each(['write', 'sync'] as const)('no tick becomes durable after a failed %s', async (at) => {
     const disk = memoryDisk();
     const writer = new Writer(disk, durability);
     writer.tick(['a']);
     await writer.idle();
-    disk.room = 20;
+    const safe = writer.flushed;
+    disk.fail = { at, code: 'EIO' };
+    writer.tick(['b']);
+    await writer.idle();
+    // Durability `none` never calls sync.
+    if (durability === 'none' && at === 'sync') return;
+    expect(writer.failed).toContain('EIO');
+    disk.fail = null;
+    writer.tick(['c']);
+    await new Promise(setImmediate);
+    expect(writer.flushed).toBe(safe);
+  });
+
+  test('recovers the durable ticks after the disk fills up', async () => {
+    const disk = memoryDisk();
+    const writer = new Writer(disk, durability);
+    writer.tick(['a']);
+    await writer.idle();
+    disk.freeBytes = 20;
     writer.tick(['b']);
     await writer.idle();
     expect(writer.failed).toContain('ENOSPC');
@@ -157,12 +156,12 @@ describe.each(['none', 'group', 'each'] as const)('durability %s', (durability) 
       durability,
     );
     expect([...after.image.values()]).toEqual([['a']]);
-    expect(after.cut).toContain('log-');
+    expect(after.truncated).toContain('log-');
   });
 });
 
-test('a power cut leaves a state that was there, and everything that was flushed', async () => {
-  // Long enough for several snapshots.
+test('a power failure leaves an earlier state that includes every flushed tick', async () => {
+  // The runs are long enough for several snapshots.
   const lengths = { maxLength: 60, size: 'max' } as const;
   const ops = fc.array(fc.tuple(fc.nat(9), fc.nat(9), fc.boolean()), lengths);
   await fc.assert(
@@ -173,18 +172,18 @@ test('a power cut leaves a state that was there, and everything that was flushed
       async (ticks, seed, durability) => {
         const prng = Prng.fromSeed(seed);
         let disk: MemoryDisk = memoryDisk();
-        for (let life = 0; life < 3; life++) {
+        for (let restart = 0; restart < 3; restart++) {
           const writer = new Writer(disk, durability, 60);
           for (const [added, removed, waits] of ticks) {
             writer.tick([`x${added}`], [`x${removed}`]);
             if (waits) await new Promise(setImmediate);
           }
           const { flushed, states } = writer;
-          const left = disk.crash((unflushed) => prng.below(unflushed + 1));
-          const after = new Writer(left, durability, 60);
+          const surviving = disk.crash((unflushed) => prng.below(unflushed + 1));
+          const after = new Writer(surviving, durability, 60);
           expect(after.flushed).toBeGreaterThanOrEqual(flushed);
           expect(after.text()).toBe(states[after.flushed]);
-          disk = left;
+          disk = surviving;
           await writer.idle();
         }
       },
@@ -203,20 +202,20 @@ describe('a damaged log', () => {
   const diskWith = (bytes: Buffer): MemoryDisk =>
     memoryDisk(new Map([['log-0000000000000000', bytes]]));
 
-  test('one flipped bit anywhere is refused, with its place and what to do', async () => {
+  test('one flipped bit anywhere is reported with its offset and a remedy', async () => {
     const good = await written();
     for (let at = 0; at < good.length; at++) {
       const bytes = Buffer.from(good);
       bytes[at] = (bytes[at] ?? 0) ^ 4;
-      const said = refusal(diskWith(bytes));
-      // The header of the last record is all that tells a long record from the end of the file.
-      if (said === 'opened') throw new Error(`a flip at byte ${at} was not seen`);
-      expect(said).toContain('disk/log-0000000000000000');
-      expect(said).toMatch(/at byte \d+.*restore the folder|belongs to/);
+      const error = openError(diskWith(bytes));
+      // A flip in the length of the last record must not pass for a torn write.
+      if (error === 'opened') throw new Error(`a flip at byte ${at} was not detected`);
+      expect(error).toContain('disk/log-0000000000000000');
+      expect(error).toMatch(/at byte \d+.*restore the folder|belongs to/);
     }
   });
 
-  test('cut anywhere, it gives the ticks before the cut', async () => {
+  test('yields the earlier ticks when it is truncated anywhere', async () => {
     const good = await written();
     const sizes = new Set<number>();
     for (let end = 0; end <= good.length; end++) {
@@ -225,21 +224,21 @@ describe('a damaged log', () => {
     expect([...sizes]).toEqual([0, 1, 2, 3]);
   });
 
-  test('sectors that were never written are the end of the last write; before others they are damage', async () => {
+  test('zeroed sectors are a torn write at the end and corruption elsewhere', async () => {
     const good = await written();
     const tail = Buffer.from(good);
     tail.fill(0, good.length - 250);
     expect(new Writer(diskWith(tail), 'each').image.size).toBe(2);
     const middle = Buffer.from(good);
     middle.fill(0, 200, 400);
-    expect(refusal(diskWith(middle))).toContain('corrupt at byte');
-    // A whole sector, as a write that a crash cut short would leave it, and another record behind it.
+    expect(openError(diskWith(middle))).toContain('corrupt at byte');
+    // A zeroed sector looks like a torn write, but another record follows it.
     const sector = await written(400);
     sector.fill(0, 512, 1024);
-    expect(refusal(diskWith(sector))).toContain('a whole record follows it');
+    expect(openError(diskWith(sector))).toContain('an intact record follows');
   });
 
-  test('a file of another plan or node, or a missing one, is refused', async () => {
+  test('a file of another plan or node, or a missing file, is refused', async () => {
     const good = await written();
     const files = {
       disk: diskWith(good),
@@ -251,6 +250,6 @@ describe('a damaged log', () => {
     expect(other).toMatchObject({ kind: 'err', error: expect.stringContaining('belongs to') });
     const gap = memoryDisk(new Map([['log-0000000000000000', good.subarray(0, 8 + 12 + 36)]]));
     gap.files.set('log-0000000000000002', { safe: good, all: good });
-    expect(refusal(gap)).not.toBe('opened');
+    expect(openError(gap)).not.toBe('opened');
   });
 });

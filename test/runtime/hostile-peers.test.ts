@@ -1,44 +1,49 @@
+/**
+ * The receiving side of a node against malformed, slow and mismatched peers, on an in-memory
+ * network.
+ */
+
 import fc from 'fast-check';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { Prng } from '../../src/base/prng.ts';
 import type { Fact } from '../../src/exec/value.ts';
-import type { Link } from '../../src/runtime/link.ts';
-import type { Stream } from '../../src/runtime/stream.ts';
+import type { Link } from '../../src/runtime/transport/link.ts';
 import { ByteWriter } from '../../src/wire/byte-writer.ts';
 import { FrameReader } from '../../src/wire/frame-reader.ts';
-import { CHANNEL_0, TAG, writeNumber } from '../../src/wire/handshake.ts';
-import { MemoryNetwork, TestClock } from './memory-network.ts';
-import { codec, limits, linkOn, plan, Receiver } from './receiver.ts';
+import { CHANNEL_0, TAG, writeSequenceFrame } from '../../src/wire/handshake.ts';
+import type { Stream } from '../../src/wire/stream.ts';
+import { MemoryNetwork, TestClock } from './support/memory-network.ts';
+import { codec, limits, linkOn, plan, Receiver } from './support/receiver.ts';
 
-describe('hostile and mistaken peers', () => {
+describe('hostile and misconfigured peers', () => {
   let clock: TestClock;
   let network: MemoryNetwork;
   let receiver: Receiver;
-  let friend: Link;
+  let goodLink: Link;
 
   beforeEach(() => {
     clock = new TestClock();
     network = new MemoryNetwork(Prng.fromSeed(5));
     receiver = new Receiver(network, clock);
-    friend = linkOn(network, clock);
+    goodLink = linkOn(network, clock);
     network.settle();
   });
 
-  interface Stranger {
+  interface RawPeer {
     readonly stream: Stream;
-    /** Texts of the answers. */
-    readonly heard: string[];
+    /** The frames received, as tag and payload text. */
+    readonly frames: string[];
     readonly isClosed: () => boolean;
   }
 
-  function stranger(...first: readonly Buffer[]): Stranger {
-    const heard: string[] = [];
+  function rawPeer(...first: readonly Buffer[]): RawPeer {
+    const frames: string[] = [];
     let closed = false;
-    const frames = new FrameReader(1 << 20);
+    const reader = new FrameReader(1 << 20);
     const stream = network.connect({
       onBytes: (chunk) =>
-        frames.push(chunk, (tag, { bytes, at, end }) => {
-          heard.push(`${tag} ${bytes.toString('utf8', at, end)}`);
+        reader.push(chunk, (tag, { bytes, at, end }) => {
+          frames.push(`${tag} ${bytes.toString('utf8', at, end)}`);
           return true;
         }),
       onClosed: () => {
@@ -47,16 +52,16 @@ describe('hostile and mistaken peers', () => {
     });
     for (const bytes of first) stream.write(bytes);
     network.settle();
-    return { stream, heard, isClosed: () => closed };
+    return { stream, frames, isClosed: () => closed };
   }
 
-  /** Still served, whatever the others do. */
-  function friendWorks(): void {
-    const before = receiver.got.length;
-    friend.send(codec('sure'), [before]);
-    friend.flush();
+  /** Checks that the well-behaved peer is still served. */
+  function expectGoodLinkWorks(): void {
+    const before = receiver.received.length;
+    goodLink.send(codec('sure'), [before]);
+    goodLink.flush();
     network.settle();
-    expect(receiver.got.at(-1)).toBe(`sure ${before}`);
+    expect(receiver.received.at(-1)).toBe(`sure ${before}`);
   }
 
   function frame(tag: number, payload: Uint8Array): Buffer {
@@ -78,11 +83,11 @@ describe('hostile and mistaken peers', () => {
   const message = (name: string, fact: Fact): Buffer => {
     const writer = new ByteWriter();
     codec(name).codec.encode(fact, writer);
-    return frame(CHANNEL_0 + codec(name).place.index, writer.written());
+    return frame(CHANNEL_0 + codec(name).info.index, writer.written());
   };
   const resume = (at: number): Buffer => {
     const writer = new ByteWriter();
-    writeNumber(writer, TAG.resume, at);
+    writeSequenceFrame(writer, TAG.resume, at);
     return Buffer.from(writer.written());
   };
 
@@ -90,17 +95,21 @@ describe('hostile and mistaken peers', () => {
     ['another version', hello({ compart: 2 }), 'protocol-version'],
     ['another plan', hello({ plan: 'other' }), 'plan-hash'],
     ['another node', hello({ to: 'source:0' }), 'wrong-node'],
-    ['a node that is not there', hello({}, { ...node, member: 2 }), 'unknown-sender'],
-    ['a part that is not there', hello({}, { ...node, part: 1 }), 'unknown-sender'],
-    ['a role of clients that is none', hello({}, { ...client, role: 'sink' }), 'unknown-sender'],
-    ['more clients than there are', hello({}, { ...client, first: 8 }), 'unknown-sender'],
-    ['no client', hello({}, { ...client, count: 0 }), 'unknown-sender'],
+    ['an unknown member', hello({}, { ...node, member: 2 }), 'unknown-sender'],
+    ['an unknown partition', hello({}, { ...node, part: 1 }), 'unknown-sender'],
+    [
+      'a client of a role that is not external',
+      hello({}, { ...client, role: 'sink' }),
+      'unknown-sender',
+    ],
+    ['a client range beyond the last client', hello({}, { ...client, first: 8 }), 'unknown-sender'],
+    ['an empty client range', hello({}, { ...client, count: 0 }), 'unknown-sender'],
   ] as const)('%s is refused with a reason', (_, bytes, reason) => {
-    const { heard, isClosed } = stranger(bytes);
-    expect(heard.join()).toContain(`{"reason":"${reason}"`);
+    const { frames, isClosed } = rawPeer(bytes);
+    expect(frames.join()).toContain(`{"reason":"${reason}"`);
     expect(receiver.counters.refused).toEqual({ [reason]: 1 });
     expect(isClosed()).toBe(true);
-    friendWorks();
+    expectGoodLinkWorks();
   });
 
   const u32 = (value: number): Buffer => {
@@ -113,117 +122,121 @@ describe('hostile and mistaken peers', () => {
     ['a frame of length 0', [u32(0)]],
     ['a frame of length 2^31', [u32(2 ** 31)]],
     ['a frame of length 2^32 - 1', [u32(2 ** 32 - 1)]],
-    ['a greeting that is too long', [u32(5000)]],
+    ['an oversized hello', [u32(5000)]],
     ['text of another protocol', [Buffer.from('GET / HTTP/1.1\r\n\r\n')]],
-    ['a hello that is no JSON', [frame(TAG.hello, Buffer.from('{"compart":1'))]],
-    ['a hello of deep nesting', [frame(TAG.hello, Buffer.from('['.repeat(4000)))]],
-    ['a hello without a field', [hello({}, { kind: 'node' })]],
-    ['a hello with numbers that are none', [hello({}, { ...node, member: -1 })]],
+    ['a hello that is not JSON', [frame(TAG.hello, Buffer.from('{"compart":1'))]],
+    ['a deeply nested hello', [frame(TAG.hello, Buffer.from('['.repeat(4000)))]],
+    ['a hello with a missing field', [hello({}, { kind: 'node' })]],
+    ['a hello with a negative number', [hello({}, { ...node, member: -1 })]],
     ['a message before the hello', [message('sure', [1])]],
-    ['a message before the numbers', [hello({}), message('sure', [1])]],
+    ['a message before the resume frame', [hello({}), message('sure', [1])]],
     ['a second hello', [hello({}), resume(1), hello({})]],
     ['an unknown channel', [hello({}), resume(1), frame(CHANNEL_0 + 99, Buffer.alloc(8))]],
-    ['a channel of clients', [hello({}), resume(1), message('want', [1, 2])]],
-    ['a channel of this node', [hello({}), resume(1), message('answer', [1])]],
-    ['a client on a channel of nodes', [hello({}, client), message('sure', [1])]],
-    ['a fact that is cut off', [hello({}), resume(1), frame(CHANNEL_0 + 1, Buffer.alloc(3))]],
-    ['a fact with more behind it', [hello({}), resume(1), frame(CHANNEL_0 + 1, Buffer.alloc(9))]],
-    ['a frame that is too long', [hello({}), resume(1), u32(201)]],
-    ['a number that makes no sense', [hello({}), resume(-1)]],
-  ] as const)('%s ends that connection only', (_, chunks) => {
-    const { isClosed } = stranger(...chunks);
+    ['a node on a client channel', [hello({}), resume(1), message('want', [1, 2])]],
+    ['a channel that the receiver sends on', [hello({}), resume(1), message('answer', [1])]],
+    ['a client on a node channel', [hello({}, client), message('sure', [1])]],
+    ['a truncated fact', [hello({}), resume(1), frame(CHANNEL_0 + 1, Buffer.alloc(3))]],
+    ['a fact with trailing bytes', [hello({}), resume(1), frame(CHANNEL_0 + 1, Buffer.alloc(9))]],
+    ['an oversized frame', [hello({}), resume(1), u32(201)]],
+    ['a negative sequence number', [hello({}), resume(-1)]],
+  ] as const)('%s closes only that connection', (_, chunks) => {
+    const { isClosed } = rawPeer(...chunks);
     expect(receiver.counters.malformed).toBe(1);
     expect(isClosed()).toBe(true);
-    expect(receiver.got).toEqual([]);
-    friendWorks();
+    expect(receiver.received).toEqual([]);
+    expectGoodLinkWorks();
   });
 
-  test('random bytes never do more than end their connection', () => {
+  test('random bytes at most close their own connection', () => {
     fc.assert(
-      fc.property(fc.uint8Array({ maxLength: 300, size: 'max' }), fc.boolean(), (noise, greets) => {
-        stranger(...(greets ? [hello({}), resume(1)] : []), Buffer.from(noise));
-        network.settle();
-      }),
+      fc.property(
+        fc.uint8Array({ maxLength: 300, size: 'max' }),
+        fc.boolean(),
+        (noise, sendsHello) => {
+          rawPeer(...(sendsHello ? [hello({}), resume(1)] : []), Buffer.from(noise));
+          network.settle();
+        },
+      ),
       { seed: 8, numRuns: 200 },
     );
     clock.advance(60_000);
-    friendWorks();
+    expectGoodLinkWorks();
   });
 
-  test('who says nothing, or half of a hello, is gone after a while', () => {
-    const silent = stranger();
-    const slow = stranger(hello({}).subarray(0, 20));
+  test('a peer that sends nothing or half a hello times out', () => {
+    const silent = rawPeer();
+    const slow = rawPeer(hello({}).subarray(0, 20));
     clock.advance(limits.handshakeMs - 1);
     expect([silent.isClosed(), slow.isClosed()]).toEqual([false, false]);
     clock.advance(1);
     expect([silent.isClosed(), slow.isClosed()]).toEqual([true, true]);
     expect(receiver.counters.timedOut).toBe(2);
-    friendWorks();
+    expectGoodLinkWorks();
   });
 
-  test('who never ends a frame is gone after a while; who is idle between frames is not', () => {
-    const idle = stranger(hello({}, client));
-    const dribbling = stranger(hello({}), resume(1), message('sure', [1]).subarray(0, 7));
+  test('a peer that never finishes a frame times out, but one that is idle between frames does not', () => {
+    const idle = rawPeer(hello({}, client));
+    const dribbling = rawPeer(hello({}), resume(1), message('sure', [1]).subarray(0, 7));
     for (let at = 0; at * 50 <= limits.frameMs + 50; at++) {
       clock.advance(50);
       if (at % 50 === 0) dribbling.stream.write(Buffer.from([0]));
       network.step();
-      receiver.intake.beat();
+      receiver.inbound.housekeep();
     }
     expect([idle.isClosed(), dribbling.isClosed()]).toEqual([false, true]);
-    friendWorks();
+    expectGoodLinkWorks();
   });
 
-  test('more connections than allowed are refused', () => {
-    const crowd = Array.from({ length: 30 }, () => stranger());
-    expect(receiver.intake.connections).toBeLessThanOrEqual(limits.connectionsMax);
-    expect(crowd.at(-1)?.heard.join()).toContain('too-many-connections');
-    friendWorks();
+  test('connections beyond the limit are refused', () => {
+    const crowd = Array.from({ length: 30 }, () => rawPeer());
+    expect(receiver.inbound.connections).toBeLessThanOrEqual(limits.connectionsMax);
+    expect(crowd.at(-1)?.frames.join()).toContain('too-many-connections');
+    expectGoodLinkWorks();
   });
 
   test('an older incarnation of a node, or a second group of the same clients, is refused', () => {
-    stranger(hello({}, { ...node, incarnation: 5 }));
-    const older = stranger(hello({}, { ...node, incarnation: 4, life: 8 }));
-    expect(older.heard.join()).toContain('stale-incarnation');
-    stranger(hello({}, client));
-    const thief = stranger(hello({}, { ...client, first: 3, token: 'b' }));
-    expect(thief.heard.join()).toContain('clients-taken');
-    const again = stranger(hello({}, client));
+    rawPeer(hello({}, { ...node, incarnation: 5 }));
+    const older = rawPeer(hello({}, { ...node, incarnation: 4, life: 8 }));
+    expect(older.frames.join()).toContain('stale-incarnation');
+    rawPeer(hello({}, client));
+    const thief = rawPeer(hello({}, { ...client, first: 3, token: 'b' }));
+    expect(thief.frames.join()).toContain('clients-taken');
+    const again = rawPeer(hello({}, client));
     expect(again.isClosed()).toBe(false);
     expect(receiver.counters.refused).toEqual({ 'stale-incarnation': 1, 'clients-taken': 1 });
-    friendWorks();
+    expectGoodLinkWorks();
   });
 
-  test('the late word of a dead process does not take the place of the one that followed it', () => {
-    const { isClosed } = stranger(hello({}, { ...node, life: 9 }), resume(1), message('sure', [1]));
-    const dead = stranger(hello({}, { ...node, life: 8 }), resume(1), message('sure', [1]));
-    expect(dead.heard.join()).toContain('stale-process');
+  test('a late hello from a dead process does not displace its successor', () => {
+    const { isClosed } = rawPeer(hello({}, { ...node, life: 9 }), resume(1), message('sure', [1]));
+    const dead = rawPeer(hello({}, { ...node, life: 8 }), resume(1), message('sure', [1]));
+    expect(dead.frames.join()).toContain('stale-process');
     expect(isClosed()).toBe(false);
-    expect(receiver.got).toEqual(['sure 1']);
+    expect(receiver.received).toEqual(['sure 1']);
     expect(receiver.counters.refused).toEqual({ 'stale-process': 1 });
-    friendWorks();
+    expectGoodLinkWorks();
   });
 
-  test('answers find the client, and are dropped for one that is not there', () => {
-    const { heard } = stranger(hello({}, client));
-    receiver.intake.toClient(codec('answer'), 2, [5]);
-    receiver.intake.toClient(codec('answer'), 9, [5]);
-    receiver.intake.flush();
+  test('replies reach a connected client and are dropped for an absent one', () => {
+    const { frames } = rawPeer(hello({}, client));
+    receiver.inbound.sendToClient(codec('answer'), 2, [5]);
+    receiver.inbound.sendToClient(codec('answer'), 9, [5]);
+    receiver.inbound.flush();
     network.settle();
-    expect(heard).toHaveLength(2);
+    expect(frames).toHaveLength(2);
     expect(receiver.counters.unknownClient).toBe(1);
   });
 
-  test('a client that reads nothing is cut off', () => {
-    const greedy = stranger(hello({}, client));
+  test('a client that stops reading is disconnected', () => {
+    const greedy = rawPeer(hello({}, client));
     greedy.stream.pause();
     for (let at = 0; at * 18 <= limits.clientQueueBytes; at++) {
-      receiver.intake.toClient(codec('answer'), 0, [at]);
-      if (at % 1000 === 0) receiver.intake.flush();
+      receiver.inbound.sendToClient(codec('answer'), 0, [at]);
+      if (at % 1000 === 0) receiver.inbound.flush();
     }
-    receiver.intake.flush();
+    receiver.inbound.flush();
     expect(greedy.isClosed()).toBe(true);
     expect(receiver.counters.cutOff).toBe(1);
-    friendWorks();
+    expectGoodLinkWorks();
   });
 });

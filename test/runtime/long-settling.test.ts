@@ -1,13 +1,13 @@
-/** A process that has much to catch up with is not one that never settles. */
+/** The evaluator limits of a real process must not mistake a long catch-up for an endless loop. */
 import { expect, test } from 'vitest';
 import { defined } from '../../src/base/assert.ts';
 import { compileRole, defaultCompileOptions } from '../../src/exec/compile.ts';
 import type { ExecLimits } from '../../src/exec/node-code.ts';
 import { processExecLimits } from '../../src/runtime/limits.ts';
-import { Machine } from '../../src/runtime/machine.ts';
-import { programOf } from './values.ts';
+import { CompiledEvaluator } from '../../src/runtime/node/evaluator.ts';
+import { programOf } from './support/values.ts';
 
-/** As the replicas of Paxos: one slot a tick, in order. */
+/** Executes one slot per tick, in order, like a Paxos replica. */
 const text = `
 role client external
 role replica {
@@ -28,32 +28,35 @@ channel done(s: int): replica -> client
 
 const slots = 3000;
 
-/** What is left of the first slot's message: the reaction to it frees all that wait behind. */
-function caughtUp(limits: ExecLimits): { readonly fault: string | null; readonly waiting: number } {
+/**
+ * Delivers all slots but the first, then the first. Returns the fault, if any, and the records
+ * still held.
+ */
+function catchUp(limits: ExecLimits): { readonly fault: string | null; readonly waiting: number } {
   const program = programOf(text);
   const role = defined(program.roles[1], 'the replica');
   const code = compileRole(program, role, { ...defaultCompileOptions, limits, members: () => 1 });
-  const machine = new Machine(code, 0, null);
-  const out = (slot: number): Parameters<Machine['react']>[0][number] => {
+  const machine = new CompiledEvaluator(code, 0, null);
+  const out = (slot: number): Parameters<CompiledEvaluator['evaluate']>[0][number] => {
     return { kind: 'message', channel: 'out', fact: [0, slot] };
   };
-  machine.react(Array.from({ length: slots }, (_, at) => out(at + 1)));
+  machine.evaluate(Array.from({ length: slots }, (_, at) => out(at + 1)));
   expect(machine.records()).toBeGreaterThanOrEqual(slots);
-  const { fault } = machine.react([out(0)]);
+  const { fault } = machine.evaluate([out(0)]);
   return { fault: fault?.kind ?? null, waiting: machine.records() };
 }
 
-test('a message that was missing frees thousands of slots', () => {
-  const { fault, waiting } = caughtUp(processExecLimits);
+test('a missing message releases thousands of slots when it arrives', () => {
+  const { fault, waiting } = catchUp(processExecLimits);
   expect(fault).toBeNull();
   expect(waiting).toBeLessThan(10);
 });
 
-test('the bound is there all the same', () => {
-  expect(caughtUp({ ...processExecLimits, settleTicksMax: 1000 }).fault).toBe('never-settles');
+test('the limit on settling ticks is still enforced', () => {
+  expect(catchUp({ ...processExecLimits, settleTicksMax: 1000 }).fault).toBe('never-settles');
 });
 
-test('a recursion may go through more slots than the simulator allows, and not on for ever', () => {
+test("a recursion may exceed the simulator's limit but is still bounded", () => {
   const program = programOf(`
 role client external
 role leader {
@@ -68,8 +71,9 @@ channel done(t: int): leader -> client
   const options = { ...defaultCompileOptions, limits: processExecLimits, members: () => 1 };
   const code = compileRole(program, defined(program.roles[1], 'the leader'), options);
   const faultOf = (last: number): string | undefined =>
-    new Machine(code, 0, null).react([{ kind: 'message', channel: 'upTo', fact: [0, last] }]).fault
-      ?.message;
+    new CompiledEvaluator(code, 0, null).evaluate([
+      { kind: 'message', channel: 'upTo', fact: [0, last] },
+    ]).fault?.message;
   expect(faultOf(200_000)).toBeUndefined();
   expect(faultOf(2 ** 40)).toBe('one tick derives more than 1000000 facts');
 });

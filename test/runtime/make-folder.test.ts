@@ -1,3 +1,5 @@
+/** Recursive folder creation and its errors. */
+
 import { existsSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -6,20 +8,23 @@ import { makeFolder } from '../../src/runtime/make-folder.ts';
 
 const here = mkdtempSync(join(tmpdir(), 'compart-'));
 
-test('a folder is made with what it lies in, and may be there already', () => {
+test('creates missing ancestors and accepts an existing folder', () => {
   const folder = join(here, 'a', 'b', 'c');
   makeFolder(folder);
   makeFolder(folder);
   expect(existsSync(folder)).toBe(true);
 });
 
-test('a file in the way is said', () => {
+test('throws if a file is in the way', () => {
   const file = join(here, 'file');
   writeFileSync(file, '');
   expect(() => makeFolder(file)).toThrow(/EEXIST/);
   expect(() => makeFolder(join(file, 'in-it'))).toThrow(/ENOTDIR/);
 });
 
-test.runIf(process.platform === 'linux')('where nothing can be made, that is said', () => {
-  expect(() => makeFolder('/proc/nothing/here')).toThrow(/ENOENT|EACCES|EPERM/);
-});
+test.runIf(process.platform === 'linux')(
+  'throws instead of hanging where nothing can be created',
+  () => {
+    expect(() => makeFolder('/proc/nothing/here')).toThrow(/ENOENT|EACCES|EPERM/);
+  },
+);

@@ -1,19 +1,22 @@
-/** One node without process or sockets: what leaves when, and what never does. */
+/**
+ * One node without processes or sockets: write-ahead ordering, disk failures, timers, stopping and
+ * back-pressure.
+ */
 import { describe, expect, test } from 'vitest';
 import { defined } from '../../src/base/assert.ts';
 import { Prng } from '../../src/base/prng.ts';
 import { ClientConnection } from '../../src/client/connection.ts';
 import { compileRole, defaultCompileOptions } from '../../src/exec/compile.ts';
+import { topologyOf } from '../../src/exec/topology.ts';
 import type { Fact } from '../../src/exec/value.ts';
 import { defaultRuntimeLimits } from '../../src/runtime/limits.ts';
 import { type Durability, DurableLog } from '../../src/runtime/log/durable-log.ts';
-import { Node } from '../../src/runtime/node.ts';
-import type { Batching } from '../../src/runtime/outlets.ts';
-import { topologyOf } from '../../src/runtime/topology.ts';
+import type { Batching } from '../../src/runtime/node/dispatcher.ts';
+import { Node } from '../../src/runtime/node/node.ts';
 import { factCodec } from '../../src/wire/fact-codec.ts';
-import { type MemoryDisk, memoryDisk } from './memory-disk.ts';
-import { MemoryNetwork, TestClock } from './memory-network.ts';
-import { programOf } from './values.ts';
+import { type MemoryDisk, memoryDisk } from './support/memory-disk.ts';
+import { MemoryNetwork, TestClock } from './support/memory-network.ts';
+import { programOf } from './support/values.ts';
 
 const program = programOf(`
 role client external
@@ -55,8 +58,8 @@ const role = defined(
 const code = compileRole(program, role, { ...defaultCompileOptions, members: topology.members });
 const cells = factCodec(role.relations[0]?.columns ?? [], { program, members: topology.members });
 
-/** A node with one client, a disk, and a clock that is moved by hand. */
-class Bench {
+/** A node with one client, an in-memory disk and a manual clock. */
+class NodeFixture {
   readonly clock = new TestClock();
   readonly network = new MemoryNetwork(Prng.fromSeed(1));
   readonly disk: MemoryDisk;
@@ -92,7 +95,7 @@ class Bench {
     };
     this.node = new Node({
       ...shared,
-      place: defined(topology.nodes[0], 'a node'),
+      identity: defined(topology.nodes[0], 'a node'),
       code,
       incarnation: 0,
       life: 1,
@@ -101,7 +104,7 @@ class Bench {
       log: opened.value,
       onFatal: (kind, message) => this.fatal.push(`${kind}: ${message}`),
       onConnected: () => undefined,
-      say: () => undefined,
+      logLine: () => undefined,
     });
     this.network.accept = (stream) => this.node.accept(stream);
     this.client = new ClientConnection({
@@ -122,7 +125,7 @@ class Bench {
     this.client.send(channel, 0, [0, ...fact]);
   }
 
-  /** Everything that needs neither time nor disk. */
+  /** Runs everything that needs neither time nor the disk. */
   run(): void {
     for (;;) {
       const calls = this.#deferred;
@@ -132,7 +135,7 @@ class Bench {
     }
   }
 
-  /** Lets the disk go on as well. */
+  /** Also lets asynchronous disk operations complete. */
   async flush(): Promise<void> {
     for (let round = 0; round < 5; round++) {
       await new Promise(setImmediate);
@@ -142,21 +145,21 @@ class Bench {
 }
 
 describe.each(['tick', 'none'] as const)('batching %s', (batching) => {
-  test('what depends on the disk leaves after the flush, what does not leaves before', async () => {
-    const bench = new Bench('group', batching);
-    await bench.flush();
-    bench.send('put', 1, 'one');
-    bench.run();
-    expect(bench.answers).toEqual(['got(1)']);
-    await bench.flush();
-    expect(bench.answers).toEqual(['got(1)', 'done(1)']);
+  test('a message waits for the flush only if it may depend on it', async () => {
+    const fixture = new NodeFixture('group', batching);
+    await fixture.flush();
+    fixture.send('put', 1, 'one');
+    fixture.run();
+    expect(fixture.answers).toEqual(['got(1)']);
+    await fixture.flush();
+    expect(fixture.answers).toEqual(['got(1)', 'done(1)']);
   });
 
-  test.each(['none', 'each'] as const)('with durability %s nothing waits', (durability) => {
-    const bench = new Bench(durability, batching);
-    bench.send('put', 1, 'one');
-    bench.run();
-    expect(bench.answers).toEqual(['got(1)', 'done(1)']);
+  test.each(['none', 'each'] as const)('no message waits with durability %s', (durability) => {
+    const fixture = new NodeFixture(durability, batching);
+    fixture.send('put', 1, 'one');
+    fixture.run();
+    expect(fixture.answers).toEqual(['got(1)', 'done(1)']);
   });
 
   test.each([
@@ -166,39 +169,39 @@ describe.each(['tick', 'none'] as const)('batching %s', (batching) => {
     ['each', 'write'],
     ['none', 'write'],
   ] as const)(
-    'durability %s, a failed %s: nothing is acknowledged, and the node stops',
+    'with durability %s, a failed %s stops the node and acknowledges nothing',
     async (durability, at) => {
-      const bench = new Bench(durability, batching);
-      await bench.flush();
-      bench.disk.fail = { at, code: 'EIO' };
-      bench.send('put', 1, 'one');
-      bench.run();
-      await bench.flush();
-      expect(bench.answers).not.toContain('done(1)');
-      expect(bench.fatal).toEqual(['disk: writing to disk failed: EIO: the disk failed']);
-      bench.send('get', 1);
-      bench.clock.advance(5000);
-      await bench.flush();
-      expect(bench.answers.filter((text) => text !== 'got(1)')).toEqual([]);
+      const fixture = new NodeFixture(durability, batching);
+      await fixture.flush();
+      fixture.disk.fail = { at, code: 'EIO' };
+      fixture.send('put', 1, 'one');
+      fixture.run();
+      await fixture.flush();
+      expect(fixture.answers).not.toContain('done(1)');
+      expect(fixture.fatal).toEqual(['disk: writing to disk failed: EIO: the disk failed']);
+      fixture.send('get', 1);
+      fixture.clock.advance(5000);
+      await fixture.flush();
+      expect(fixture.answers.filter((text) => text !== 'got(1)')).toEqual([]);
     },
   );
 
   test('a full disk acknowledges nothing that does not fit', async () => {
-    const bench = new Bench('group', batching);
-    await bench.flush();
-    bench.disk.room = 100;
+    const fixture = new NodeFixture('group', batching);
+    await fixture.flush();
+    fixture.disk.freeBytes = 100;
     for (let k = 0; k < 10; k++) {
-      bench.send('put', k, 'x'.repeat(20));
-      bench.run();
-      await bench.flush();
+      fixture.send('put', k, 'x'.repeat(20));
+      fixture.run();
+      await fixture.flush();
     }
-    const done = bench.answers.filter((text) => text.startsWith('done'));
+    const done = fixture.answers.filter((text) => text.startsWith('done'));
     expect(done).toHaveLength(1);
-    expect(bench.fatal).toEqual([expect.stringContaining('ENOSPC')]);
-    const after = new Bench(
+    expect(fixture.fatal).toEqual([expect.stringContaining('ENOSPC')]);
+    const after = new NodeFixture(
       'group',
       batching,
-      bench.disk.crash((bytes) => bytes),
+      fixture.disk.crash((bytes) => bytes),
     );
     after.send('get', 0);
     after.run();
@@ -206,19 +209,19 @@ describe.each(['tick', 'none'] as const)('batching %s', (batching) => {
     expect(after.answers).toEqual([`value(0, ${'x'.repeat(20)})`]);
   });
 
-  test('what was acknowledged is there in the next life; what was not need not be', async () => {
-    const bench = new Bench('group', batching);
-    await bench.flush();
-    bench.send('put', 1, 'one');
-    bench.run();
-    await bench.flush();
-    bench.send('put', 2, 'two');
-    bench.run();
-    expect(bench.answers).toEqual(['got(1)', 'done(1)', 'got(2)']);
-    const after = new Bench(
+  test('acknowledged writes survive a crash, and unacknowledged ones may be lost', async () => {
+    const fixture = new NodeFixture('group', batching);
+    await fixture.flush();
+    fixture.send('put', 1, 'one');
+    fixture.run();
+    await fixture.flush();
+    fixture.send('put', 2, 'two');
+    fixture.run();
+    expect(fixture.answers).toEqual(['got(1)', 'done(1)', 'got(2)']);
+    const after = new NodeFixture(
       'group',
       batching,
-      bench.disk.crash(() => 0),
+      fixture.disk.crash(() => 0),
     );
     after.send('get', 1);
     after.send('get', 2);
@@ -227,77 +230,77 @@ describe.each(['tick', 'none'] as const)('batching %s', (batching) => {
     expect(after.answers).toEqual(['value(1, one)']);
   });
 
-  test('timers go off again and again, a fact expires once and not when it is gone', async () => {
-    const bench = new Bench('none', batching);
-    bench.send('wait', 1);
-    bench.send('wait', 2);
-    bench.run();
+  test('timers fire repeatedly, and a fact expires once unless it was deleted', async () => {
+    const fixture = new NodeFixture('none', batching);
+    fixture.send('wait', 1);
+    fixture.send('wait', 2);
+    fixture.run();
     for (let at = 0; at < 70; at++) {
-      bench.clock.advance(10);
-      bench.run();
+      fixture.clock.advance(10);
+      fixture.run();
     }
-    // Each after 50 to 150 milliseconds.
-    const beats = bench.answers.filter((text) => text === 'alive()').length;
+    // The timer fires every 50 to 150 ms.
+    const beats = fixture.answers.filter((text) => text === 'alive()').length;
     expect(beats).toBeGreaterThanOrEqual(4);
     expect(beats).toBeLessThanOrEqual(13);
-    bench.send('stop', 2);
-    bench.run();
+    fixture.send('stop', 2);
+    fixture.run();
     for (let at = 0; at < 30; at++) {
-      bench.clock.advance(100);
-      bench.run();
+      fixture.clock.advance(100);
+      fixture.run();
     }
-    expect(bench.answers.filter((text) => text.startsWith('rang'))).toEqual(['rang(1)']);
+    expect(fixture.answers.filter((text) => text.startsWith('rang'))).toEqual(['rang(1)']);
   });
 
-  test('a fault of the program names the clause and ends the node', () => {
-    const bench = new Bench('none', batching);
-    bench.send('divide', 2);
-    bench.run();
-    bench.send('divide', 0);
-    bench.run();
-    expect(bench.answers).toEqual(['to(2, 5)']);
-    expect(bench.fatal).toEqual([
+  test('a program fault stops the node and names the clause', () => {
+    const fixture = new NodeFixture('none', batching);
+    fixture.send('divide', 2);
+    fixture.run();
+    fixture.send('divide', 0);
+    fixture.run();
+    expect(fixture.answers).toEqual(['to(2, 5)']);
+    expect(fixture.fatal).toEqual([
       expect.stringMatching(/^program: .*zero.*\(server, server\.\d+\)$/),
     ]);
   });
 });
 
-test('stopping answers what came before, and takes no more', async () => {
-  const bench = new Bench('group');
-  await bench.flush();
+test('a stopping node answers earlier requests and accepts no new ones', async () => {
+  const fixture = new NodeFixture('group');
+  await fixture.flush();
   let isStopped = false;
-  bench.send('put', 1, 'one');
-  bench.run();
-  bench.node.stop(() => {
+  fixture.send('put', 1, 'one');
+  fixture.run();
+  fixture.node.stop(() => {
     isStopped = true;
   });
-  bench.send('put', 2, 'two');
+  fixture.send('put', 2, 'two');
   for (let round = 0; round < 10 && !isStopped; round++) {
-    await bench.flush();
-    bench.clock.advance(50);
+    await fixture.flush();
+    fixture.clock.advance(50);
   }
   expect(isStopped).toBe(true);
-  expect(bench.answers).toEqual(['got(1)', 'done(1)']);
+  expect(fixture.answers).toEqual(['got(1)', 'done(1)']);
 });
 
-test('more than a node can take waits at the clients, not in the node', async () => {
+test('back-pressure keeps excess requests at the clients', async () => {
   const limits = { ...defaultRuntimeLimits, inboxHigh: 10 };
-  const bench = new Bench('group', 'tick', memoryDisk(), limits);
-  await bench.flush();
-  for (let k = 1; k <= 500; k++) bench.send('divide', k);
-  bench.run();
-  expect(bench.answers).toHaveLength(500);
-  // Nothing is flushed as long as the disk doesn't get its turn.
+  const fixture = new NodeFixture('group', 'tick', memoryDisk(), limits);
+  await fixture.flush();
+  for (let k = 1; k <= 500; k++) fixture.send('divide', k);
+  fixture.run();
+  expect(fixture.answers).toHaveLength(500);
+  // Without an `await`, no flush can complete.
   for (let round = 0; round < 50; round++) {
-    for (let k = 0; k < 10; k++) bench.send('put', 10 * round + k, 'x');
-    bench.clock.advance(50);
-    bench.run();
+    for (let k = 0; k < 10; k++) fixture.send('put', 10 * round + k, 'x');
+    fixture.clock.advance(50);
+    fixture.run();
   }
-  const { held, inbox } = bench.node.status();
+  const { held, inbox } = fixture.node.status();
   expect(held + inbox).toBeLessThan(100);
   for (let round = 0; round < 200; round++) {
-    bench.clock.advance(50);
-    await bench.flush();
+    fixture.clock.advance(50);
+    await fixture.flush();
   }
-  expect(bench.answers.filter((text) => text.startsWith('done'))).toHaveLength(500);
+  expect(fixture.answers.filter((text) => text.startsWith('done'))).toHaveLength(500);
 });

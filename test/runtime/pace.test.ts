@@ -1,11 +1,14 @@
-/** The virtual time of a paced process: rates, credit, and what is lost. */
+/** The virtual time of a paced process: rates, credit, and lost capacity. */
 import { expect, test } from 'vitest';
-import { Pace } from '../../src/runtime/pace.ts';
-import type { Clock } from '../../src/runtime/stream.ts';
+import { Pace } from '../../src/runtime/node/pace.ts';
+import type { Clock } from '../../src/wire/stream.ts';
 
 const clockAt = (now: () => number): Clock => ({ now, after: () => () => undefined });
 
-/** Messages that a process with always enough to do takes in a time, when the machine lets it run as told. */
+/**
+ * Returns how many messages a saturated process takes in `untilMs`, if each wake-up is late by
+ * `stall(now)` ms.
+ */
 function taken(paceUs: number, untilMs: number, stall: (now: number) => number): number {
   let now = 1000;
   const end = now + untilMs;
@@ -29,14 +32,14 @@ function taken(paceUs: number, untilMs: number, stall: (now: number) => number):
   return count;
 }
 
-test('a busy process takes one message in each pace, however late it wakes', () => {
+test('a busy process takes one message per pace interval, however late it wakes', () => {
   expect(taken(200, 10_000, () => 0) / 50_000).toBeCloseTo(1, 2);
   expect(taken(200, 10_000, () => 3) / 50_000).toBeCloseTo(1, 2);
-  // Stalls shorter than the credit are caught up with.
+  // The process catches up after stalls shorter than the credit.
   expect(taken(200, 10_000, (now) => (now % 2000 < 20 ? 800 : 0)) / 50_000).toBeCloseTo(1, 1);
 });
 
-test('stalls that are longer than the credit cost capacity, and it is said', () => {
+test('stalls longer than the credit are reported as lost capacity', () => {
   let now = 0;
   const pace = new Pace(
     clockAt(() => now),
@@ -51,7 +54,7 @@ test('stalls that are longer than the credit cost capacity, and it is said', () 
   expect(pace.lostMs).toBeCloseTo(2000, 6);
 });
 
-test('idleness is not lost capacity, and is worth the credit at most', () => {
+test('idle time is not lost capacity, and earns at most the credit', () => {
   let now = 0;
   const pace = new Pace(
     clockAt(() => now),
@@ -66,7 +69,7 @@ test('idleness is not lost capacity, and is worth the credit at most', () => {
   expect(pace.lostMs).toBe(0);
 });
 
-test('without a pace nothing waits', () => {
+test('an unpaced process never waits', () => {
   const pace = new Pace(
     clockAt(() => 0),
     null,
@@ -75,7 +78,7 @@ test('without a pace nothing waits', () => {
   expect([pace.waitMs(), pace.room(), pace.lostMs]).toEqual([0, Number.POSITIVE_INFINITY, 0]);
 });
 
-test('timers slow down with the messages, and their clock never goes back', () => {
+test('timers slow down with the messages, and their clock stays monotonic', () => {
   let now = 100;
   const delays: number[] = [];
   const after: Clock['after'] = (delayMs) => {

@@ -1,4 +1,4 @@
-/** The command `run`: flags, what it prints, and how it ends. */
+/** The `run` command: its flags, output and exit status. */
 import { createServer } from 'node:net';
 import { expect, test } from 'vitest';
 import { freshFolder, run, runProcess } from '../cli/support.ts';
@@ -11,15 +11,15 @@ test.each([
   [['--for', '0'], '--for'],
   [['--load', 'many'], '--load'],
   [['--port', '70000'], '--port'],
-  [['--port', '65534'], 'at most 65532: each of the 4 processes has a port of its own'],
+  [['--port', '65534'], 'at most 65532, because each of the 4 processes needs its own port'],
   [['--set', 'participants=no'], '--set'],
-] as const)('%j is said and starts nothing', async (flags, message) => {
+] as const)('%j is rejected before anything starts', async (flags, message) => {
   const { status, out, err } = await run('run', 'voting.ir', ...flags);
   expect({ status, out }).toEqual({ status: 2, out: '' });
   expect(err).toContain(message);
 });
 
-test('a folder that can not be made is the failure of the environment', async () => {
+test('a folder that cannot be created is an environment failure', async () => {
   freshFolder();
   const { status, out, err } = await run('run', 'voting.ir', '--folder', '/dev/null/x', '--json');
   expect(status).toBe(4);
@@ -27,7 +27,7 @@ test('a folder that can not be made is the failure of the environment', async ()
   expect(JSON.parse(out)).toMatchObject({ schema: 'compart/error@1' });
 });
 
-test('voting runs with its workload until Ctrl-C, and leaves one document', async () => {
+test('voting runs its workload until Ctrl-C, then prints one JSON document', async () => {
   freshFolder();
   const argv = ['run', 'voting.ir', '--set', 'participants=1', '--load', '4', '--json'];
   const interrupt = { after: ' s   2 of 2 up', signal: 'SIGINT' } as const;
@@ -49,7 +49,7 @@ test('voting runs with its workload until Ctrl-C, and leaves one document', asyn
   expect(status).toBe(0);
 });
 
-test('a port that is taken ends it with a sentence', async () => {
+test('a port in use ends the command with a clear message', async () => {
   freshFolder();
   const server = createServer();
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));

@@ -1,3 +1,5 @@
+/** Crashes, restarts, network partitions and fault domains in the simulator. */
+
 import { expect, test } from 'vitest';
 import type { Program } from '../../src/ir/program.ts';
 import { defaultDeployOptions, deploy } from '../../src/sim/deployment.ts';
@@ -29,7 +31,10 @@ function brokenIn(
   return [...broken];
 }
 
-/** A register that acknowledges what it stored; `reads` is where the answer to a get comes from. */
+/**
+ * A register that acknowledges what it stored, with an auditor that checks acknowledged entries.
+ * `log` declares the relation, and `acknowledge` is the body of the acknowledgement.
+ */
 const register = (log: string, acknowledge: string): Program =>
   programOf(`
 role client external
@@ -59,21 +64,25 @@ invariant keeps: ack@c(id), lost@c(id) => false
 workload { issue put(me, id) to server until ack(id) retry 20 }
 `);
 
-const told = (body: string): string => `${body}
+const withAudit = (body: string): string => `${body}
   told@a(c, id) :~ ${body}, auditor(a)`;
 
-test('what is acknowledged from memory is forgotten by a restart; what waits for the disk is not', () => {
-  const volatile = register('relation log(c: client, id: int)', told('log(c, id)'));
-  const hasty = register('durable relation log(c: client, id: int)', told('log(c, id)'));
-  const durable = register('durable relation log(c: client, id: int)', told('stable log(c, id)'));
+test('a restart loses acknowledged writes unless the acknowledgement waits for the flush', () => {
+  const volatile = register('relation log(c: client, id: int)', withAudit('log(c, id)'));
+  const unflushed = register('durable relation log(c: client, id: int)', withAudit('log(c, id)'));
+  const durable = register(
+    'durable relation log(c: client, id: int)',
+    withAudit('stable log(c, id)'),
+  );
   expect(brokenIn(volatile, [], 4)).toEqual([]);
   expect(brokenIn(volatile, ['restart'], 4)).toEqual(['keeps']);
-  // Soundness, 9: an acknowledgement that depends on the log, and not on its flush, leaves before the disk is written.
-  expect(brokenIn(hasty, ['restart'], 40)).toEqual(['keeps']);
+  // An acknowledgement that depends on the log but not on its flush is sent before the disk is
+  // written (docs/theory.md#durability).
+  expect(brokenIn(unflushed, ['restart'], 40)).toEqual(['keeps']);
   expect(brokenIn(durable, ['restart'], 40)).toEqual([]);
 });
 
-test('parts of one member are one fault domain', () => {
+test('the processes of one member form one fault domain', () => {
   const program = programOf(`
 role client external
 role store[2] { relation a(x: int)
@@ -99,7 +108,7 @@ workload { issue putB(id) to half until done(id) }
     'half:1/0 1',
     'half:1/1 1',
   ]);
-  expect(domains.map((domain) => domain.processes)).toEqual([
+  expect(domains.map((domain) => domain.nodes)).toEqual([
     [0, 2, 3],
     [1, 4, 5],
   ]);
@@ -110,18 +119,18 @@ workload { issue putB(id) to half until done(id) }
 });
 
 /**
- * Soundness, 2: one half of a register forgets and the other remembers. Where the halves are parts of one member they
- * restart together, and no client sees that `b` is gone while `a`, stored before it and acknowledged, is still there.
+ * A register in two halves, `a` and `b`. If only one half restarts, a client can see `a` without
+ * `b`. Components of one member restart together, which rules that out (docs/theory.md#faults).
  */
-const halves = (shadow: string, its: string): Program =>
+const halves = (shadow: string, shadowRole: string): Program =>
   programOf(`
 role client external
 role store {
   relation a(c: client, id: int)
   a(c, id) :- put(c, id)
   persist a
-  half@h(c, id) :~ put(c, id), ${its}(h)
-  alive@h(c, id) :~ query(c, id), a(c, id), ${its}(h)
+  half@h(c, id) :~ put(c, id), ${shadowRole}(h)
+  alive@h(c, id) :~ query(c, id), a(c, id), ${shadowRole}(h)
 }
 role ${shadow} {
   relation b(c: client, id: int)
@@ -153,7 +162,7 @@ workload { issue put(me, id) to store until done(id) retry 30 }
 const joint = halves('shadow of store', 'store');
 const apart = halves('shadow', 'shadow');
 
-test('a part restarts alone only if it forgets nothing', () => {
+test('a process restarts alone only if it has no volatile state', () => {
   const names = (program: Program): readonly string[] =>
     deploy(program, defaultDeployOptions)
       .processes.filter(({ code }) => restartsAlone(code))
@@ -161,27 +170,27 @@ test('a part restarts alone only if it forgets nothing', () => {
   expect(names(joint)).toEqual([]);
   const durable = register(
     'durable relation log(c: client, id: int)',
-    told('log(c, id), put(c, id)'),
+    withAudit('log(c, id), put(c, id)'),
   );
   expect(names(durable)).toEqual(['server']);
   expect(run(durable, ['part-restart'], 1).figures.restarts).toBeGreaterThan(0);
   expect(run(joint, ['part-restart'], 1).figures.restarts).toBe(0);
 });
 
-test('members restart as a whole, and what parts of an old incarnation sent each other is void', () => {
+test('members restart as a whole, and internal messages of an old incarnation are dropped', () => {
   expect(brokenIn(apart, [], 2)).toEqual([]);
   expect(brokenIn(apart, ['restart'], 15)).toEqual(['together']);
   expect(brokenIn(joint, ['restart'], 15)).toEqual([]);
   expect(run(joint, ['restart'], 0).figures.restarts).toBeGreaterThan(0);
 });
 
-test('what cuts members off heals, and a member that crashed stays down', () => {
+test('a network partition heals, and a crashed member stays down', () => {
   const cut = run(joint, ['partition'], 3);
   expect(cut.figures.partitions).toBeGreaterThan(0);
   expect(cut.stop).toBe('done');
   const crashed = [0, 1, 2, 3].map((seed) => run(joint, ['crash'], seed));
   expect(crashed.map(({ figures }) => figures.crashes)).toEqual([1, 1, 1, 1]);
-  // Without the prober clients go on; without the store they wait for ever.
+  // Clients make progress without the prober, but not without the store.
   expect(new Set(crashed.map(({ stop }) => stop))).toEqual(new Set(['done', 'idle']));
   expect(crashed.every(({ stop, unanswered }) => (stop === 'idle') === unanswered.length > 0)).toBe(
     true,

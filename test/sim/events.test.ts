@@ -1,4 +1,4 @@
-/** Soundness, 8: what repeated sends and duplicates do, shown to clients. */
+/** Repeated sends and timers as clients observe them (docs/theory.md#duplicates). */
 import { expect, test } from 'vitest';
 import type { Program } from '../../src/ir/program.ts';
 import { defaultSimulationOptions, simulate } from '../../src/sim/simulate.ts';
@@ -12,7 +12,10 @@ function received(program: Program, channel: string, seed: number): readonly str
     .map((event) => printFact(event.fact));
 }
 
-/** `v(1)` is derived from two facts at once; `cut` forwards the facts first and derives it on the other node. */
+/**
+ * A sink that counts the ticks in which `v` arrives. `source` has the source's clauses, and
+ * `others` may add a proxy that sends `v` in its place.
+ */
 const counter = (source: string, others: string): Program =>
   programOf(`
 role client external
@@ -33,7 +36,7 @@ channel count(id: int, k: int): sink -> client reliable
 workload { issue both(me, id) to source until count(id, _) clients 1 }
 `);
 
-test('facts derived twice in one tick are one message; forwarded one by one, they may be two', () => {
+test('a fact derived twice in one tick is one message, but may be two if its inputs are forwarded', () => {
   const whole = counter(
     `relation r(c: client, id: int, half: int)
   r(c, id, 0) :- both(c, id)
@@ -61,7 +64,7 @@ channel part(c: client, id: int, half: int): source -> proxy reliable`,
   expect(Math.max(...counts)).toBeGreaterThan(6);
 });
 
-test('a clause that names a timer is a heartbeat: it sends each time, though nothing has changed', () => {
+test('a clause that reads a timer sends at every firing, even if nothing has changed', () => {
   const program = programOf(`
 role client external
 role leader { relation up(x: int)
@@ -85,7 +88,7 @@ workload { issue ask(me, id) to follower until answer(id) clients 1 }
   expect(received(program, 'answer', 1)).toHaveLength(6);
 });
 
-test('per-fact timers fire in a world, once for each fact', () => {
+test('a per-fact timer fires once for each fact', () => {
   const program = programOf(`
 role client external
 role server { relation pending(c: client, id: int)

@@ -1,3 +1,5 @@
+/** Simulated runs: determinism, histories, message faults, invariants and runtime faults. */
+
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import type { Atom } from '../../src/ir/clause.ts';
@@ -31,7 +33,7 @@ test('every command is answered when nothing fails', () => {
   expect(result.trace).toBeNull();
 });
 
-test('one seed, one run; another seed, another run', () => {
+test('the seed determines the run', () => {
   const text = (seed: number): string => {
     const result = run(voting, { seed, faults: faultNames });
     return printHistory(result.history) + JSON.stringify(result.figures);
@@ -40,7 +42,7 @@ test('one seed, one run; another seed, another run', () => {
   expect(text(1)).not.toBe(text(2));
 });
 
-test('a history lists sends and receipts of clients in real time, one JSON object a line', () => {
+test('a history lists client events in real-time order and prints as JSON Lines', () => {
   const { history } = run(voting, { commands: 3, clients: 1 });
   expect(history.map(({ kind, channel, command }) => `${kind} ${channel} ${command}`)).toEqual([
     'send req 0',
@@ -58,7 +60,7 @@ test('a history lists sends and receipts of clients in real time, one JSON objec
   expect(JSON.parse(line ?? '')).toEqual(history[0]);
 });
 
-test("a lossy network loses, and a client that doesn't retry stays unanswered", () => {
+test('message loss leaves commands unanswered if clients do not retry', () => {
   const result = run(voting, { faults: ['loss'], commands: 60, clients: 4 });
   expect(result.figures.lost).toBeGreaterThan(0);
   expect(result.stop).toBe('stuck');
@@ -81,7 +83,7 @@ test('reliable channels neither lose nor duplicate', () => {
   );
 });
 
-test('names of faults', () => {
+test('fault lists are parsed, and an unknown name is an error', () => {
   expect(parseFaults('crash, loss')).toEqual({ kind: 'ok', value: ['loss', 'crash'] });
   expect(parseFaults('all')).toEqual({ kind: 'ok', value: faultNames });
   expect(parseFaults('none')).toEqual({ kind: 'ok', value: [] });
@@ -92,7 +94,7 @@ const wrongVoting = programOf(
   readFileSync('protocols/voting.ir', 'utf8').replace('n == participants', 'n >= 1'),
 );
 
-test('a violated invariant is shown with its facts and what led to it', () => {
+test('a violated invariant is reported with its facts and a trace', () => {
   const result = run(wrongVoting);
   const [asked, unanimous] = result.invariants;
   expect(asked?.verdict).toBe('held');
@@ -132,7 +134,7 @@ test('`now` ranges over one tick of one process', () => {
   expect(oneATick.invariants.map(({ verdict }) => verdict)).toEqual(['held', 'held']);
 });
 
-test('an address that does not exist is a fault that names the node', () => {
+test('sending to a missing member is a runtime fault that names the sender', () => {
   const program = programOf(`
 role client external
 role a { go@m(c, x) :~ req(c, m, x) }
@@ -141,7 +143,7 @@ channel req(c: client, m: b, x: int): client -> a
 channel go(c: client, x: int): a -> b
 channel done(x: int): b -> client
 `);
-  // The checker lets no client make up an id, so the wrong ones are put in behind its back.
+  // The type checker forbids clients to invent member ids, so the workload is added after checking.
   const below: Expression = { kind: 'call', function: 'below', args: [int(5)] };
   const send: Atom = { relation: 'req', args: [ME, below, variable('id')], at: null };
   const until: Atom = { relation: 'done', args: [variable('id')], at: null };
@@ -156,7 +158,7 @@ channel done(x: int): b -> client
   expect(result.trace?.length).toBeGreaterThan(0);
 });
 
-test('a program without end of ticks ends with a fault, not with a hang', () => {
+test('a program that never settles ends with a runtime fault', () => {
   const endless = lock('held(c, id) :- take(c, id)\n  held(c, id + 1) :+ held(c, id)');
   const result = run(endless);
   expect(result.stop).toBe('fault');
@@ -169,7 +171,7 @@ test('two simulations of one program share nothing', () => {
   expect(run(voting, { seed: 5 })).toEqual(first);
 });
 
-test('a key that the program declares and does not keep is reported, once', () => {
+test('a broken key is reported once', () => {
   const keyed = (rule: string): Program =>
     programOf(`
 role client external

@@ -1,3 +1,5 @@
+/** Tests the term constructors and substitution. */
+
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
@@ -45,7 +47,7 @@ const y = variable('y', intSort);
 const p = variable('p', boolSort);
 const r = variable('r', boolSort);
 
-test('what is trivially true or false is simplified', () => {
+test('trivial terms are simplified', () => {
   expect(and([])).toEqual(truth);
   expect(or([])).toEqual(falsity);
   expect(and([p, truth])).toEqual(p);
@@ -80,13 +82,13 @@ test('values of datatypes are equal when tag and fields are', () => {
   expect(equal(tuple(pair, [x, p]), tuple(pair, [y, p]))).toEqual(equal(x, y));
 });
 
-test('names are told apart whatever they contain', () => {
+test('distinct names have distinct keys, whatever characters they contain', () => {
   const odd = variable('p:bool;r', boolSort);
   expect(termKey(and([odd, p]))).not.toBe(termKey(and([p, r, p])));
   expect(equal(variable('a":bool', boolSort), variable('a', boolSort)).kind).toBe('compound');
 });
 
-test('ill-sorted terms are bugs', () => {
+test('ill-sorted terms throw', () => {
   const f = functionSymbol('f', [namedSort('A')], intSort);
   expect(() => equal(x, p)).toThrow('one sort');
   expect(() => apply(f, [x])).toThrow('f is applied');
@@ -107,7 +109,7 @@ test('substitution leaves bound variables alone', () => {
   expect(freeVariables(exists([x], body)).map(({ name }) => name)).toEqual(['y', 'p']);
 });
 
-/** A random term twice: as our constructors make it, and as a function that never simplifies. */
+/** A random term, with an evaluator that does not simplify. */
 interface Sample {
   readonly term: Term;
   readonly run: (x: number, y: number, p: boolean, r: boolean) => number | boolean;
@@ -186,7 +188,7 @@ const { numeric } = fc.letrec<{ numeric: Sample; formula: Sample }>((tie) => {
   };
 });
 
-test('simplification keeps the meaning', () => {
+test('simplification preserves the value of a term', () => {
   let simplified = 0;
   fc.assert(
     fc.property(
@@ -204,7 +206,8 @@ test('simplification keeps the meaning', () => {
         ]);
         const value = substitute(sample.term, values);
         simplified += 1;
-        // With every variable known, the constructors compute the value; -0 is 0.
+        // With all variables substituted, the constructors reduce to a literal. Adding 0 normalizes
+        // -0.
         expect(value.kind === 'integer' ? value.value + 0 : value.kind).toBe(
           Number(sample.run(a, b, c, d)) + 0,
         );

@@ -1,4 +1,4 @@
-/** Obligations with a known answer, shared by the tests of the driver. */
+/** Obligations with known verdicts, shared by the solver tests. */
 
 import {
   and,
@@ -43,7 +43,7 @@ const bound = (limit: number) => ({
   text: `n is at most ${limit}`,
 });
 
-/** Equal keys live on one partition, whatever `limit` is. */
+/** Equal keys are on the same partition. `limit` only varies an irrelevant hypothesis. */
 export function samePartition(limit = 0): Obligation {
   return {
     ...example('one partition', {
@@ -79,7 +79,9 @@ export function endless(): Obligation {
   });
 }
 
-/** Every key is related to one, so all of them are: effectively propositional, and false. */
+/**
+ * An invalid EPR obligation: every key is related to some value, so it is related to all values.
+ */
 export function quantified(): Obligation {
   const [x, y] = [variable('x', key), variable('y', namedSort('Value'))];
   const related = functionSymbol('related', [key, y.sort], boolSort);
@@ -95,7 +97,10 @@ export function quantified(): Obligation {
   });
 }
 
-/** `holes + 1` pigeons: true, and exponentially hard for resolution. */
+/**
+ * The pigeonhole principle for `holes + 1` pigeons. It is valid, but exponentially hard for
+ * resolution.
+ */
 export function pigeons(holes: number): Obligation {
   const sits = (pigeon: number, hole: number) => variable(`sits ${pigeon} in ${hole}`, boolSort);
   const range = (count: number): number[] => Array.from({ length: count }, (_, index) => index);

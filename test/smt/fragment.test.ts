@@ -1,3 +1,5 @@
+/** Tests the classification of obligations into decidable fragments. */
+
 import { expect, test } from 'vitest';
 import {
   add,
@@ -34,20 +36,20 @@ const classify = (...formulas: readonly Formula[]): string => {
   return fragment.kind === 'ok' ? fragment.value : fragment.error;
 };
 
-test('without quantifiers everything that can be built is allowed', () => {
+test('every quantifier-free formula is accepted', () => {
   expect(classify(equal(apply(g, [apply(f, [a])]), a), atMost(add([n, integer(1)]), n))).toBe(
     'quantifier-free',
   );
 });
 
-test('a universal goal is an existential question', () => {
+test('a universal goal becomes existential when it is negated', () => {
   expect(classify(forall([a], exists([b], apply(related, [a, b]))))).toBe(
     'effectively-propositional',
   );
   expect(classify(truth, forall([a], apply(related, [a, b])))).toBe('effectively-propositional');
 });
 
-test('sorts may bring about sorts as long as that ends', () => {
+test('quantifier alternation is accepted if the sort graph is acyclic', () => {
   const everyAHasB = forall([a], exists([b], apply(related, [a, b])));
   const everyBHasA = forall([b], exists([a], apply(related, [a, b])));
   expect(classify(truth, everyAHasB)).toBe('effectively-propositional');
@@ -60,7 +62,7 @@ test('sorts may bring about sorts as long as that ends', () => {
   expect(classify(everyAHasB, everyBHasA)).toBe('effectively-propositional');
 });
 
-test('functions count where they apply to quantified variables', () => {
+test('a function adds an edge only where it is applied to a quantified variable', () => {
   expect(classify(truth, forall([a], equal(apply(f, [a]), b)))).toBe('effectively-propositional');
   expect(classify(truth, forall([a], equal(apply(g, [apply(f, [a])]), a)))).toBe(
     'instantiating B, then A, then B need not end',
@@ -73,12 +75,12 @@ test('functions count where they apply to quantified variables', () => {
   );
 });
 
-test('a Skolem function feeds what is applied to it', () => {
+test('a Skolem function can be part of a cycle', () => {
   const loop = forall([a], exists([b], equal(apply(g, [b]), a)));
   expect(classify(truth, loop)).toBe('instantiating A, then B, then A need not end');
 });
 
-test('no variable ranges over integers or datatypes', () => {
+test('quantifiers over integers or datatypes are rejected', () => {
   const pair = tupleSort([A, A]);
   expect(classify(truth, forall([n], atMost(n, integer(3))))).toBe(
     'n ranges over all values of int',

@@ -1,9 +1,11 @@
+/** Tests the exported SMT-LIB files and the recheck with native solvers. */
+
 import { spawnSync } from 'node:child_process';
 import { afterAll, expect, test } from 'vitest';
 import {
-  type Answered,
   type NativeSolver,
   nativeSolvers,
+  type ObligationResult,
   readRecheck,
   recheckInput,
   smtFile,
@@ -11,21 +13,27 @@ import {
 } from '../../src/smt/recheck.ts';
 import { createSolver } from '../../src/smt/solver.ts';
 import { lemmaCases } from '../prove/lemma-cases.ts';
+import { integration } from '../support/tiers.ts';
 import { quantified, samePartition } from './examples.ts';
 
 const solver = createSolver();
 afterAll(() => solver.dispose());
 
-const installed = nativeSolvers.filter(
-  ({ command }) => spawnSync(command, ['--version']).status === 0,
-);
 const obligations = [...lemmaCases.flatMap((one) => one.obligations), quantified()];
 
-function run({ command, arguments: args }: NativeSolver, answered: readonly Answered[]): string {
-  return spawnSync(command, args, { input: recheckInput(answered), encoding: 'utf8' }).stdout;
+function run(
+  { command, arguments: args }: NativeSolver,
+  answered: readonly ObligationResult[],
+): string {
+  const { stdout, error } = spawnSync(command, args, {
+    input: recheckInput(answered),
+    encoding: 'utf8',
+  });
+  expect(error, `${command} must be installed`).toBeUndefined();
+  return stdout;
 }
 
-async function answered(): Promise<readonly Answered[]> {
+async function answered(): Promise<readonly ObligationResult[]> {
   const verdicts = await solver.checkMany(obligations);
   return obligations.flatMap((obligation, index) => {
     const verdict = verdicts[index];
@@ -33,7 +41,7 @@ async function answered(): Promise<readonly Answered[]> {
   });
 }
 
-test('the file of an obligation says what it is and what is expected', async () => {
+test('the file of an obligation states its title and expected result', async () => {
   const obligation = samePartition();
   const verdict = await solver.check(obligation);
   expect(smtFileName(obligation)).toMatch(/^[0-9a-f]{64}\.smt2$/);
@@ -60,20 +68,20 @@ test('the file of an obligation says what it is and what is expected', async () 
   expect(smtFile({ obligation, verdict: { kind: 'vacuous' } })).toContain('; expect: no answer');
 });
 
-test.skipIf(installed.length === 0)('native solvers agree on every lemma', async () => {
+test('native solvers agree on every lemma', integration, async () => {
   const all = await answered();
-  for (const native of installed) {
+  for (const native of nativeSolvers) {
     const outcome = readRecheck(all, run(native, all));
     expect(outcome).toEqual({ kind: 'checked', count: obligations.length, disagreements: [] });
   }
 });
 
-test('a wrong claim is found, and so is an output that answers something else', () => {
-  const claim: Answered = {
+test('a wrong verdict is a disagreement, and malformed output is a failure', () => {
+  const claim: ObligationResult = {
     obligation: samePartition(),
     verdict: { kind: 'refuted', values: [], rlimit: 0 },
   };
-  const silent: Answered = { obligation: samePartition(), verdict: { kind: 'vacuous' } };
+  const silent: ObligationResult = { obligation: samePartition(), verdict: { kind: 'vacuous' } };
   expect(readRecheck([silent, claim], 'unsat\n')).toMatchObject({
     kind: 'checked',
     count: 1,

@@ -1,3 +1,5 @@
+/** Tests SMT-LIB printing, obligation ids, and the parsing of solver output. */
+
 import { expect, test } from 'vitest';
 import {
   add,
@@ -17,9 +19,9 @@ import {
   variable,
 } from '../../src/smt/build.ts';
 import { parseValues, printValue } from '../../src/smt/model.ts';
-import { type ObligationParts, obligation, without } from '../../src/smt/obligation.ts';
-import { parseSExpressions } from '../../src/smt/s-expression.ts';
-import { smtScript, valuesQuery } from '../../src/smt/script.ts';
+import { type ObligationParts, obligation, withoutHypothesis } from '../../src/smt/obligation.ts';
+import { parseSExpressions } from '../../src/smt/smtlib/s-expression.ts';
+import { smtScript, valuesQuery } from '../../src/smt/smtlib/script.ts';
 import { boolSort, datatypeSort, functionSymbol, intSort, namedSort } from '../../src/smt/sort.ts';
 
 const slot = namedSort('Slot');
@@ -61,7 +63,7 @@ const parts: ObligationParts = {
   show: [{ label: 'm', term: m }],
 };
 
-test('the script of an obligation', () => {
+test('an obligation prints as the expected script', () => {
   expect(smtScript(obligation(parts), { withCore: true, rlimit: 1000 })).toBe(`\
 (set-option :rlimit 1000)
 (set-option :timeout 4294967295)
@@ -95,7 +97,7 @@ test('the script of an obligation', () => {
   expect(valuesQuery(obligation(parts))).toBe('(get-value (v.m))\n');
 });
 
-test('quantifiers, and names that need quotes', () => {
+test('quantifiers are printed, and unusual names are quoted', () => {
   const one = variable('one', slot);
   const odd = functionSymbol('is it|odd?', [slot, slot], boolSort);
   const quantified = obligation({
@@ -109,26 +111,26 @@ test('quantifiers, and names that need quotes', () => {
   );
 });
 
-test('the id is that of the question, not of its words', () => {
+test('the id depends on the formulas, not on the title or the rule', () => {
   const { id } = obligation(parts);
   expect(id).toMatch(/^sha256:[0-9a-f]{64}$/);
   expect(obligation({ ...parts, title: 'in other words', rule: 'another' }).id).toBe(id);
   expect(obligation({ ...parts, goal: equal(s, s) }).id).not.toBe(id);
-  expect(without(obligation(parts), 'small').id).not.toBe(id);
+  expect(withoutHypothesis(obligation(parts), 'small').id).not.toBe(id);
 });
 
-test('hypotheses have one name each, and conditions are hypotheses', () => {
+test('hypotheses need distinct names, and conditions must be hypotheses', () => {
   const [first, ...rest] = parts.hypotheses;
   if (first === undefined) throw new Error('the example has hypotheses');
   expect(() => obligation({ ...parts, hypotheses: [first, ...rest, first] })).toThrow(
-    'names of their own',
+    'distinct names',
   );
   expect(() => obligation({ ...parts, conditions: ['no such'] })).toThrow(
     'conditions are hypotheses',
   );
 });
 
-test('what a solver prints', () => {
+test('S-expressions are parsed, and unbalanced ones are rejected', () => {
   expect(parseSExpressions('((a |b c| "d ""e""") 1)\n(x)')).toEqual([
     [['a', 'b c', 'd "e"'], '1'],
     ['x'],

@@ -1,12 +1,14 @@
+/** Tests the solver's verdicts, limits, interruption and cache. */
+
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { apply, equal, forall, not, or, variable } from '../../src/smt/build.ts';
-import { checkLoadBearing } from '../../src/smt/load-bearing.ts';
 import { printValue } from '../../src/smt/model.ts';
-import { obligation, without } from '../../src/smt/obligation.ts';
+import { checkNecessity } from '../../src/smt/necessity.ts';
+import { obligation, withoutHypothesis } from '../../src/smt/obligation.ts';
 import { createSolver } from '../../src/smt/solver.ts';
 import { boolSort, functionSymbol, namedSort } from '../../src/smt/sort.ts';
 import { describeVerdict } from '../../src/smt/verdict.ts';
@@ -19,13 +21,13 @@ afterAll(async () => {
   rmSync(folder, { recursive: true });
 });
 
-test('proved, with the hypotheses that were needed', async () => {
+test('a proof reports the hypotheses that it used', async () => {
   expect(await solver.check(samePartition())).toMatchObject({ kind: 'proved', core: ['same key'] });
   expect(await solver.check(trivial)).toMatchObject({ kind: 'proved', core: [] });
 });
 
-test('refuted, with the values of a counterexample', async () => {
-  const verdict = await solver.check(without(samePartition(), 'same key'));
+test('a refutation reports the values of a counterexample', async () => {
+  const verdict = await solver.check(withoutHypothesis(samePartition(), 'same key'));
   if (verdict.kind !== 'refuted') throw new Error(describeVerdict(verdict));
   expect(verdict.values.map(({ label, value }) => `${label} = ${printValue(value)}`)).toEqual([
     'a = key0',
@@ -34,7 +36,7 @@ test('refuted, with the values of a counterexample', async () => {
   expect(await solver.check(quantified())).toMatchObject({ kind: 'refuted' });
 });
 
-test('a quantifier may bind the name of a constant that terms were defined with', async () => {
+test('a quantifier may shadow a constant that a definition uses', async () => {
   const key = namedSort('Key');
   const x = variable('x', key);
   const p = apply(functionSymbol('is known to everybody who asks for it', [key], boolSort), [x]);
@@ -59,14 +61,14 @@ test('contradictory hypotheses prove nothing', async () => {
   expect(await solver.check(contradictory())).toEqual({ kind: 'vacuous' });
 });
 
-test('what need not end is not asked', async () => {
+test('an undecidable obligation is not sent to the solver', async () => {
   const verdict = await solver.check(endless());
   expect(describeVerdict(verdict)).toBe(
     'not proved: outside the decidable fragments, instantiating Key, then Key need not end',
   );
 });
 
-test('a used-up budget is unknown, and the same every time', async () => {
+test('an exhausted budget deterministically gives unknown', async () => {
   const fresh = createSolver({ rlimit: 20_000 });
   const expected = { kind: 'unknown', reason: "the solver's budget is used up" };
   expect(await fresh.check(pigeons(9))).toEqual(expected);
@@ -75,15 +77,15 @@ test('a used-up budget is unknown, and the same every time', async () => {
   await fresh.dispose();
 });
 
-test('every condition bears load, and one that does not is found', async () => {
-  const [needed] = await checkLoadBearing(solver, samePartition());
+test('the necessity check distinguishes needed from redundant conditions', async () => {
+  const [needed] = await checkNecessity(solver, samePartition());
   expect(needed).toMatchObject({ condition: 'same key', withoutIt: { kind: 'refuted' } });
   const generous = { ...samePartition(), conditions: ['same key', 'bound'] };
-  const [, superfluous] = await checkLoadBearing(solver, generous);
+  const [, superfluous] = await checkNecessity(solver, generous);
   expect(superfluous).toMatchObject({ condition: 'bound', withoutIt: { kind: 'proved' } });
 });
 
-test('a table answers goal by goal', async () => {
+test('a table returns one answer per goal', async () => {
   const key = namedSort('Key');
   const [a, b, c] = ['a', 'b', 'c'].map((name) => variable(name, key));
   if (a === undefined || b === undefined || c === undefined) throw new Error('three keys');
@@ -104,42 +106,42 @@ test('a table answers goal by goal', async () => {
   expect(await solver.checkTable({ hypotheses: impossible, goals })).toEqual({ kind: 'vacuous' });
 });
 
-test('an interrupted question is unknown, and the next one is answered', async () => {
-  const stubborn = createSolver({ rlimit: 0, workersMax: 1 });
-  await stubborn.warm();
+test('an interrupted query is unknown, and the next one succeeds', async () => {
+  const unlimited = createSolver({ rlimit: 0, workersMax: 1 });
+  await unlimited.warm();
   const signal = AbortSignal.timeout(50);
-  const hard = stubborn.check(pigeons(11), { signal });
-  const waiting = stubborn.check(pigeons(12), { signal });
+  const hard = unlimited.check(pigeons(11), { signal });
+  const waiting = unlimited.check(pigeons(12), { signal });
   expect(await hard).toEqual({ kind: 'unknown', reason: 'interrupted' });
   expect(await waiting).toEqual({ kind: 'unknown', reason: 'interrupted' });
-  expect(await stubborn.check(samePartition())).toMatchObject({ kind: 'proved' });
-  const open = stubborn.check(pigeons(11));
-  await stubborn.dispose();
+  expect(await unlimited.check(samePartition())).toMatchObject({ kind: 'proved' });
+  const open = unlimited.check(pigeons(11));
+  await unlimited.dispose();
   expect(await open).toEqual({ kind: 'unknown', reason: 'interrupted' });
-  expect(await stubborn.check(pigeons(10))).toEqual({ kind: 'unknown', reason: 'interrupted' });
+  expect(await unlimited.check(pigeons(10))).toEqual({ kind: 'unknown', reason: 'interrupted' });
 });
 
 test('a stuck thread is replaced', async () => {
-  const impatient = createSolver({ rlimit: 0, wallMs: 400, workersMax: 1 });
-  await impatient.warm();
-  expect(await impatient.check(pigeons(11))).toEqual({
+  const timed = createSolver({ rlimit: 0, wallMs: 400, workersMax: 1 });
+  await timed.warm();
+  expect(await timed.check(pigeons(11))).toEqual({
     kind: 'unknown',
     reason: 'no answer in 400 ms',
   });
-  expect(await impatient.check(samePartition())).toMatchObject({ kind: 'proved' });
-  await impatient.dispose();
+  expect(await timed.check(samePartition())).toMatchObject({ kind: 'proved' });
+  await timed.dispose();
 });
 
-test('many questions get their own answers', async () => {
-  const asked = Array.from({ length: 80 }, (_, index) =>
-    index % 2 === 0 ? samePartition(index) : without(samePartition(index), 'same key'),
+test('concurrent queries each get their own verdict', async () => {
+  const obligations = Array.from({ length: 80 }, (_, index) =>
+    index % 2 === 0 ? samePartition(index) : withoutHypothesis(samePartition(index), 'same key'),
   );
-  const verdicts = await solver.checkMany([...asked, ...asked]);
-  const expected = asked.map((_, index) => (index % 2 === 0 ? 'proved' : 'refuted'));
+  const verdicts = await solver.checkMany([...obligations, ...obligations]);
+  const expected = obligations.map((_, index) => (index % 2 === 0 ? 'proved' : 'refuted'));
   expect(verdicts.map(({ kind }) => kind)).toEqual([...expected, ...expected]);
 });
 
-test('the file of a run answers the next one without the solver', async () => {
+test('the cache file answers a later run without the solver', async () => {
   const cacheFile = join(folder, 'verdicts.json');
   const first = createSolver({ cacheFile });
   const verdict = await first.check(samePartition());
@@ -150,7 +152,7 @@ test('the file of a run answers the next one without the solver', async () => {
     kind: 'unknown',
     reason: 'no solver thread is allowed',
   });
-  // Names come from the obligation that asks, not from the one that was remembered.
+  // The core uses the names of the current obligation, not those of the cached one.
   const [sameKey, ...rest] = samePartition().hypotheses;
   if (sameKey === undefined) throw new Error('the example has hypotheses');
   const renamed = { ...samePartition(), hypotheses: [{ ...sameKey, name: 'renamed' }, ...rest] };
@@ -158,23 +160,23 @@ test('the file of a run answers the next one without the solver', async () => {
   await second.dispose();
 });
 
-test('a forged or broken file proves nothing', async () => {
+test('a forged or malformed cache file proves nothing', async () => {
   const cacheFile = join(folder, 'forged.json');
   const first = createSolver({ cacheFile });
-  await first.check(without(samePartition(), 'same key'));
+  await first.check(withoutHypothesis(samePartition(), 'same key'));
   await first.dispose();
   const text = readFileSync(cacheFile, 'utf8');
   writeFileSync(cacheFile, text.replace(String.raw`#main\nsat`, String.raw`#main\nunsat`));
   const second = createSolver({ cacheFile });
-  expect((await second.check(without(samePartition(), 'same key'))).kind).toBe('error');
+  expect((await second.check(withoutHypothesis(samePartition(), 'same key'))).kind).toBe('error');
   await second.dispose();
   writeFileSync(cacheFile, '{"engine": 1');
   const third = createSolver({ cacheFile });
-  expect((await third.check(without(samePartition(), 'same key'))).kind).toBe('refuted');
+  expect((await third.check(withoutHypothesis(samePartition(), 'same key'))).kind).toBe('refuted');
   await third.dispose();
 });
 
-test('a process that forgets its solver still ends', () => {
+test('a process exits even if it does not dispose of its solver', () => {
   const program = `
     import { createSolver } from './src/smt/solver.ts';
     import { samePartition } from './test/smt/examples.ts';

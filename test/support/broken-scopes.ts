@@ -1,23 +1,20 @@
-/**
- * For each known way to get a shipped program wrong, a small scope at which the exhaustive judge sees it: what the mistake
- * takes, and no more.
- */
-import type { ClientCommand, ClientPool } from '../../src/verify/model/client-pool.ts';
+/** For each known bug of a shipped protocol, a small scope at which the model checker finds it. */
+import type { ClientCommand, CommandSet } from '../../src/verify/model/command-set.ts';
 import { defaultScope, type Scope } from '../../src/verify/model/scope.ts';
 
 export interface BrokenScope {
   readonly name: string;
-  /** The invariant that is violated, or the verdict. */
+  /** The name of the violated invariant, or else the expected verdict. */
   readonly by: string;
   readonly scope: Scope;
-  /** Null: those of the workload. */
-  readonly pools: readonly ClientPool[] | null;
+  /** Null derives the command sets from the workload. */
+  readonly commandSets: readonly CommandSet[] | null;
 }
 
-/** Nothing goes wrong but what a row adds. */
-const calm: Scope = { ...defaultScope, losses: 0, duplicates: 0, crashes: 0, retries: 0 };
+/** A scope without faults or retries. Each row adds what its bug needs. */
+const faultless: Scope = { ...defaultScope, losses: 0, duplicates: 0, crashes: 0, retries: 0 };
 
-const one = { ...calm, commands: 1 };
+const one = { ...faultless, commands: 1 };
 
 function row(
   name: string,
@@ -25,12 +22,12 @@ function row(
   scope: Partial<Scope> = {},
   ...commands: readonly ClientCommand[]
 ): BrokenScope {
-  const all = { ...calm, ...scope };
-  const pools = commands.length === 0 ? null : [{ commands, retries: all.retries }];
-  return { name, by, scope: all, pools };
+  const all = { ...faultless, ...scope };
+  const commandSets = commands.length === 0 ? null : [{ commands, retries: all.retries }];
+  return { name, by, scope: all, commandSets };
 }
 
-/** To any coordinator, and of an amount that all participants agree to. */
+/** A transaction for any coordinator, with an amount that all participants accept. */
 const transaction: ClientCommand = {
   client: 0,
   channel: 'req',
@@ -38,10 +35,10 @@ const transaction: ClientCommand = {
   member: null,
 };
 
-/** The next one of the same client, which waits for the answer to the first. */
+/** The same client's next transaction, sent after the first is answered. */
 const another: ClientCommand = { ...transaction, fact: [0, 2, 'x2', 1] };
 
-/** One to each proposer. */
+/** One put to each proposer. */
 const twoPuts: readonly ClientCommand[] = [0, 1].map((member) => ({
   client: member,
   channel: 'put',
@@ -49,23 +46,23 @@ const twoPuts: readonly ClientCommand[] = [0, 1].map((member) => ({
   member,
 }));
 
-/** To the proposer that leads; nothing but its answer keeps the client from hearing of it. */
+/** A put to the leading proposer. */
 const onePut: ClientCommand = { client: 0, channel: 'put', fact: [0, 1, 0, 'x1'], member: 0 };
 
-/** What the first client reads is written by the second one. */
+/** The first client reads the key that the second client writes. */
 const getAndPut: readonly ClientCommand[] = [
   { client: 0, channel: 'get', fact: [0, 1, 0], member: 0 },
   { client: 1, channel: 'put', fact: [1, 2, 0, 'x2'], member: 0 },
 ];
 
-/** The first of two writes may arrive again before the value is read. */
+/** A duplicate of the first put may arrive before the get. */
 const twoPutsAndGet: readonly ClientCommand[] = [
   { client: 0, channel: 'put', fact: [0, 1, 0, 'x1'], member: null },
   { client: 1, channel: 'put', fact: [1, 2, 0, 'x2'], member: null },
   { client: 0, channel: 'get', fact: [0, 3, 0], member: null },
 ];
 
-/** Together more than the budget of one tenant. */
+/** Two requests that together exceed the budget of one tenant. */
 const twoAsks: readonly ClientCommand[] = [3, 4].map((tokens, client) => ({
   client,
   channel: 'ask',
@@ -73,14 +70,17 @@ const twoAsks: readonly ClientCommand[] = [3, 4].map((tokens, client) => ({
   member: null,
 }));
 
-/** The second proposer is about to stand. */
-const secondStands = { firing: 'proposer 1' };
+/** The second proposer's timers fire, so it starts an election. */
+const secondElection = { firing: 'proposer 1' };
 
-/** The original is asked for a run that stalls as well, in this many states; by default ten times as many. */
+/** Limits the search for a matching quiet run of the original to a tenth of the default states. */
 const briefly = { statesPerWitnessMax: 10_000 };
 
-/** Proposers wait: a command that is sent while leaders change may be lost, and is for the client to send again. */
-const firstLeads = { firing: 'replica 0', ...briefly };
+/**
+ * No proposer's timers fire, so the leader is stable. Paxos may lose a command during a leader
+ * change, which would hide a liveness violation.
+ */
+const stableLeader = { firing: 'replica 0', ...briefly };
 
 export const brokenScopes: readonly BrokenScope[] = [
   row('2pc-early-commit', 'decisionOnDisk', one),
@@ -100,30 +100,30 @@ export const brokenScopes: readonly BrokenScope[] = [
   row('2pc-recovery-votes-again', 'agreement', { duplicates: 1 }, transaction, another),
   row('blob-store-early-ack', 'onDisk', one),
   row('kvs-executes-again', 'violated', { duplicates: 1 }, ...twoPutsAndGet),
-  row('paxos-all-votes', 'stalls', { ...firstLeads, crashes: 1, crashing: 'acceptor 1' }, onePut),
-  row('paxos-base-slot', 'oneValuePerBallot', secondStands, ...twoPuts),
-  row('paxos-counts-rejections', 'agreement', secondStands, ...twoPuts),
-  // What a leader keeps from an earlier term shows when it stands again.
+  row('paxos-all-votes', 'stalls', { ...stableLeader, crashes: 1, crashing: 'acceptor 1' }, onePut),
+  row('paxos-base-slot', 'oneValuePerBallot', secondElection, ...twoPuts),
+  row('paxos-counts-rejections', 'agreement', secondElection, ...twoPuts),
+  // State kept from an earlier term matters only when that leader is elected again.
   row('paxos-deposed-numbers', 'agreement', { turns: 2, firing: 'proposer 0' }, ...twoPuts),
-  row('paxos-executes-again', 'oneAnswer', { ...firstLeads, retries: 1 }, ...getAndPut),
+  row('paxos-executes-again', 'oneAnswer', { ...stableLeader, retries: 1 }, ...getAndPut),
   row(
     'paxos-forgets-votes',
     'agreement',
-    { ...secondStands, crashes: 1, crashing: 'acceptor 1' },
+    { ...secondElection, crashes: 1, crashing: 'acceptor 1' },
     ...twoPuts,
   ),
-  row('paxos-initial-ballot', 'stalls', firstLeads, onePut),
-  row('paxos-keeps-votes', 'votesForgotten', firstLeads, onePut),
-  row('paxos-no-resend', 'stalls', { ...firstLeads, losses: 2 }, onePut),
-  row('paxos-one-vote', 'agreement', secondStands, ...twoPuts),
-  row('paxos-partial-log', 'agreement', secondStands, ...twoPuts),
+  row('paxos-initial-ballot', 'stalls', stableLeader, onePut),
+  row('paxos-keeps-votes', 'votesForgotten', stableLeader, onePut),
+  row('paxos-no-resend', 'stalls', { ...stableLeader, losses: 2 }, onePut),
+  row('paxos-one-vote', 'agreement', secondElection, ...twoPuts),
+  row('paxos-partial-log', 'agreement', secondElection, ...twoPuts),
   row(
     'paxos-skips-chosen',
     'stalls',
-    { ...firstLeads, crashes: 1, crashing: 'proposer 0' },
+    { ...stableLeader, crashes: 1, crashing: 'proposer 0' },
     onePut,
   ),
-  row('paxos-votes-early', 'votedOnDisk', secondStands, ...twoPuts),
+  row('paxos-votes-early', 'votedOnDisk', secondElection, ...twoPuts),
   row('quota-batch', 'withinLimit', {}, ...twoAsks),
   row('tickets-no-offset', 'unique'),
   row('verified-kvs-counts-itself', 'noFalseAlarm', { ...one, retries: 1 }),

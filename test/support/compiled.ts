@@ -29,7 +29,7 @@ export function compileSources(): string {
     outbase: '.',
     outdir: folder,
     format: 'esm',
-    target: 'node20',
+    target: 'node20.19',
     sourcemap: 'inline',
     sourcesContent: false,
     write: false,

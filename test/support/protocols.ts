@@ -1,4 +1,4 @@
-/** The shipped programs, and the broken ones that are kept as patches of them. */
+/** Loads the shipped protocols, and their mutants, which are stored as patches. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { applyPatch, parsePatch } from 'diff';
@@ -28,70 +28,79 @@ export function shipped(name: string, options: LoadOptions = {}): Program {
   return programOf(shippedSource(name), options);
 }
 
+/** Loads a program, and throws if it has errors. */
 export function programOf(source: Source, options: LoadOptions = {}): Program {
   const loaded = loadProgram(source, options);
   if (loaded.kind === 'ok') return loaded.value.program;
   throw new Error(loaded.error.map((found) => `${source.name}: ${found.message}`).join('\n'));
 }
 
-/** What the judge must see of a broken program. */
+/** The failure that a mutant is expected to show. */
 export type Expectation =
   /** One of these invariants is violated. */
   | { readonly kind: 'violates'; readonly invariants: readonly string[] }
-  /** Commands are never answered. */
+  /** Some commands are never answered: a liveness violation. */
   | { readonly kind: 'stalls' }
-  /** Some relation holds more and more facts. */
+  /** Some relation grows without bound. */
   | { readonly kind: 'grows' }
-  /** The history of the clients has no legal order. */
+  /** The client history is not linearizable. */
   | { readonly kind: 'not linearizable' };
 
-export interface Broken {
+/** A shipped protocol with a deliberate bug. */
+export interface ProtocolMutant {
   readonly name: string;
-  /** The shipped program that it was made of. */
+  /** The name of the shipped protocol that the patch applies to. */
   readonly base: string;
   readonly expectation: Expectation;
-  /** Under which it shows. */
+  /** The faults that expose the bug. */
   readonly faults: readonly FaultName[];
   readonly rates: FaultRates;
-  /** One that shows it; runs change with every change of the program, so a test looks at others too. */
+  /**
+   * A seed that exposes the bug. Any change to the program changes its runs, so tests try other
+   * seeds too.
+   */
   readonly seed: number;
   readonly source: Source;
 }
 
 const folder = 'test/data/programs/broken';
 
-/** Every `.patch` of the folder: prose, two lines for the test, and a patch of one shipped program. */
-export function brokenPrograms(): readonly Broken[] {
+/**
+ * Reads every `.patch` file of the folder. A file has a description, the fields `Expected`,
+ * `Faults` and `Seed` (optionally also `Rates` and `Lemmas`), and a unified diff against one
+ * shipped protocol.
+ */
+export function protocolMutants(): readonly ProtocolMutant[] {
   const files = readdirSync(join(root, folder)).filter((file) => file.endsWith('.patch'));
-  return sortedStrings(files).map(readBroken);
+  return sortedStrings(files).map(readMutant);
 }
 
 function withoutLemmas(text: string): string {
   return text.replaceAll(/^lemma .*\n(?:[ \t]+.*\n)*/gm, '');
 }
 
-function readBroken(file: string): Broken {
+function readMutant(file: string): ProtocolMutant {
   const text = readFileSync(join(root, folder, file), 'utf8');
   const [patch] = parsePatch(text);
   const target = /^protocols\/(.+)\.ir$/.exec(patch?.newFileName ?? '');
   if (patch === undefined || target?.[1] === undefined) throw new Error(`${file}: no patch`);
   const shippedText = shippedSource(target[1]).text;
-  // Lemmas may speak of what a broken program hasn't, and only proofs read them.
+  // Lemmas may refer to things that the mutant removes, and only proofs use them.
   const whole = /^Lemmas: none$/m.test(text) ? withoutLemmas(shippedText) : shippedText;
   const patched = applyPatch(whole, patch);
   if (patched === false) throw new Error(`${file}: the patch no longer applies`);
   return {
     name: file.slice(0, -'.patch'.length),
     base: target[1],
-    expectation: expectationOf(file, line(file, text, 'The judge must see')),
-    faults: faultsOf(file, line(file, text, 'Faults')),
+    expectation: expectationOf(file, field(file, text, 'Expected')),
+    faults: faultsOf(file, field(file, text, 'Faults')),
     rates: ratesOf(file, text),
-    seed: Number(line(file, text, 'Seed')),
+    seed: Number(field(file, text, 'Seed')),
     source: { name: join(folder, file), text: patched },
   };
 }
 
-function line(file: string, text: string, label: string): string {
+function field(file: string, text: string, label: string): string {
   const found = new RegExp(`^${label}: (.+)$`, 'm').exec(text);
   if (found?.[1] === undefined) throw new Error(`${file}: no line \`${label}: ..\``);
   return found[1];
@@ -110,7 +119,7 @@ function faultsOf(file: string, text: string): readonly FaultName[] {
   throw new Error(`${file}: unknown fault \`${faults.error}\``);
 }
 
-/** `Rates: loss 0.3, slowUs 500000`; the line may be absent. */
+/** Parses the optional line of the form `Rates: loss 0.3, slowUs 500000`. */
 function ratesOf(file: string, text: string): FaultRates {
   const found = /^Rates: (.+)$/m.exec(text)?.[1] ?? '';
   const given = found.split(', ').flatMap((entry): [string, number][] => {

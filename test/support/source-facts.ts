@@ -1,4 +1,4 @@
-/** What `tidy.test.ts` judges: every source file, with its imports and the globals it uses. */
+/** Extracts the imports, exports and used globals of a file, for `test/architecture.test.ts`. */
 import { readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import ts from 'typescript';
@@ -10,11 +10,15 @@ export type SourceFacts = {
   readonly text: string;
   /** Imported files of the project by path, packages and `node:` modules by name. */
   readonly imports: readonly string[];
+  /** The exported functions, classes and constants, each as `path#name`. */
+  readonly exports: readonly string[];
+  /** The names that the file imports, each as `path#name`, or `path#*` for a namespace. */
+  readonly importedNames: readonly string[];
   /** Files that are started by name (`new URL('./worker.mjs', import.meta.url)`). */
   readonly started: readonly string[];
   /** Members of globals and globals called, such as `Math.random`, `console.log`, `setTimeout`. */
   readonly uses: readonly string[];
-  /** True for a file that passes on what other files export. */
+  /** True if the file re-exports names of other files. */
   readonly reexports: boolean;
 };
 
@@ -26,25 +30,56 @@ export function factsOf(path: string, text: string): SourceFacts {
   const imports = new Set<string>();
   const started = new Set<string>();
   const uses = new Set<string>();
+  const importedNames: string[] = [];
   let reexports = false;
   const visit = (node: ts.Node): void => {
     const specifier = importSpecifier(node);
-    if (specifier !== undefined) imports.add(resolve(path, specifier));
+    if (specifier !== undefined) {
+      const target = resolve(path, specifier);
+      imports.add(target);
+      importedNames.push(...namesImportedBy(node).map((name) => `${target}#${name}`));
+    }
     if (ts.isExportDeclaration(node) && node.moduleSpecifier !== undefined) reexports = true;
     const entry = startedFile(node);
     if (entry !== undefined) started.add(resolve(path, entry));
     for (const use of globalUses(node)) uses.add(use);
     ts.forEachChild(node, visit);
   };
-  visit(ts.createSourceFile(path, text, ts.ScriptTarget.Latest, true));
+  const file = ts.createSourceFile(path, text, ts.ScriptTarget.Latest, true);
+  visit(file);
   return {
     path,
     text,
     imports: [...imports],
+    exports: file.statements.flatMap(exportedValues).map((name) => `${path}#${name}`),
+    importedNames,
     started: [...started],
     uses: [...uses],
     reexports,
   };
+}
+
+function exportedValues(statement: ts.Statement): readonly string[] {
+  if (!statement.getText().startsWith('export ')) return [];
+  if (ts.isVariableStatement(statement)) {
+    return statement.declarationList.declarations.map(({ name }) => name.getText());
+  }
+  const isValue = ts.isFunctionDeclaration(statement) || ts.isClassDeclaration(statement);
+  return isValue && statement.name !== undefined ? [statement.name.text] : [];
+}
+
+/** The names in `import { a }`, `export { a } from` and `const { a } = await import(...)`. */
+function namesImportedBy(node: ts.Node): readonly string[] {
+  const names: string[] = [];
+  const visit = (each: ts.Node): void => {
+    if (ts.isImportSpecifier(each) || ts.isExportSpecifier(each) || ts.isBindingElement(each)) {
+      names.push((each.propertyName ?? each.name).getText());
+    }
+    if (ts.isNamespaceImport(each)) names.push('*');
+    ts.forEachChild(each, visit);
+  };
+  visit(ts.isCallExpression(node) ? node.parent.parent : node);
+  return names;
 }
 
 /** Calls whose first argument names a module. A call that names the solver loads it, whatever its name. */

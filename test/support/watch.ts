@@ -1,4 +1,4 @@
-/** Runs of the simulator with what a test asks about them. */
+/** Runs the simulator and collects the observations that tests assert on. */
 import { defined } from '../../src/base/assert.ts';
 import type { Program } from '../../src/ir/program.ts';
 import type { History } from '../../src/sim/history.ts';
@@ -12,10 +12,14 @@ import type { ClientOperation } from '../../src/verify/history/client-history.ts
 import { observedOperations } from '../../src/verify/random/observed-history.ts';
 
 export interface Watched extends SimulationResult {
+  /** The names of the violated invariants. */
   readonly violated: readonly string[];
-  /** `replica:1.cell` -> the facts it held after the last tick of its process. */
+  /**
+   * The number of facts that each relation carried over from its process's last tick. Keys look
+   * like `replica:1.cell`.
+   */
   readonly sizes: ReadonlyMap<string, number>;
-  /** Relations that ever held a fact, by process: `proposer:1.leading`. */
+  /** The relations that ever held a fact, such as `proposer:1.leading`. */
   readonly held: ReadonlySet<string>;
 }
 
@@ -41,6 +45,7 @@ export function watch(program: Program, options: Partial<SimulationOptions>): Wa
   return { ...result, violated, sizes, held };
 }
 
+/** Extracts the reads and writes of a history. Throws if the program has no `history` block. */
 export function operationsOf(program: Program, history: History): readonly ClientOperation[] {
   return observedOperations(history, defined(program.history, 'the program declares a history'));
 }

@@ -1,13 +1,15 @@
-/** The canonical text, and where comments go. */
+/** Tests of the formatter's layout and of its placement of comments. */
 import { expect, test } from 'vitest';
 import { format } from '../../src/syntax/format.ts';
 
 function formatted(text: string): string {
   const result = format({ name: 'format.ir', text });
-  return result.kind === 'ok' ? result.value : result.error.map((found) => found.code).join();
+  return result.kind === 'ok'
+    ? result.value
+    : result.error.map((diagnostic) => diagnostic.code).join();
 }
 
-test('blanks, line ends and redundant parentheses go, and single blank lines stay', () => {
+test('formatting normalizes whitespace, drops redundant parentheses and keeps single blank lines', () => {
   const text = `param   f=1
 
 
@@ -36,7 +38,7 @@ role a[f] {
 `);
 });
 
-test('what is longer than a line is broken between literals, columns and flags', () => {
+test('long lines are broken between literals, columns and flags', () => {
   const text = `role aaaaaaaaaaaaaaaaaaaa {
   head(xxxxxxxxxxxxxxxx, yyyyyyyyyyyyyyyyyyyy) :- first(xxxxxxxxxxxxxxxx, _), second(yyyyyyyyyyyyyyyyyyyy), third(_, _), xxxxxxxxxxxxxxxx > 3
   persist head(xxxxxxxxxxxxxxxx, yyyyyyyyyyyyyyyyyyyy) until first(xxxxxxxxxxxxxxxx, yyyyyyyyyyyyyyyyyyyy), xxxxxxxxxxxxxxxx > 3
@@ -59,7 +61,7 @@ invariant iiiiiiiiiiiiiiiiiii: head(xxxxxxxxxxxxxxxx, yyyyyyyyyyyyyyyyyyyy), hea
   ]);
 });
 
-test('comments stay with what they stand at', () => {
+test('comments stay attached to their declarations, clauses and literals', () => {
   const text = `// The program.
 
 // Before a declaration.
@@ -106,12 +108,12 @@ workload {
 `);
 });
 
-test('a program that can not be read is not formatted', () => {
+test('a program with syntax errors is not formatted', () => {
   expect(formatted('role a { r(x :- s(x) }')).toBe('IR0101');
   expect(formatted('')).toBe('');
   expect(formatted('// only a comment')).toBe('// only a comment\n');
 });
 
-test('text with errors beyond grammar is formatted all the same', () => {
+test('a program with only semantic errors is formatted', () => {
   expect(formatted('role a {\n r(x):-unknown(y)\n}')).toBe('role a {\n  r(x) :- unknown(y)\n}\n');
 });

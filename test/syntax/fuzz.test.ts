@@ -1,9 +1,9 @@
-/** Whatever the text, loading and formatting answer: a program or findings, never an exception. */
+/** Fuzzes the front end: any text yields a program or diagnostics, never an exception. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { printProgram } from '../../src/ir/print.ts';
+import { printProgram } from '../../src/ir/print/program.ts';
 import { format } from '../../src/syntax/format.ts';
 import { loadProgram } from '../../src/syntax/load.ts';
 
@@ -14,7 +14,7 @@ const programs = readdirSync(protocols)
   .filter((file) => file.endsWith('.ir'))
   .map((file) => readFileSync(join(protocols, file), 'utf8'));
 
-/** What may go wrong in a text: pieces of the language, and things that are none. */
+/** Valid and invalid fragments to insert into programs. */
 const fragments = [
   ...[
     'role',
@@ -35,7 +35,7 @@ const fragments = [
   ...['not', '&&', '||', '%', '/', 'x', 'f', 'leader', 'votes', '\u0000', 'é', '𝒳', '\r', '\t'],
 ];
 
-/** Deletes, doubles, moves and inserts pieces of a program. */
+/** Shipped programs with up to six random insertions, deletions and replacements. */
 const mutated = fc
   .record({
     program: fc.constantFrom(...programs),
@@ -57,7 +57,9 @@ const mutated = fc
     }, program),
   );
 
-/** Comments and line ends between any two words of a program, which never make it wrong. */
+/**
+ * Shipped programs with comments and line breaks inserted between tokens, which keeps them valid.
+ */
 const commented = fc
   .record({
     program: fc.constantFrom(...programs),
@@ -70,9 +72,9 @@ const commented = fc
       ' // end, of: all\n  // two\n',
     ),
   })
-  .map(({ program, places, text }) => {
+  .map(({ program, places: positions, text }) => {
     const words = program.split(/(?<=[ ,({\n])(?=[A-Za-z_!(])/);
-    const at = new Set(places.map((place) => Math.floor(place * words.length)));
+    const at = new Set(positions.map((position) => Math.floor(position * words.length)));
     const isOutside = (index: number): boolean => {
       const before = words.slice(0, index).join('');
       return !before.slice(before.lastIndexOf('\n') + 1).includes('//');
@@ -80,19 +82,19 @@ const commented = fc
     return words.map((word, i) => (at.has(i) && isOutside(i) ? text + word : word)).join('');
   });
 
-const soup = fc
+const tokenSoup = fc
   .array(fc.constantFrom(...fragments), { maxLength: 60 })
   .map((pieces) => pieces.join(' '));
 
 const bytes = fc.uint8Array({ maxLength: 400 }).map((array) => new TextDecoder().decode(array));
 
-const texts = fc.oneof(mutated, soup, bytes, fc.string({ unit: 'binary', maxLength: 200 }));
+const texts = fc.oneof(mutated, tokenSoup, bytes, fc.string({ unit: 'binary', maxLength: 200 }));
 
 function source(text: string): { readonly name: string; readonly text: string } {
   return { name: 'fuzz.ir', text };
 }
 
-test('any text gives a program or findings with places inside of it', () => {
+test('any text gives a program, or diagnostics whose spans lie within the text', () => {
   fc.assert(
     fc.property(texts, (text) => {
       const loaded = loadProgram(source(text));
@@ -109,7 +111,7 @@ test('any text gives a program or findings with places inside of it', () => {
   );
 });
 
-test('formatting is idempotent, keeps every comment, and changes no meaning', () => {
+test('formatting is idempotent and preserves comments and diagnostics', () => {
   let formatted = 0;
   fc.assert(
     fc.property(fc.oneof(texts, { weight: 3, arbitrary: commented }), (text) => {
@@ -126,7 +128,7 @@ test('formatting is idempotent, keeps every comment, and changes no meaning', ()
   expect(formatted).toBeGreaterThan(100);
 });
 
-test('a program that loads is printed, and loads as itself', () => {
+test('every program that loads survives a round trip through the printer', () => {
   let printed = 0;
   fc.assert(
     fc.property(fc.oneof(mutated, commented), (text) => {
@@ -143,7 +145,7 @@ test('a program that loads is printed, and loads as itself', () => {
   expect(printed).toBeGreaterThan(50);
 });
 
-/** Sorted, since one that stood inside of a declaration moves before it. */
+/** Returns the comments of a text, sorted because the formatter may move them. */
 function comments(text: string): readonly string[] {
   const strings = /"(?:[^"\\\n\r]|\\[^\n\r])*"/g;
   const found = text.replace(strings, '""').match(/\/\/[^\n\r]*/g) ?? [];
@@ -152,6 +154,6 @@ function comments(text: string): readonly string[] {
 
 function codesOf(text: string): readonly string[] {
   const loaded = loadProgram(source(text));
-  const findings = loaded.kind === 'ok' ? loaded.value.warnings : loaded.error;
-  return findings.map((found) => found.code).sort();
+  const diagnostics = loaded.kind === 'ok' ? loaded.value.warnings : loaded.error;
+  return diagnostics.map((found) => found.code).sort();
 }

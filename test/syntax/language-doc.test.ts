@@ -1,9 +1,12 @@
-/** docs/language.md: every example does what the page says, and the registries are documented. */
+/**
+ * Checks docs/language.md: its examples, its list of built-in functions and its table of
+ * diagnostics.
+ */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { builtinNames, builtins, printSignature } from '../../src/ir/builtins.ts';
-import { printProgram } from '../../src/ir/print.ts';
+import { printProgram } from '../../src/ir/print/program.ts';
 import { format } from '../../src/syntax/format.ts';
 import { loadProgram } from '../../src/syntax/load.ts';
 import { syntaxMessages } from '../../src/syntax/messages.ts';
@@ -12,7 +15,7 @@ const page = readFileSync(join(import.meta.dirname, '../../docs/language.md'), '
 
 interface Example {
   readonly section: string;
-  /** The code that the example is refused with; empty where it is accepted. */
+  /** The error code that the example must produce, or empty if it is valid. */
   readonly code: string;
   readonly text: string;
 }
@@ -30,34 +33,37 @@ function examplesOf(text: string): readonly Example[] {
   return found;
 }
 
-test('every construct has an example, and a way to get it wrong', () => {
+test('every section about a construct has an example', () => {
   expect(examples.length).toBeGreaterThan(40);
   const sections = [...page.matchAll(/^## (.*)$/gm)].map((match) => match[1] ?? '');
   const without = sections.filter((name) => !examples.some(({ section }) => section === name));
-  expect(without).toEqual(['Grammar', 'Meaning', 'Layout', 'Findings']);
+  expect(without).toEqual(['Grammar', 'Semantics', 'Layout', 'Diagnostics']);
 });
 
-test.each(examples)('$section $code', ({ code, text }) => {
+test.each(examples)('the example gives the documented result: $section $code', ({ code, text }) => {
   const source = { name: 'example.ir', text };
   const loaded = loadProgram(source);
-  const findings = loaded.kind === 'ok' ? loaded.value.warnings : loaded.error;
-  const errors = findings.filter((found) => found.severity === 'error');
-  if (code === '') expect(findings.map((found) => found.message)).toEqual([]);
+  const diagnostics = loaded.kind === 'ok' ? loaded.value.warnings : loaded.error;
+  const errors = diagnostics.filter((found) => found.severity === 'error');
+  if (code === '') expect(diagnostics.map((found) => found.message)).toEqual([]);
   else expect([...new Set(errors.map((found) => found.code))]).toEqual([code]);
   const formatted = format(source);
   if (formatted.kind === 'ok') expect(formatted.value).toBe(text);
 });
 
-test.each(examples.filter(({ code }) => code === ''))('$section, printed', ({ text }) => {
-  const loaded = loadProgram({ name: 'example.ir', text });
-  if (loaded.kind === 'err') throw new Error('tested above');
-  const printed = { name: 'example.ir', text: printProgram(loaded.value.program) };
-  const again = loadProgram(printed);
-  expect(again.kind === 'ok' && again.value.program).toEqual(loaded.value.program);
-  expect(format(printed)).toEqual({ kind: 'ok', value: printed.text });
-});
+test.each(examples.filter(({ code }) => code === ''))(
+  'the example survives a round trip through the printer: $section',
+  ({ text }) => {
+    const loaded = loadProgram({ name: 'example.ir', text });
+    if (loaded.kind === 'err') throw new Error('the example does not load');
+    const printed = { name: 'example.ir', text: printProgram(loaded.value.program) };
+    const again = loadProgram(printed);
+    expect(again.kind === 'ok' && again.value.program).toEqual(loaded.value.program);
+    expect(format(printed)).toEqual({ kind: 'ok', value: printed.text });
+  },
+);
 
-test('every built-in function is described in the words of its registry', () => {
+test('every built-in function is documented with the signatures and text of the registry', () => {
   for (const name of builtinNames) {
     for (const signature of builtins[name].signatures) {
       expect(page).toContain(`\`${printSignature(name, signature)}\``);
@@ -66,7 +72,7 @@ test('every built-in function is described in the words of its registry', () => 
   }
 });
 
-test('every code is listed with its title, in order, and none else', () => {
+test('the table of diagnostics lists exactly the defined codes and titles, in order', () => {
   const listed = [...page.matchAll(/^\| (IR\d{4}) \| (.*) \|$/gm)].map((row) => [row[1], row[2]]);
   const known = [...syntaxMessages.titles].sort(([a], [b]) => (a < b ? -1 : 1));
   expect(listed).toEqual(known);

@@ -1,15 +1,17 @@
-/** One text for each code: what is found, and the words that the caret stands under. */
+/**
+ * Tests every diagnostic code with a program that triggers it, and checks the text under the caret.
+ */
 import { expect, test } from 'vitest';
 import type { Diagnostic } from '../../src/base/diagnostic.ts';
 import { textAt } from '../../src/base/source.ts';
 import { loadProgram } from '../../src/syntax/load.ts';
 import { syntaxMessages } from '../../src/syntax/messages.ts';
 
-/** The code, the text under the caret, and the program. `~` is a role around what is a role's member. */
+/** A code, the text under the caret, and the program. Text after `~` is wrapped in a role. */
 type Row = readonly [code: string, caret: string, text: string];
 
 const rows: readonly Row[] = [
-  // Characters.
+  // Lexical errors.
   ['IR0001', '§', '~ r(x) :+ r(x) §'],
   ['IR0002', '"open', '~ r("open\n r(x) :+ r(x)'],
   ['IR0003', '"\\q"', '~ s("\\q") :+ s(_)'],
@@ -17,7 +19,7 @@ const rows: readonly Row[] = [
   ['IR0005', '3x', '~ r(3x) :+ r(_)'],
   ['IR0006', '/*', '~ /* not\n ours */ r(x) :+ r(x)'],
   ['IR0006', '#', '~ # not ours\n r(x) :+ r(x)'],
-  // Grammar.
+  // Syntax errors.
   ['IR0101', '+', '~ r(x) :+ r(+)'],
   ['IR0102', 'channel', 'role a {\n relation r(x: int)\n r(x) :+ r(x)\nchannel c(x: int): a -> a'],
   ['IR0103', '(', `~ r(x) :+ r(x), x > ${'('.repeat(300)}1${')'.repeat(300)}`],
@@ -76,7 +78,7 @@ const rows: readonly Row[] = [
   ['IR0314', 's(x)', '~ r(x) :+ r(x), s(x) == 1'],
   ['IR0317', 'size(x)', '~ r(x) :+ r(x), size(x) > 3'],
   ['IR0318', '_', '~ relation q(x: (int, int))\n r(x) :+ r(x), !q((x, _))\n q(x) :+ q(x)'],
-  // Order and time.
+  // Stratification and time.
   ['IR0401', '!s(x)', '~ r(x) :- s(x)\n s(x) :- r(x), !s(x)'],
   ['IR0402', 'r(x)', '~ r(count<x>) :- r(x)'],
   ['IR0403', 'm(x)', '~ m(x) :- r(x)\n r(x) :- m(x)\n relation m(x: max<int>)'],
@@ -135,35 +137,35 @@ function history(operation: string): string {
   return `${ends}\nhistory h {\n ${operation}\n}\n~ d@u2(x) :~ c(x), u(u2)`;
 }
 
-/** A role `a` with relations `r` and `s` of an integer around everything behind `~`. */
+/** Wraps the text after `~` in a role `a` that declares `r(x: int)` and `s(x: int)`. */
 function program(text: string): string {
   if (!text.includes('~')) return text;
   const [before, inside] = text.split(/^~/m);
   return `${before}role a {\n relation r(x: int)\n relation s(x: int)\n${inside}\n}\n`;
 }
 
-function findings(text: string): readonly Diagnostic[] {
+function diagnosticsOf(text: string): readonly Diagnostic[] {
   const loaded = loadProgram({ name: 'row.ir', text });
   return loaded.kind === 'ok' ? loaded.value.warnings : loaded.error;
 }
 
-test.each(rows)('%s at `%s`', (code, caret, text) => {
+test.each(rows)('%s is reported at `%s`', (code, caret, text) => {
   const whole = program(text);
-  const found = findings(whole).find((each) => each.code === code);
-  expect(findings(whole).map((each) => each.code)).toContain(code);
+  const found = diagnosticsOf(whole).find((each) => each.code === code);
+  expect(diagnosticsOf(whole).map((each) => each.code)).toContain(code);
   const span = found?.span ?? { start: 0, end: 0 };
   expect(textAt({ name: 'row.ir', text: whole }, span)).toBe(caret);
   expect(found?.message).toMatch(/^[^.]*(\.\.[^.]*)*[^.]$/);
   expect(JSON.stringify(found)).not.toMatch(/undefined|\[object/);
 });
 
-test('every code has its row', () => {
+test('every code that program text can trigger has a test case', () => {
   const withoutText = ['IR0213', 'IR0214'];
   const tested = new Set([...rows.map(([code]) => code), ...withoutText]);
   expect([...syntaxMessages.titles.keys()].filter((code) => !tested.has(code))).toEqual([]);
 });
 
-test('an error of grammar hides no error elsewhere, and names of what is broken are not unknown', () => {
+test('a syntax error hides no other errors and causes no follow-on errors', () => {
   const text = `role a {
   relation r(x: )
   relation s(x: int)
@@ -173,7 +175,7 @@ test('an error of grammar hides no error elsewhere, and names of what is broken 
 }
 channel c(x: int): a -> d
 `;
-  expect(findings(text).map((each) => [each.code, each.span?.start])).toEqual([
+  expect(diagnosticsOf(text).map((each) => [each.code, each.span?.start])).toEqual([
     ['IR0101', text.indexOf(')\n  relation s')],
     ['IR0101', text.indexOf('y)')],
     ['IR0201', text.indexOf('t(x)')],
@@ -182,23 +184,25 @@ channel c(x: int): a -> d
   ]);
 });
 
-test('what is broken is not missing as well, and `until` says what it needs', () => {
-  const broken = findings(program(client('issue c(1) to a')));
+test('a malformed command is not also reported as missing, and `until` without columns gets a hint', () => {
+  const broken = diagnosticsOf(program(client('issue c(1) to a')));
   expect(broken.map((each) => each.code)).toEqual(['IR0101']);
-  const [found, ...more] = findings(program('~ persist r until r(1)\n r(x) :+ r(x)'));
+  const [found, ...more] = diagnosticsOf(program('~ persist r until r(1)\n r(x) :+ r(x)'));
   expect(more).toEqual([]);
-  expect(found?.help).toEqual(['name its columns: `persist r(..) until ..`']);
+  expect(found?.help).toEqual(['list the columns: `persist r(..) until ..`']);
 });
 
-test('an unknown relation is no error of arity, and a wrong argument is one error', () => {
-  expect(findings(program('~ r(x) :+ rr(x, 1, 2)')).map((each) => each.code)).toEqual(['IR0201']);
-  expect(findings(program('~ r(x) :+ r(x), x + "a" > 2')).map((each) => each.code)).toEqual([
+test('an unknown relation and an ill-typed operand each give exactly one error', () => {
+  expect(diagnosticsOf(program('~ r(x) :+ rr(x, 1, 2)')).map((each) => each.code)).toEqual([
+    'IR0201',
+  ]);
+  expect(diagnosticsOf(program('~ r(x) :+ r(x), x + "a" > 2')).map((each) => each.code)).toEqual([
     'IR0301',
   ]);
 });
 
-test('a built-in function whose value is no truth value is a relation that somebody forgot to declare', () => {
-  const [found, ...more] = findings(program('~ r(x) :+ get(x, x, 3)'));
+test('a non-boolean built-in used as a literal is reported as an unknown relation', () => {
+  const [found, ...more] = diagnosticsOf(program('~ r(x) :+ get(x, x, 3)'));
   expect(more).toEqual([]);
   expect([found?.code, found?.help]).toEqual([
     'IR0201',
@@ -207,13 +211,13 @@ test('a built-in function whose value is no truth value is a relation that someb
       "or compare the function's value: `get(..) == ..`",
     ],
   ]);
-  const calls = findings(program('~ r(x) :+ r(x), verify(1, 2, "s")'));
+  const calls = diagnosticsOf(program('~ r(x) :+ r(x), verify(1, 2, "s")'));
   expect(calls.filter((each) => each.severity === 'error')).toEqual([]);
 });
 
-test('the cycle of a negation shows both of its clauses and a way out', () => {
+test('recursion through negation shows both clauses and suggests a fix', () => {
   const text = program('~ r(x) :- s(x), !s(x)\n s(x) :- r(x)');
-  const [cycle] = findings(text).filter((each) => each.code === 'IR0401');
+  const [cycle] = diagnosticsOf(text).filter((each) => each.code === 'IR0401');
   expect(cycle?.label).toBe('`r` needs the complete `s` here ..');
   expect(cycle?.labels.map((label) => textAt({ name: '', text }, label.span))).toEqual(['s(x)']);
   expect(cycle?.notes).toEqual([{ message: 'cycle: s -> r -> s' }]);
@@ -222,7 +226,7 @@ test('the cycle of a negation shows both of its clauses and a way out', () => {
   ]);
 });
 
-test('parameters come from outside only if they are known integers', () => {
+test('--set accepts only known parameters and integer values', () => {
   const text = program('param size = 3\n~ r(size) :+ r(_)\n');
   const load = (set: Record<string, number>): readonly string[] => {
     const loaded = loadProgram({ name: 'row.ir', text }, { set });

@@ -1,12 +1,12 @@
-/** Recovery, and texts that no one writes by hand. */
+/** Tests of the parser's error recovery and of extreme inputs. */
 import { expect, test } from 'vitest';
 import { lineIndex, positionAt } from '../../src/base/source.ts';
 import { format } from '../../src/syntax/format.ts';
 import { loadProgram } from '../../src/syntax/load.ts';
 import { parse } from '../../src/syntax/parse/parser.ts';
 
-/** Lines and codes of what is wrong with the grammar. */
-function wrong(text: string): readonly string[] {
+/** Returns the line and code of each syntax error. */
+function syntaxErrors(text: string): readonly string[] {
   const index = lineIndex(text);
   return parse({ name: 'p.ir', text }).diagnostics.map(
     (found) => `${positionAt(index, found.span?.start ?? 0).line} ${found.code}`,
@@ -15,11 +15,11 @@ function wrong(text: string): readonly string[] {
 
 function kinds(text: string): readonly string[] {
   return parse({ name: 'p.ir', text }).items.flatMap((item) =>
-    item.kind === 'role' ? item.members.map((member) => member.kind) : [item.kind],
+    item.kind === 'role' ? item.statements.map((statement) => statement.kind) : [item.kind],
   );
 }
 
-test('an error ends its clause, and the next one is read', () => {
+test('after an error, parsing resumes at the next clause or declaration', () => {
   const text = `role a {
   relation r(x: int
   r(x) :- r(x),
@@ -33,7 +33,7 @@ chanel c
 channel c(x: int): a
 channel d(x: int): a -> a
 `;
-  expect(wrong(text)).toEqual([
+  expect(syntaxErrors(text)).toEqual([
     '3 IR0102',
     '3 IR0117',
     '4 IR0101',
@@ -46,14 +46,14 @@ channel d(x: int): a -> a
   expect(kinds(text).filter((kind) => kind === 'clause').length).toBeGreaterThanOrEqual(2);
 });
 
-test('a block that is not closed ends where the next declaration starts', () => {
+test('an unclosed block ends at the next declaration', () => {
   const text =
     'role a {\n relation r(x: int)\n r(x) :+ r(x)\nrole b {\n}\nworkload {\n keys 3\ntype T\n';
-  expect(wrong(text)).toEqual(['4 IR0102', '8 IR0102']);
+  expect(syntaxErrors(text)).toEqual(['4 IR0102', '8 IR0102']);
   expect(kinds(text)).toEqual(['relation', 'clause', 'type']);
 });
 
-test('words of the language may be variables and columns', () => {
+test('contextual keywords can name variables and columns', () => {
   const text = `role client external
 role server {
   relation r(key: int, value: string, count: int, until: int, by: int)
@@ -73,7 +73,7 @@ channel got(n: int): server -> client
   expect(loaded.kind === 'ok' ? [] : loaded.error.map((found) => found.message)).toEqual([]);
 });
 
-test('deep nesting is refused in a sentence, not by the stack', () => {
+test('deep nesting gives a diagnostic instead of a stack overflow', () => {
   const deep = 1e5;
   const texts = [
     `param x = ${'('.repeat(deep)}1${')'.repeat(deep)}`,
@@ -87,14 +87,14 @@ test('deep nesting is refused in a sentence, not by the stack', () => {
     `role a {\n r(x) :+ r(${'{'.repeat(deep)}`,
   ];
   for (const text of texts) {
-    const codes = wrong(text).map((each) => each.slice(-6));
+    const codes = syntaxErrors(text).map((each) => each.slice(-6));
     expect(codes).toContain('IR0103');
     expect(codes.length).toBeLessThan(5);
   }
-  expect(wrong(`param x = ${'1 + '.repeat(150)}1`)).toEqual([]);
+  expect(syntaxErrors(`param x = ${'1 + '.repeat(150)}1`)).toEqual([]);
 });
 
-test('files that are none', () => {
+test('empty, binary and CRLF files are handled', () => {
   const load = (text: string): readonly string[] => {
     const loaded = loadProgram({ name: 'p.ir', text });
     return loaded.kind === 'ok' ? [] : loaded.error.map((found) => found.code);
@@ -108,7 +108,7 @@ test('files that are none', () => {
   expect(load('\uFEFFrole a {\r\n relation r(x: int)\r\n r(x) :+ r(x)\r\n}\r\n')).toEqual([]);
 });
 
-test('four thousand clauses are loaded and formatted', () => {
+test('a program with 4,000 clauses loads and formats', () => {
   const clauses = Array.from(
     { length: 4_000 },
     (_, n) => `  r${n}(x, y + ${n}) :- r${(n * 7 + 1) % 4_000}(x, y), m(x, _), x > ${n}`,

@@ -1,22 +1,25 @@
-/** Every known mistake is caught by the exhaustive judge, at a scope that has what the mistake takes (broken-scopes.ts). */
+/**
+ * The model checker catches every known protocol bug, each at the small scope given in
+ * broken-scopes.ts.
+ */
 import { expect, test } from 'vitest';
-import { judgeExhaustively } from '../../src/verify/search/exhaustive.ts';
+import { modelCheck } from '../../src/verify/search/model-check.ts';
 import { brokenScopes } from '../support/broken-scopes.ts';
-import { brokenPrograms, programOf, shipped } from '../support/protocols.ts';
+import { programOf, protocolMutants, shipped } from '../support/protocols.ts';
 
-const programs = new Map(brokenPrograms().map((each) => [each.name, each]));
+const programs = new Map(protocolMutants().map((each) => [each.name, each]));
 
-test('each of them has its scope', () => {
+test('every broken program has a scope', () => {
   expect(brokenScopes.map(({ name }) => name).sort()).toEqual([...programs.keys()].sort());
 });
 
-test.each(brokenScopes)('$name: $by', { timeout: 300_000 }, ({ name, by, scope, pools }) => {
+test.each(brokenScopes)('$name is caught with $by', ({ name, by, scope, commandSets }) => {
   const broken = programs.get(name);
-  if (broken === undefined) throw new Error(`${name} is kept as a patch`);
-  const found = judgeExhaustively(shipped(broken.base), programOf(broken.source), {
+  if (broken === undefined) throw new Error(`no broken program is named ${name}`);
+  const found = modelCheck(shipped(broken.base), programOf(broken.source), {
     scope,
     functions: {},
-    pools,
+    commandSets,
   });
   const broke = found.report.invariants.find((each) => each.verdict === 'violated');
   expect(broke?.name ?? found.verdict).toBe(by);

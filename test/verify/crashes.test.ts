@@ -1,8 +1,8 @@
-/** What the crash of one logical member takes with it, and what it leaves. */
+/** The fault model: which messages the crash of one logical member loses. */
 import { expect, test } from 'vitest';
-import { judge, pool } from './judge.ts';
+import { checkPlan, commandSet } from './support.ts';
 
-/** A limiter that a client asks, and an auditor that has nothing to do with it. */
+/** A limiter that answers clients, and an unrelated auditor. */
 const original = `
 role client external
 role limiter {
@@ -18,7 +18,7 @@ channel grant(id: int): limiter -> client reliable
 channel note(c: client, id: int): client -> auditor
 `;
 
-/** The limiter behind a relay: what the relay sends is between two parts of one member. */
+/** The limiter split in two, so that it has an internal message. */
 const relayed = original
   .replace(
     'role limiter {\n  grant@c(id) :~ ask(c, id)\n}',
@@ -34,11 +34,11 @@ channel asked(c: client, id: int): limiter -> verdict reliable`,
 
 const scope = { retries: 0, duplicates: 0, losses: 0, crashes: 1 };
 
-test("a member's crash doesn't lose what the parts of another member send each other", () => {
-  const { verdict, report, counterexample } = judge(
+test('a crash loses no internal messages of another member', () => {
+  const { verdict, report, counterexample } = checkPlan(
     original,
     relayed,
-    [pool('ask(0, 1)', 'note(0, 2)')],
+    [commandSet('ask(0, 1)', 'note(0, 2)')],
     scope,
   );
   expect(counterexample?.diagram.join('\n') ?? '').toBe('');
@@ -46,7 +46,7 @@ test("a member's crash doesn't lose what the parts of another member send each o
   expect(report.complete).toBe(true);
 });
 
-/** A server that answers and copies what it is told to a store, which answers too. */
+/** A server that acknowledges a put and copies it to a store, which acknowledges it too. */
 const copying = `
 role client external
 role server {
@@ -73,7 +73,7 @@ role store {`,
   )
   .replace('server -> store', 'copier -> store');
 
-/** Two stores that give the same answer, and say which older ones they have. */
+/** Two stores that send the same acknowledgement, and also report their older keys. */
 const twice = copying
   .replace('role store {', 'role store[2] {')
   .replace(
@@ -101,14 +101,20 @@ channel put`,
   .replace('stored(k: int): store', 'stored(k: int): teller');
 
 test.each([
-  // A message that is taken at once in the original could never be lost there.
+  // If the original delivered this message eagerly, it could never lose it.
   ['a message to another member', copying, copier],
-  // The other store's answer is no reason to believe that this one's has arrived.
+  // The output of one store does not imply that the other store's output has arrived.
   ['one of two equal outputs', twice, teller],
-])('a part that dies before it sends on loses %s, as the original may', (_, original, plan) => {
-  expect(plan).toContain(' of ');
-  const pools = [pool('put(0, 1)', 'put(0, 2)')];
-  const { verdict, counterexample } = judge(original, plan, pools, { ...scope, statesMax: 20_000 });
-  expect(counterexample?.diagram.join('\n') ?? '').toBe('');
-  expect(verdict).toBe('refines');
-});
+])(
+  'a process that crashes before forwarding loses %s, as the original may',
+  (_, original, plan) => {
+    expect(plan).toContain(' of ');
+    const commandSets = [commandSet('put(0, 1)', 'put(0, 2)')];
+    const { verdict, counterexample } = checkPlan(original, plan, commandSets, {
+      ...scope,
+      statesMax: 20_000,
+    });
+    expect(counterexample?.diagram.join('\n') ?? '').toBe('');
+    expect(verdict).toBe('refines');
+  },
+);

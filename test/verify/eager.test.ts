@@ -1,6 +1,6 @@
-/** Which messages may be taken as soon as they are sent. */
+/** Eager delivery loses no history of the original. */
 import { expect, test } from 'vitest';
-import { judge, pool } from './judge.ts';
+import { checkPlan, commandSet } from './support.ts';
 
 const program = (more: string): string => `
 role client external
@@ -14,10 +14,11 @@ channel ask(c: client): client -> store reliable
 channel big(x: int): store -> client reliable bag
 `;
 
-test('two messages that lead to one in the same tick may be taken together', () => {
-  // Nothing is taken at once there, so it shows what the original must show as well.
+test('two messages that merge into one output can still share a tick', () => {
+  // The negation disables eager delivery in the plan, so the plan has every history that the
+  // original must match.
   const plan = program(', !never(x)');
-  const found = judge(program(''), plan, [pool('copy(0, 1)', 'ask(0)')], {
+  const found = checkPlan(program(''), plan, [commandSet('copy(0, 1)', 'ask(0)')], {
     crashes: 0,
     retries: 0,
   });

@@ -1,8 +1,11 @@
-/** Where the original has too many states after a history to find them all, and one run has to do. */
+/**
+ * Refinement checking with inexact state sets, where one witness run stands in for all states of
+ * the original.
+ */
 import { expect, test } from 'vitest';
-import { judge, pool } from './judge.ts';
+import { checkPlan, commandSet } from './support.ts';
 
-/** Tells of an `ask` that it hears an echo of; `unless`: when it does so. */
+/** Sends `early` when the echo of an `ask` returns. `unless` adds conditions to that clause. */
 const program = (unless: string): string => `
   role client external
   role server {
@@ -30,7 +33,7 @@ const program = (unless: string): string => `
     clients 2
   }`;
 
-const orders = [[pool('0: ask(0)', '1: tell(1)')], [pool('1: tell(1)', '0: ask(0)')]];
+const orders = [[commandSet('0: ask(0)', '1: tell(1)')], [commandSet('1: tell(1)', '0: ask(0)')]];
 
 test.each([
   ['all', 5_000, 5_000, 'violated'],
@@ -40,14 +43,14 @@ test.each([
   ['all', 0, 5_000, 'violated'],
   ['none', 0, 5_000, 'violated'],
 ] as const)(
-  "two histories that one run has brought to the same state aren't one: %s, %i, %i",
+  'histories that share a witness state stay distinct (reductions %s, limits %i and %i)',
   (reductions, statesPerEventMax, statesUnsureMax, verdict) => {
     const faults = { losses: 0, duplicates: 0, crashes: 0 };
     const scope = { ...faults, reductions, statesPerEventMax, statesUnsureMax };
     const right = program(', !done(_), !tell(_)');
-    for (const pools of orders) {
-      expect(judge(right, right, pools, scope).verdict).toBe('refines');
-      expect(judge(right, program(''), pools, scope).verdict).toBe(verdict);
+    for (const commandSets of orders) {
+      expect(checkPlan(right, right, commandSets, scope).verdict).toBe('refines');
+      expect(checkPlan(right, program(''), commandSets, scope).verdict).toBe(verdict);
     }
   },
 );

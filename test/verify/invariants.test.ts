@@ -1,9 +1,9 @@
-/** Declared invariants are watched by searches at verification size. */
+/** The model checker checks declared invariants. */
 import { expect, test } from 'vitest';
 import { defaultScope } from '../../src/verify/model/scope.ts';
-import { judgeExhaustively } from '../../src/verify/search/exhaustive.ts';
+import { modelCheck } from '../../src/verify/search/model-check.ts';
 import { verify } from '../../src/verify/verify.ts';
-import { judge, load, pool } from './judge.ts';
+import { checkPlan, commandSet, load } from './support.ts';
 
 const scope = { ...defaultScope, statesMax: 40_000 };
 
@@ -30,18 +30,18 @@ const both = (once: string) => [
   { name: 'once', verdict: once },
 ];
 
-test('what a run showed long ago still counts, and what holds in one tick is looked at there', () => {
+test('invariants see all past facts of a run, and `now` invariants see one tick', () => {
   const right = load(noted(''));
-  // Commands of different clients never meet here but in the invariant: searched whole, not by their cells.
+  // Only the invariant relates different clients, so the search must not be decomposed by key.
   const one = { ...scope, batchMax: 1, reductions: 'none' } as const;
-  const judged = judgeExhaustively(right, right, { scope: one, functions: {}, pools: null });
-  expect(judged).toMatchObject({
+  const result = modelCheck(right, right, { scope: one, functions: {}, commandSets: null });
+  expect(result).toMatchObject({
     verdict: 'refines',
     report: { invariants: both('held') },
   });
-  // The same facts, kept: now two are there at once.
+  // With persistence, two facts hold at the same time.
   const kept = load(noted('persist noted'));
-  const found = judgeExhaustively(right, kept, { scope: one, functions: {}, pools: null });
+  const found = modelCheck(right, kept, { scope: one, functions: {}, commandSets: null });
   expect(found).toMatchObject({
     verdict: 'violated',
     report: { invariants: both('violated') },
@@ -52,7 +52,7 @@ test('what a run showed long ago still counts, and what holds in one tick is loo
   expect(found.counterexample?.events).toHaveLength(2);
   const { verdict, invariants, random } = verify(right, kept, {
     scope: one,
-    pools: null,
+    commandSets: null,
     functions: {},
     seeds: 2,
     seed: 0,
@@ -67,7 +67,7 @@ test('what a run showed long ago still counts, and what holds in one tick is loo
   });
 });
 
-/** Another role looks at every request; a client that waits has one under way at a time. */
+/** A back end handles every request. A closed-loop client has one request open at a time. */
 const attended = `
 role client external
 role front {
@@ -89,18 +89,18 @@ workload {
 }
 `;
 
-test('invariants are asked of runs in which clients wait for their answers', () => {
-  const pools = [pool('ask(0, 1)', 'ask(0, 2)')];
-  const calm = { crashes: 0, batchMax: 1 };
-  const { verdict, report } = judge(attended, attended, pools, calm);
+test('invariants are checked only on runs with closed-loop clients', () => {
+  const commandSets = [commandSet('ask(0, 1)', 'ask(0, 2)')];
+  const noCrashes = { crashes: 0, batchMax: 1 };
+  const { verdict, report } = checkPlan(attended, attended, commandSets, noCrashes);
   expect({ verdict, invariants: report.invariants }).toEqual({
     verdict: 'refines',
     invariants: [{ name: 'oneEach', verdict: 'held' }],
   });
-  // Histories are compared for clients that don't: both commands, one after the other's answer or before it.
+  // Refinement still covers clients that send the second command before the first is answered.
   expect(report.histories).toBeGreaterThan(6);
   const broken = attended.replace('persist open(c, id) until looked(c, id)', 'persist open');
-  expect(judge(attended, broken, pools, calm).report.invariants).toEqual([
+  expect(checkPlan(attended, broken, commandSets, noCrashes).report.invariants).toEqual([
     { name: 'oneEach', verdict: 'violated' },
   ]);
 });

@@ -1,4 +1,4 @@
-/** Known good and bad histories, and agreement with a search over all orders. */
+/** Tests the linearizability checker on known histories and against a brute-force search. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { isOk } from '../../src/base/result.ts';
@@ -12,15 +12,22 @@ import {
 } from '../../src/verify/history/client-history.ts';
 import { checkLinearizable } from '../../src/verify/history/linearizability.ts';
 
-/** `a w 1` invokes, `a ok` answers; reads say what they got: `b r`, `b ok 1`. The key is x unless `a w:y 1`. */
+/**
+ * Parses a compact notation. `a w 1` and `b r` invoke a write and a read, and `a ok` and `b ok 1`
+ * respond. The key is x unless given, as in `a w:y 1`.
+ */
 function history(text: string): readonly ClientEvent[] {
   const open = new Map<string, { f: 'read' | 'write'; key: string; value: string | null }>();
   return text.split('\n').flatMap((line): ClientEvent[] => {
     const [process = '', word = '', value] = line.trim().split(' ');
     if (process === '') return [];
     if (word === 'ok' || word === 'fail' || word === 'info') {
-      const { f, key, value: asked } = open.get(process) ?? { f: 'read', key: 'x', value: null };
-      const answer = f === 'write' ? asked : value === undefined ? null : value;
+      const {
+        f,
+        key,
+        value: invokedValue,
+      } = open.get(process) ?? { f: 'read', key: 'x', value: null };
+      const answer = f === 'write' ? invokedValue : value === undefined ? null : value;
       return [{ process, type: word, f, key, value: answer }];
     }
     const [kind = '', key = 'x'] = word.split(':');
@@ -30,65 +37,73 @@ function history(text: string): readonly ClientEvent[] {
   });
 }
 
-function judge(text: string, workMax = 100_000): string {
+function verdictOf(text: string, workMax = 100_000): string {
   const operations = operationsOf(history(text));
   return isOk(operations) ? checkLinearizable(operations.value, { workMax }).kind : 'malformed';
 }
 
 const cases: readonly (readonly [string, string, string])[] = [
-  ['nothing happened', '', 'linearizable'],
+  ['an empty history', '', 'linearizable'],
   ['a read of what was written', 'a w 1\na ok\nb r\nb ok 1', 'linearizable'],
   ['a stale read', 'a w 1\na ok\nb r\nb ok', 'violated'],
-  ['a read of nothing ever written', 'b r\nb ok 7', 'violated'],
-  ['a read beside a write sees either', 'a w 1\nb r\nb ok\na ok', 'linearizable'],
-  ['new, then old', 'a w 1\nb r\nb ok 1\nc r\nc ok\na ok', 'violated'],
+  ['a read of a value that was never written', 'b r\nb ok 7', 'violated'],
+  ['a read of the old value during a write', 'a w 1\nb r\nb ok\na ok', 'linearizable'],
   [
-    'two writes side by side, seen in one order',
+    'a read of the new value followed by a read of the old one',
+    'a w 1\nb r\nb ok 1\nc r\nc ok\na ok',
+    'violated',
+  ],
+  [
+    'concurrent writes observed in one order',
     'a w 1\nb w 2\na ok\nb ok\nc r\nc ok 1\nd r\nd ok 1',
     'linearizable',
   ],
   [
-    'two writes side by side, seen in two orders',
+    'concurrent writes observed in two orders',
     'a w 1\nb w 2\na ok\nb ok\nc r\nc ok 1\nd r\nd ok 2',
     'violated',
   ],
-  ['a write without an answer is seen', 'a w 1\nb r\nb ok 1', 'linearizable'],
-  ['a write without an answer is never seen', 'a w 1\nb r\nb ok\nc r\nc ok', 'linearizable'],
+  ['an unanswered write that is observed', 'a w 1\nb r\nb ok 1', 'linearizable'],
+  ['an unanswered write that is never observed', 'a w 1\nb r\nb ok\nc r\nc ok', 'linearizable'],
   [
-    'a write without an answer takes effect late',
+    'an unanswered write that takes effect late',
     'a w 1\na info\nb r\nb ok\nc r\nc ok 1',
     'linearizable',
   ],
   [
-    'and once only',
+    'an unanswered write that takes effect twice',
     'a w 1\na info\nd w 2\nd ok\nb r\nb ok 1\nc r\nc ok 2\ne r\ne ok 1',
     'violated',
   ],
-  ['a failed write has no effect', 'a w 1\na fail\nb r\nb ok 1', 'violated'],
-  ['keys are judged apart', 'a w:x 1\na ok\nb r:y\nb ok\nc r:x\nc ok 1', 'linearizable'],
+  ['a read of a failed write', 'a w 1\na fail\nb r\nb ok 1', 'violated'],
+  [
+    'a history with two independent keys',
+    'a w:x 1\na ok\nb r:y\nb ok\nc r:x\nc ok 1',
+    'linearizable',
+  ],
   [
     'one bad key among good ones',
     'a w:x 1\na ok\nb w:y 2\nb ok\nc r:y\nc ok 2\nd r:x\nd ok',
     'violated',
   ],
-  ['an answer to nobody', 'a ok 1', 'malformed'],
-  ['a process that asks twice', 'a w 1\na w 2', 'malformed'],
+  ['a response without an invocation', 'a ok 1', 'malformed'],
+  ['two open operations of one process', 'a w 1\na w 2', 'malformed'],
 ];
 
 for (const [name, text, verdict] of cases) {
-  test(`${name}: ${verdict}`, () => {
-    expect(judge(text)).toBe(verdict);
+  test(`the verdict for ${name} is ${verdict}`, () => {
+    expect(verdictOf(text)).toBe(verdict);
   });
 }
 
-test('a work limit answers unknown, and names the key', () => {
+test('exceeding the work limit gives unknown', () => {
   const writes = Array.from({ length: 12 }, (_, i) => `p${i} w ${i}`).join('\n');
   const answers = Array.from({ length: 12 }, (_, i) => `p${i} ok`).join('\n');
-  expect(judge(`${writes}\n${answers}\nr r\nr ok 99`, 1000)).toBe('unknown');
-  expect(judge(`${writes}\n${answers}\nr r\nr ok 3`)).toBe('linearizable');
+  expect(verdictOf(`${writes}\n${answers}\nr r\nr ok 99`, 1000)).toBe('unknown');
+  expect(verdictOf(`${writes}\n${answers}\nr r\nr ok 3`)).toBe('linearizable');
 });
 
-test('a violation names the operation that fits nowhere', () => {
+test('a violation names the operation that cannot be linearized', () => {
   const operations = operationsOf(history('a w 1\na ok\nb w 2\nb ok\nc r\nc ok 1'));
   if (!isOk(operations)) throw new Error('the history is well formed');
   const verdict = checkLinearizable(operations.value);
@@ -100,14 +115,14 @@ test('a violation names the operation that fits nowhere', () => {
   });
 });
 
-test('histories survive their text, and other lines are refused', () => {
+test('histories survive printing and parsing, and malformed lines are rejected', () => {
   const events = history('a w 1\na ok\nb r\nb ok 1');
   expect(parseClientHistory(printClientHistory(events))).toEqual({ kind: 'ok', value: events });
   expect(parseClientHistory('{"process": 1}').kind).toBe('err');
   expect(parseClientHistory('nonsense').kind).toBe('err');
 });
 
-/** All orders, by definition: slow and obviously right. */
+/** Decides linearizability by trying all orders. */
 function byDefinition(operations: readonly ClientOperation[]): boolean {
   const search = (left: readonly ClientOperation[], value: unknown): boolean => {
     if (left.every((each) => each.returned === null)) return true;
@@ -126,7 +141,7 @@ function byDefinition(operations: readonly ClientOperation[]): boolean {
   return search(operations, null);
 }
 
-test('agrees with the definition on small random histories', () => {
+test('the checker agrees with brute force on small random histories', () => {
   const value = fc.constantFrom('1', '2', '3');
   const operation = fc.record({
     f: fc.constantFrom('read' as const, 'write' as const, 'cas' as const),
@@ -142,8 +157,8 @@ test('agrees with the definition on small random histories', () => {
         const invoked = each.span[0] * 10 + at;
         const returned = each.pending && each.f !== 'read' ? null : invoked + each.span[1] * 10;
         const { f, expected } = each;
-        const made = { process: at, f, key: 'x', value: each.value, invoked, returned };
-        return f === 'cas' ? { ...made, expected } : made;
+        const result = { process: at, f, key: 'x', value: each.value, invoked, returned };
+        return f === 'cas' ? { ...result, expected } : result;
       });
       const verdict = checkLinearizable(operations).kind;
       tally[verdict]++;
@@ -154,17 +169,17 @@ test('agrees with the definition on small random histories', () => {
   expect(Math.min(tally.linearizable, tally.violated)).toBeGreaterThan(100);
 });
 
-test('a key that is hard does not hide the violation of another one', () => {
+test('an expensive key does not hide a violation on another key', () => {
   const writes = Array.from({ length: 12 }, (_, i) => `p${i} w:hard ${i}`).join('\n');
   const answers = Array.from({ length: 12 }, (_, i) => `p${i} ok`).join('\n');
   const hard = `${writes}\n${answers}\nr r:hard\nr ok 99`;
-  expect(judge(hard, 1000)).toBe('unknown');
-  expect(judge(`${hard}\na w:easy 1\na ok\nb r:easy\nb ok`, 1000)).toBe('violated');
+  expect(verdictOf(hard, 1000)).toBe('unknown');
+  expect(verdictOf(`${hard}\na w:easy 1\na ok\nb r:easy\nb ok`, 1000)).toBe('violated');
 });
 
-test('writes without an answer that nobody reads cost nothing', () => {
+test('unanswered writes that are never read cost no work', () => {
   const lost = Array.from({ length: 200 }, (_, i) => `p${i} w ${i}\np${i} info`).join('\n');
-  expect(judge(`${lost}\na w x\na ok\nb r\nb ok x`, 100)).toBe('linearizable');
+  expect(verdictOf(`${lost}\na w x\na ok\nb r\nb ok x`, 100)).toBe('linearizable');
 });
 
 const line = (fields: object): string => `${JSON.stringify(fields)}\n`;
@@ -183,9 +198,9 @@ test.each([
     'the time 1 comes after 2',
   ],
   [`\n${line({ ...write, type: 'ok' })}`, 2, 'process a is answered, and has no open operation'],
-] as const)('a line that is no event is named: %s', (text, at, message) => {
+] as const)('the error names the malformed line: %s', (text, at, message) => {
   const parsed = parseHistoryLines(text);
   const found = isOk(parsed) ? operationsOf(parsed.value.events, parsed.value.lines) : parsed;
-  if (isOk(found)) throw new Error('it was accepted');
+  if (isOk(found)) throw new Error('the history was accepted');
   expect(found.error[0]?.message).toContain(`line ${at}: ${message}`);
 });

@@ -1,68 +1,72 @@
-/** Whole plans of shipped protocols, right and wrong, and a change of leaders. */
+/** Model-checks correct and incorrect plans of shipped protocols, and a Paxos leader change. */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { judge, pool } from './judge.ts';
+import { checkPlan, commandSet } from './support.ts';
 
 const program = (name: string): string =>
   readFileSync(new URL(`../../protocols/${name}.ir`, import.meta.url), 'utf8');
 const plan = (name: string): string =>
-  readFileSync(new URL(`../data/judge/${name}.ir`, import.meta.url), 'utf8');
+  readFileSync(new URL(`../data/verify/${name}.ir`, import.meta.url), 'utf8');
 
-/** The text with one place changed, which must be there. */
+/** Replaces one occurrence of `from`, which must exist. */
 function changed(text: string, from: string, to: string): string {
   expect(text).toContain(from);
   return text.replace(from, to);
 }
 
-test('voting on 26 machines refines voting', { timeout: 300_000 }, () => {
-  const { verdict, report } = judge(program('voting'), plan('voting-parted'), null, { retries: 0 });
+test('voting on 26 machines refines voting', () => {
+  const { verdict, report } = checkPlan(program('voting'), plan('voting-partitioned'), null, {
+    retries: 0,
+  });
   expect(verdict).toBe('refines');
   expect(report).toMatchObject({ complete: true, nodes: 11, commands: 2, openCompletions: 0 });
-  // Two commands of different clients are two commands alone.
+  // Commands of different clients are independent keys.
   expect(report.composed).toBeGreaterThan(0);
   expect(report.states).toBeGreaterThan(1_000);
   expect(report.histories).toBeGreaterThan(50);
 });
 
-test('votes that are collected by voter never make a majority', () => {
-  const parted = plan('voting-parted');
+test('partitioning the collector by voter is a liveness violation', () => {
+  const partitioned = plan('voting-partitioned');
   const wrong = changed(
-    parted,
+    partitioned,
     'participant -> collector by (id)',
     'participant -> collector by (src)',
   );
-  const { verdict } = judge(program('voting'), wrong, [pool('req(0, 1, x)')]);
+  const { verdict } = checkPlan(program('voting'), wrong, [commandSet('req(0, 1, x)')]);
   expect(verdict).toBe('stalls');
 });
 
-test('a participant that votes twice as another one answers too early', () => {
-  const parted = plan('voting-parted');
-  const wrong = changed(parted, 'n == participants', 'n >= 1');
+test('a plan that answers after one vote violates an original that never answers', () => {
+  const partitioned = plan('voting-partitioned');
+  const wrong = changed(partitioned, 'n == participants', 'n >= 1');
   const stalled = changed(program('voting'), 'n == participants', 'n > participants');
-  expect(judge(stalled, wrong, [pool('req(0, 1, x)')]).verdict).toBe('violated');
+  expect(checkPlan(stalled, wrong, [commandSet('req(0, 1, x)')]).verdict).toBe('violated');
 });
 
 test('a store that is partitioned by key refines one server', () => {
-  const { verdict, report } = judge(program('kvs'), plan('kvs-parted'), null);
+  const { verdict, report } = checkPlan(program('kvs'), plan('kvs-partitioned'), null);
   expect(verdict).toBe('refines');
   expect(report).toMatchObject({ complete: true, nodes: 2 });
 });
 
-test('a store that is partitioned by request loses what it acknowledged', () => {
+test('a store that is partitioned by request id loses acknowledged writes', () => {
   const wrong = changed(
-    plan('kvs-parted'),
+    plan('kvs-partitioned'),
     'int, v: string): client -> server key (c, id) by (k)',
     'int, v: string): client -> server key (c, id) by (id)',
   );
-  const { verdict, counterexample } = judge(program('kvs'), wrong, null);
+  const { verdict, counterexample } = checkPlan(program('kvs'), wrong, null);
   expect(verdict).toBe('violated');
   expect(counterexample?.history.join('\n')).toMatch(/stored\(\d\)\n.*get.*\n.*answer\(\d, ""\)/);
 });
 
 const put = { client: 0, channel: 'put', fact: [0, 1, 0, 'x1'] };
 
-test('every run of Paxos with one command and one change of leaders', { timeout: 300_000 }, () => {
-  const { verdict, report, counterexample } = judge(
+test('Paxos with one command and one leader change is searched completely', {
+  timeout: 300_000,
+}, () => {
+  const { verdict, report, counterexample } = checkPlan(
     program('paxos'),
     program('paxos'),
     [{ commands: [{ ...put, member: 0 }], retries: 0 }],
@@ -72,7 +76,7 @@ test('every run of Paxos with one command and one change of leaders', { timeout:
   expect(report.complete).toBe(true);
   expect(report.states).toBeGreaterThan(10_000);
   expect(verdict).toBe('refines');
-  // Timers go on for ever, so what has ended is seen by many rounds of them.
+  // The timers never stop, so runs are only quiet and never provably complete.
   expect(report).toMatchObject({ completions: 0, openCompletions: 0 });
   expect(report.quietCompletions).toBeGreaterThan(0);
 });

@@ -1,10 +1,10 @@
-/** Random runs with faults: a right plan passes, and every planted bug of a protocol is found and cut down. */
+/** Random testing accepts a correct plan, and finds and shrinks every Paxos mutant. */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { defaultScope } from '../../src/verify/model/scope.ts';
-import { judgeRandomly, type RandomOptions } from '../../src/verify/random/random.ts';
+import { type RandomOptions, testRandomly } from '../../src/verify/random/random-testing.ts';
 import { defaultVerifyOptions, verify } from '../../src/verify/verify.ts';
-import { load } from './judge.ts';
+import { load } from './support.ts';
 
 const text = (name: string): string =>
   readFileSync(new URL(`../../protocols/${name}.ir`, import.meta.url), 'utf8');
@@ -20,7 +20,7 @@ const options: RandomOptions = {
   scope: defaultScope,
 };
 
-/** A vote, and the commit that it makes: whose ballot the acceptor names as its highest one. */
+/** The clauses that count votes. `top` is the pattern for the acceptor's highest ballot. */
 function votesOf(top: string): string {
   return `votes(a, x, s, i, n) :- p2b(a, x, s, i, n, ${top})
   persist votes(a, x, s, i, n) until spent(s)
@@ -28,7 +28,10 @@ function votesOf(top: string): string {
   commit(x, s) :- p2b(_, x, s, i, n, ${top})`;
 }
 
-/** What the published program, or a careless one, gets wrong; and where the seeds start that show it soon. */
+/**
+ * Paxos mutants: a name, the text to replace, its replacement, a first seed that finds the bug
+ * soon, and the finding.
+ */
 const bugs: readonly (readonly [string, string, string, number, 'violated' | 'stalls'])[] = [
   [
     'waits for all 2f+1 votes',
@@ -39,14 +42,14 @@ const bugs: readonly (readonly [string, string, string, number, 'violated' | 'st
   ],
   ['counts a rejection as a vote', votesOf('i, n'), votesOf('_, _'), 4, 'violated'],
   [
-    'proposes nothing again after an election',
+    'does not re-propose after an election',
     'propose(x, s, n) :- again(x, s), ballot(n)',
     'propose(x, s, n) :- again(x, s), ballot(n), false',
     5,
     'stalls',
   ],
   [
-    'never sends again',
+    'never retransmits',
     'resend(), proposal(x, s, true), leading(), !done(s), ballot(n)',
     'resend(), proposal(x, s, true), leading(), !done(s), ballot(n), false',
     4,
@@ -77,35 +80,35 @@ const bugs: readonly (readonly [string, string, string, number, 'violated' | 'st
 ];
 
 for (const [name, from, to, seed, kind] of bugs) {
-  test(`a Paxos that ${name}: ${kind}`, { timeout: 240_000 }, () => {
+  test(`a Paxos that ${name} gets the verdict ${kind}`, () => {
     expect(paxos).toContain(from);
     const wrong = load(paxos.replace(from, to));
-    const { finding } = judgeRandomly(load(paxos), wrong, { ...options, seed });
+    const { finding } = testRandomly(load(paxos), wrong, { ...options, seed });
     expect(finding?.kind).toBe(kind);
     expect(finding?.task.run.commands).toBeLessThanOrEqual(options.commands);
   });
 }
 
-test('Paxos itself passes, and its histories are linearizable', { timeout: 300_000 }, () => {
-  const { finding, report } = judgeRandomly(load(paxos), load(paxos), { ...options, seeds: 18 });
+test('Paxos itself passes, and its histories are linearizable', () => {
+  const { finding, report } = testRandomly(load(paxos), load(paxos), { ...options, seeds: 18 });
   expect(finding).toBe(null);
   expect(report).toMatchObject({ seeds: 18, commands: 720, answered: 720, linearizable: 18 });
   expect(report.invariants.every((each) => each.verdict === 'held')).toBe(true);
 });
 
-test('short histories of a plan are looked for in the original', () => {
+test('short histories of a plan are found in the original', () => {
   const original = load(text('kvs'));
-  const parted = load(
-    readFileSync(new URL('../data/verify/kvs-parted.ir', import.meta.url), 'utf8'),
+  const partitioned = load(
+    readFileSync(new URL('../data/verify/kvs-partitioned.ir', import.meta.url), 'utf8'),
   );
   const compared = { ...options, seeds: 0, comparedSeeds: 12 };
-  expect(judgeRandomly(original, parted, compared)).toMatchObject({
+  expect(testRandomly(original, partitioned, compared)).toMatchObject({
     finding: null,
     report: { compared: 12, comparedUnknown: 0 },
   });
 });
 
-test('verify says which run showed it, and the same again', () => {
+test('verify reports the seed of a failing run and is deterministic', () => {
   const original = load(text('kvs'));
   const wrong = load(
     text('kvs').replace(

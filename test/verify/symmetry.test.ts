@@ -1,15 +1,15 @@
-/** Members that no clause tells apart may change names: what is symmetric, and that renaming is what it says. */
+/** Symmetry reduction: which roles are symmetric, and how states are permuted. */
 import { expect, test } from 'vitest';
 import { defined } from '../../src/base/assert.ts';
 import { ClientInterface, sendChoices } from '../../src/verify/model/client-interface.ts';
 import { makeEngine } from '../../src/verify/model/engine.ts';
+import { GlobalStateTable } from '../../src/verify/model/global-state.ts';
 import { defaultScope } from '../../src/verify/model/scope.ts';
 import { System } from '../../src/verify/model/system.ts';
 import { transitionsOf } from '../../src/verify/model/transitions.ts';
-import { WorldStates } from '../../src/verify/model/world-state.ts';
 import { symmetricRoles } from '../../src/verify/reduction/symmetric-roles.ts';
 import { Symmetry } from '../../src/verify/reduction/symmetry.ts';
-import { load, pool } from './judge.ts';
+import { commandSet, load } from './support.ts';
 
 function votes(change: (text: string) => string = (text) => text): string {
   return change(`role client external
@@ -27,9 +27,9 @@ function votes(change: (text: string) => string = (text) => text): string {
     channel done(id: int): front -> client`);
 }
 
-const told: readonly (readonly [string, (text: string) => string])[] = [
+const asymmetric: readonly (readonly [string, (text: string) => string])[] = [
   [
-    'the greatest id',
+    'comparing ids by order',
     (text) =>
       text
         .replace(
@@ -47,7 +47,7 @@ const told: readonly (readonly [string, (text: string) => string])[] = [
       ),
   ],
   [
-    'an id that a client is shown',
+    'sending an id to a client',
     (text) =>
       text
         .replace('done@c(id) :~ tally(3, c, id)', 'done@c(id, w) :~ seen(w, c, id)')
@@ -55,17 +55,17 @@ const told: readonly (readonly [string, (text: string) => string])[] = [
   ],
 ];
 
-test('members that are only counted are alike', () => {
+test('a role whose members are only counted is symmetric', () => {
   expect(symmetricRoles(load(votes()))).toContain('worker');
 });
 
-test.each(told)('%s tells members apart', (_, change) => {
+test.each(asymmetric)('%s breaks symmetry', (_, change) => {
   const program = votes(change);
   expect(program).not.toBe(votes());
   expect(symmetricRoles(load(program))).not.toContain('worker');
 });
 
-test('a renaming can be undone, and of six renamed worlds one is kept', () => {
+test('permutations are invertible, and all six permutations of a state share one representative', () => {
   const clients = new ClientInterface(load(votes()));
   const engine = makeEngine(clients.program, { functions: {}, clients: 2 });
   const system = new System(engine, clients, { ...defaultScope, reductions: 'none' });
@@ -75,26 +75,26 @@ test('a renaming can be undone, and of six renamed worlds one is kept', () => {
   };
   const symmetry = new Symmetry(system, { bounds, crashes: [], enabled: true });
   expect(symmetry.order).toBe(6);
-  const choices = sendChoices(clients, pool('put(0, 1)'), engine.receivers);
-  const worlds = new WorldStates(engine.places.length);
-  const least = new WorldStates(engine.places.length);
-  worlds.idOf(system.start());
-  for (let at = 0; at < worlds.size; at++) {
-    const world = worlds.at(at);
-    const kept = symmetry.least(world).world;
+  const choices = sendChoices(clients, commandSet('put(0, 1)'), engine.receivers);
+  const stateTable = new GlobalStateTable(engine.places.length);
+  const least = new GlobalStateTable(engine.places.length);
+  stateTable.idOf(system.start());
+  for (let at = 0; at < stateTable.size; at++) {
+    const state = stateTable.at(at);
+    const kept = symmetry.least(state).state;
     least.idOf(kept);
     for (let by = 0; by < symmetry.order; by++) {
-      const renamed = symmetry.renamed(world, by);
-      expect(symmetry.renamed(renamed, symmetry.inverse(by))).toEqual(world);
-      expect(symmetry.least(renamed).world).toEqual(kept);
+      const permuted = symmetry.permuted(state, by);
+      expect(symmetry.permuted(permuted, symmetry.inverse(by))).toEqual(state);
+      expect(symmetry.least(permuted).state).toEqual(kept);
     }
-    const { list } = transitionsOf(system, world, { bounds, crashes: [], choices });
-    for (const { next } of list) worlds.idOf(next);
+    const { list } = transitionsOf(system, state, { bounds, crashes: [], choices });
+    for (const { next } of list) stateTable.idOf(next);
   }
-  expect(least.size).toBeLessThan(worlds.size / 2);
+  expect(least.size).toBeLessThan(stateTable.size / 2);
 });
 
-test('a member that may crash keeps its name', () => {
+test('permutations fix a member that may crash', () => {
   const clients = new ClientInterface(load(votes()));
   const engine = makeEngine(clients.program, { functions: {}, clients: 2 });
   const system = new System(engine, clients, defaultScope);

@@ -1,13 +1,16 @@
-/** What may happen next in a world: crashes in the midst of a tick that takes more than one message. */
+/** The successor function includes crashes in the middle of a redundant batch. */
 import { expect, test } from 'vitest';
 import { ClientInterface, sendChoices } from '../../src/verify/model/client-interface.ts';
 import { makeEngine } from '../../src/verify/model/engine.ts';
 import { defaultScope } from '../../src/verify/model/scope.ts';
 import { System } from '../../src/verify/model/system.ts';
 import { type Transition, transitionsOf } from '../../src/verify/model/transitions.ts';
-import { load, pool } from './judge.ts';
+import { commandSet, load } from './support.ts';
 
-/** Two puts that go on disk, and are acknowledged from there; two ticks do what one does. */
+/**
+ * Returns the first transitions of a durable store with two puts, for which one tick and two ticks
+ * have the same effect.
+ */
 function firstSteps(crashes: number): readonly Transition[] {
   const clients = new ClientInterface(
     load(`role client external
@@ -23,12 +26,12 @@ function firstSteps(crashes: number): readonly Transition[] {
   const system = new System(engine, clients, defaultScope);
   const timers = { firings: 0, expiries: 0, firingMember: null };
   const bounds = { ...timers, duplicates: 0, losses: 0, crashes, batch: 3 };
-  const choices = sendChoices(clients, pool('put(0, 1)', 'put(0, 2)'), engine.receivers);
+  const choices = sendChoices(clients, commandSet('put(0, 1)', 'put(0, 2)'), engine.receivers);
   const target = { processes: [0], how: 'restart' } as const;
   return transitionsOf(system, system.start(), { bounds, crashes: [target], choices }).list;
 }
 
-test('two messages that two ticks may take share a tick only when the process fails in it', () => {
+test('a redundant batch is explored only if the process crashes during it', () => {
   const both = (list: readonly Transition[]): readonly boolean[] =>
     list.flatMap(({ move }) =>
       move.kind === 'take' && move.inputs.length === 2 ? [move.crash !== null] : [],

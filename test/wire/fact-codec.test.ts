@@ -1,3 +1,5 @@
+/** Round trips, the stable byte layout, and the rejection of malformed input. */
+
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Fact } from '../../src/exec/value.ts';
@@ -5,7 +7,7 @@ import { ByteReader } from '../../src/wire/byte-reader.ts';
 import { ByteWriter } from '../../src/wire/byte-writer.ts';
 import { type FactCodec, factCodec } from '../../src/wire/fact-codec.ts';
 import { EncodeFault, WireFault } from '../../src/wire/wire-fault.ts';
-import { programOf, valuesOf } from '../runtime/values.ts';
+import { programOf, valuesOf } from '../runtime/support/values.ts';
 
 const members = 3;
 
@@ -48,7 +50,7 @@ function decoded(codec: FactCodec, bytes: Buffer): Fact {
   return fact;
 }
 
-/** What decoding gives, or the problem that it reports; anything else that is thrown fails the test. */
+/** Returns `decoded` or the wire problem. Any other exception fails the test. */
 function outcome(codec: FactCodec, bytes: Buffer): string {
   try {
     decoded(codec, bytes);
@@ -62,7 +64,7 @@ function outcome(codec: FactCodec, bytes: Buffer): string {
 describe.each(['all', 'lattices', 'echo', 'grown'])('columns of `%s`', (name) => {
   const codec = codecOf(name);
 
-  test('decode what was encoded', () => {
+  test('survive a round trip', () => {
     fc.assert(
       fc.property(facts(name), (fact) => {
         expect(decoded(codec, encoded(codec, fact))).toEqual(fact);
@@ -71,7 +73,7 @@ describe.each(['all', 'lattices', 'echo', 'grown'])('columns of `%s`', (name) =>
     );
   });
 
-  test('are never taken from a part of their bytes, or from more', () => {
+  test('are rejected when truncated or followed by extra bytes', () => {
     fc.assert(
       fc.property(facts(name), fc.nat(), (fact, cut) => {
         const bytes = encoded(codec, fact);
@@ -82,12 +84,12 @@ describe.each(['all', 'lattices', 'echo', 'grown'])('columns of `%s`', (name) =>
     );
   });
 
-  test('survive random bytes and flipped bits', () => {
+  test('raise only wire faults on random bytes and flipped bits', () => {
     fc.assert(
       fc.property(facts(name), fc.nat(), fc.uint8Array({ maxLength: 60 }), (fact, at, noise) => {
         const bytes = encoded(codec, fact);
-        const place = at % bytes.length;
-        bytes[place] = (bytes[place] ?? 0) ^ (1 << (at % 8));
+        const offset = at % bytes.length;
+        bytes[offset] = (bytes[offset] ?? 0) ^ (1 << (at % 8));
         outcome(codec, bytes);
         outcome(codec, Buffer.from(noise));
       }),
@@ -96,11 +98,11 @@ describe.each(['all', 'lattices', 'echo', 'grown'])('columns of `%s`', (name) =>
   });
 });
 
-describe('numbers side by side', () => {
+describe('adjacent fixed-width fields', () => {
   const codec = codecOf('echo');
   const fact = [1, true, 'a', 2, 4, [-2, ['', false]], [[2 ** 40, 'é']]];
 
-  test('lie where logs on disk have them', () => {
+  test('have the layout that existing logs use', () => {
     const columns = [
       '000000000000f03f',
       '01',
@@ -115,7 +117,7 @@ describe('numbers side by side', () => {
     expect(run).toEqual(Buffer.concat([Buffer.from([1, 0, 0, 0]), encoded(codec, fact)]));
   });
 
-  test('are whole, wherever the buffer has to grow', () => {
+  test('are written intact wherever the buffer has to grow', () => {
     const bytes = encoded(codec, fact);
     for (let left = 0; left <= bytes.length; left++) {
       const writer = new ByteWriter();
@@ -126,16 +128,16 @@ describe('numbers side by side', () => {
   });
 });
 
-describe('values that no sender writes', () => {
+describe('values that no encoder produces', () => {
   const single = (type: string): FactCodec => {
     const text = `type Blob
 role client external
 role node { pong@c(v) :~ ping(c, v) }
 channel ping(c: client, v: ${type}): client -> node
 channel pong(v: ${type}): node -> client`;
-    const made = programOf(text);
-    const columns = made.channels[1]?.columns ?? [];
-    return factCodec(columns, { program: made, members: () => members });
+    const loaded = programOf(text);
+    const columns = loaded.channels[1]?.columns ?? [];
+    return factCodec(columns, { program: loaded, members: () => members });
   };
 
   test.each([
@@ -163,7 +165,7 @@ channel pong(v: ${type}): node -> client`;
     expect(outcome(single(type), bytes)).toBe(problem);
   });
 
-  test('a fact of other types is not encoded', () => {
+  test('a fact of the wrong type is not encoded', () => {
     const codec = single('string');
     expect(() => encoded(codec, [3])).toThrow(EncodeFault);
     expect(() => encoded(codec, ['\ud800'])).toThrow(EncodeFault);

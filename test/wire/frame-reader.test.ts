@@ -1,3 +1,5 @@
+/** Splitting a byte stream into frames, and the limits on frame length. */
+
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ByteWriter } from '../../src/wire/byte-writer.ts';
@@ -27,7 +29,7 @@ function read(chunks: readonly Buffer[], reader = new FrameReader(bytesMax)): re
   return seen;
 }
 
-test('frames come out whole, however the stream is cut', () => {
+test('frames are reassembled however the stream is split', () => {
   const payloads = fc.array(fc.uint8Array({ maxLength: 40 }), { maxLength: 8 });
   fc.assert(
     fc.property(payloads, fc.array(fc.integer({ min: 1, max: 30 })), (sent, cuts) => {
@@ -48,27 +50,27 @@ test('frames come out whole, however the stream is cut', () => {
 });
 
 test.each([0, 1, bytesMax + 1, 2 ** 31, 2 ** 32 - 1])(
-  'a length of %d ends the stream',
+  'a length of %d is a wire fault',
   (length) => {
     const header = Buffer.alloc(4);
     header.writeUInt32LE(length);
     expect(() => read([header])).toThrow(new WireFault('frame-length'));
-    // Byte by byte as well.
+    // The same holds if the header arrives one byte at a time.
     expect(() => read([...header].map((byte) => Buffer.from([byte])))).toThrow(WireFault);
   },
 );
 
-test('a frame that never ends holds what arrived and no more', () => {
+test('an incomplete frame allocates memory only for the bytes received', () => {
   const reader = new FrameReader(1 << 30);
   const header = Buffer.alloc(4);
   header.writeUInt32LE((1 << 30) - 1);
   const before = process.memoryUsage().arrayBuffers;
   expect(read([header, Buffer.alloc(100)], reader)).toEqual([]);
-  expect(reader.isInside).toBe(true);
+  expect(reader.hasPartialFrame).toBe(true);
   expect(process.memoryUsage().arrayBuffers - before).toBeLessThan(1 << 20);
 });
 
-test('a message that is too long is not sent', () => {
+test('an oversized message is not sent', () => {
   const writer = new ByteWriter();
   const start = writer.beginFrame(3);
   writer.raw(new Uint8Array(bytesMax));

@@ -154,7 +154,7 @@ fn distinct(left: Var, right: Var) -> impl Fn(&mut EGraph<Lambda, Scopes>, Id, &
     move |egraph, _, found| egraph.find(found[left]) != egraph.find(found[right])
 }
 
-/// Renames the bound variable `?w` if `?e` uses it, with a name that belongs to the class.
+/// Renames the bound variable `?w` if `?e` uses it, to a fresh name derived from the e-class.
 struct Rename {
     bound: Var,
     value: Var,

@@ -1,6 +1,6 @@
-//! Runs one workload of `bench/compare-egg.ts` in egg and prints what came out as one line of JSON.
-//! The workload comes by standard input, a line for each setting, term, goal and rule, so that both
-//! engines read the same text.
+//! Runs one workload of `bench/egraph/compare-egg.ts` in egg and prints the result as one line of
+//! JSON. The workload is read from standard input, with one line per setting, term, goal and rule,
+//! so that both engines use the same text.
 
 mod lambda;
 mod math;

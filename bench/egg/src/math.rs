@@ -1,10 +1,10 @@
-//! Symbolic mathematics with constant folding; a class that has a value keeps its leaves only.
+//! Symbolic mathematics with constant folding. An e-class with a value keeps only its leaves.
 
 use crate::workload::{read, RuleText};
 use egg::*;
 use std::str::FromStr;
 
-/// Constants are small integers and quotients of them; equality is that of the number.
+/// A constant: a small integer or a quotient of such integers, compared by value.
 #[derive(Clone, Copy, Debug, PartialEq, PartialOrd)]
 pub struct Number(f64);
 
@@ -65,7 +65,7 @@ impl Analysis<Math> for Values {
             Math::Quotient([a, b]) if of(b) != Some(0.0) => of(a)? / of(b)?,
             _ => return None,
         };
-        // Negative zero would be another constant.
+        // Adding 0 turns -0 into 0, which would otherwise be distinct constants.
         Some(Number(value + 0.0))
     }
 

@@ -1,9 +1,9 @@
-//! Processor time.
+//! Measures CPU time.
 
-/// Of this process, in user and kernel mode.
+/// The CPU time of this process in seconds, in user and kernel mode together.
 pub fn processor_seconds() -> f64 {
     let mut usage = std::mem::MaybeUninit::<libc::rusage>::uninit();
-    // SAFETY: getrusage fills the whole structure when it returns 0, as it does for the own process.
+    // SAFETY: getrusage fills the whole structure when it returns 0, which is asserted.
     let usage = unsafe {
         assert_eq!(libc::getrusage(libc::RUSAGE_SELF, usage.as_mut_ptr()), 0);
         usage.assume_init()

@@ -1,4 +1,4 @@
-//! What to run, and running it until the goals hold or a limit is reached.
+//! Parses a workload, and runs it until the goals hold or a limit is reached.
 
 use crate::processor::processor_seconds;
 use egg::*;
@@ -9,14 +9,14 @@ pub struct Workload {
     pub language: String,
     simple: bool,
     explanations: bool,
-    /// Whether the goals are explained afterwards, as egg finds it and shortened.
+    /// If true, also report the lengths of the plain and the shortened proof of each goal.
     lengths: bool,
     iterations: usize,
     nodes: usize,
-    /// How often the whole run is repeated; the time is that of all runs.
+    /// The number of repetitions. The reported time is their total.
     times: usize,
     terms: Vec<String>,
-    /// Patterns that the class of the last term has to contain.
+    /// The patterns that the e-class of the last term must match.
     goals: Vec<String>,
     pub rules: Vec<RuleText>,
 }
@@ -73,7 +73,7 @@ impl RuleText {
     }
 }
 
-/// Makes the rules that are more than two patterns.
+/// Builds a rule that has a condition or a custom applier.
 pub type SpecialRule<L, N> = fn(&RuleText, Pattern<L>) -> Rewrite<L, N>;
 
 pub fn run<L, N>(workload: &Workload, special: SpecialRule<L, N>) -> String
@@ -111,7 +111,7 @@ where
     format!("{{{sizes},\"lengths\":{lengths:?}}}")
 }
 
-/// For each goal the steps of its flat explanation, plain and shortened, made as egg's own tests make them.
+/// The length of each goal's flat explanation, plain and shortened, computed as in egg's tests.
 fn lengths<L, N>(
     mut runner: Runner<L, N>,
     start: &RecExpr<L>,

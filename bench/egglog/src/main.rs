@@ -1,5 +1,5 @@
-//! Runs the egglog program on standard input, with the allocator of egglog's own command, and prints what
-//! came out as one line of JSON.
+//! Runs an egglog program from standard input and prints the result as one line of JSON. It uses
+//! the same allocator as egglog's command-line tool.
 
 #[path = "../../egg/src/processor.rs"]
 mod processor;

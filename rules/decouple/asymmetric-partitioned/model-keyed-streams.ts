@@ -1,6 +1,6 @@
 /**
- * Of `decouple/asymmetric-partitioned`: streams of two keys that have no common order. What holds of the batches of one
- * key is that of `decouple/asymmetric`.
+ * Bounded SMT model of `decouple/asymmetric-partitioned`: the batch streams of two keys, which have
+ * no common order. The model of `decouple/asymmetric` covers the batches of a single key.
  */
 
 import * as smt from '../../../src/smt/build.ts';
@@ -23,7 +23,7 @@ import {
   withinBound,
 } from '../../shared/model/runs.ts';
 import { m1, m2, m3, one, two } from '../../shared/model/three-messages.ts';
-import { both, got, home, oneFirst, ordered } from '../../shared/model/two-parts.ts';
+import { both, got, home, oneFirst, ordered } from '../../shared/model/two-components.ts';
 
 const rule = 'decouple/asymmetric-partitioned';
 const TICKS = 5;
@@ -66,14 +66,14 @@ const ofKey = (output: string, count: Term, views: readonly [Term, Term, Term]):
   ]);
 };
 
-/** What stays sees the news of m1, in two facts, the news of m2, and m3. */
+/** The staying component sees the two facts in the delta of m1, the delta of m2, and m3. */
 const staying = (views: readonly [Term, Term, Term, Term], now: Term): Formula => {
   const [a, b, c, own] = views;
   const pairs = [order(a, c, now), order(b, c, now), order(a, own, now), order(c, own, now)];
   return sends('home', [...views.map((each) => seen(each, now)), ...pairs]);
 };
 
-/** What was told of the key by then was taken before the output leaves. */
+/** All batches of the key sent so far are applied before the output leaves. */
 export const waited = (
   crosses: Formula,
   told: readonly [Term, Term],
@@ -93,7 +93,10 @@ const after = {
   home: flag('m2 is sent after home is received'),
 };
 
-/** Of the construction: each bears load like a condition, but no program can fail it (test/rules/keyed-batches.test.ts). */
+/**
+ * Hypotheses that describe the generated protocol. Each is necessary, but no program can violate
+ * it.
+ */
 export const streams: readonly string[] = ['held-back', 'whole-batches'];
 
 /** m1 and m2 have two keys, and go to the processes of them, which send `one` and `two`; m3 stays, which sends `home`. */
@@ -102,7 +105,8 @@ export function keysApart(): Obligation {
     rule,
     lemma: 'refines-the-whole',
     kind: 'bounded',
-    title: 'within 5 ticks and 3 messages, every history with two streams is one of the whole',
+    title:
+      'within 5 ticks and 3 messages, every history with two streams is a history of the original',
     hypotheses: [
       withinBound(
         [m1, m2, m3, heard, batch1, rest1, batch2],
@@ -139,12 +143,14 @@ export function keysApart(): Obligation {
         smt.implies(got.two, waited(crosses2, [m2, batch2], made2, two)),
       ]),
       hypothesis('whole-batches', 'a batch is taken whole', [smt.equal(batch1, rest1)]),
-      hypothesis('independent(move, stay)', 'what moves reads nothing of what stays', [
-        smt.not(hears),
-      ]),
-      hypothesis('co-hashing', 'facts that meet have one key', [smt.not(meet)]),
-      hypothesis('stutter-insensitive', 'how many ticks pass cannot be seen', [smt.not(counts)]),
-      hypothesis('keeps-order', 'no ordered channel is spread', [smt.not(ordered)]),
+      hypothesis(
+        'independent(move, stay)',
+        'the moved component does not depend on the staying one',
+        [smt.not(hears)],
+      ),
+      hypothesis('co-hashing', 'facts that meet have the same key', [smt.not(meet)]),
+      hypothesis('stutter-insensitive', 'the number of ticks is unobservable', [smt.not(counts)]),
+      hypothesis('keeps-order', 'no ordered channel is partitioned', [smt.not(ordered)]),
       hypothesis('messages-carry-key', 'two processes never send one counted message', [
         smt.not(same),
       ]),

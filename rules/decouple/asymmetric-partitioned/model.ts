@@ -1,13 +1,16 @@
-/** The bounded obligations of `decouple/asymmetric-partitioned`: keys apart, and turns of all of them. */
+/**
+ * Bounded SMT models of `decouple/asymmetric-partitioned`: independent keys, and barrier rounds.
+ */
 
 import type { Obligation } from '../../../src/smt/obligation.ts';
+import { ordersAtRest } from './model-barrier.ts';
 import { keysApart } from './model-keyed-streams.ts';
-import { ordersAtRest } from './model-quiescence.ts';
 
 /**
- * Both parts restart together, which is a run that ends: what a crash leaves on disk and loses on the way
- * (`nothing-on-disk`, `may-be-lost`, and the channels of `may-be-held-back`), and messages that a kept fact causes
- * (`existence`), are the judge's; that each input has a key is what `co-hashing` asks of (`keyed-inputs`).
+ * Both components restart together, which ends a run. The effects of crashes (`nothing-on-disk`,
+ * `may-be-lost`, the channels of `may-be-held-back`) and messages caused by persistent facts
+ * (`existence`) are left to the model checker. The `co-hashing` hypothesis presupposes
+ * `keyed-inputs`.
  */
 export function boundedAsymmetricPartitioned(): readonly Obligation[] {
   return [keysApart(), ordersAtRest()];

@@ -1,4 +1,6 @@
-/** The bounded obligation of `decouple/asymmetric`: batches that are taken late, and outputs that wait for that. */
+/**
+ * Bounded SMT model of `decouple/asymmetric`: batches are applied late, and outputs wait for them.
+ */
 
 import * as smt from '../../../src/smt/build.ts';
 import type { Formula, Term } from '../../../src/smt/formula.ts';
@@ -20,7 +22,7 @@ import {
   withinBound,
 } from '../../shared/model/runs.ts';
 import { afterOne, m1, m2, m3, one, taken, two } from '../../shared/model/three-messages.ts';
-import { afterHome, got, home, oneFirst, ordered } from '../../shared/model/two-parts.ts';
+import { afterHome, got, home, oneFirst, ordered } from '../../shared/model/two-components.ts';
 
 const heard = tick('m3 is taken by the moved part');
 /** The staying part takes the batches of m1, in two facts, and of m2. */
@@ -47,7 +49,7 @@ const moved = (output: string, [t1, t2, t3]: readonly [Term, Term, Term], now: T
     smt.ite(hears, seen(t3, now), smt.integer(0)),
   ]);
 
-/** What stays sees the two facts of the news of m1, that of m2, and m3. */
+/** The staying component sees the two facts in the delta of m1, the delta of m2, and m3. */
 const staying = (news: readonly [Term, Term, Term, Term], now: Term): Formula => {
   const [a, b, c, own] = news;
   const views = news.map((each) => seen(each, now));
@@ -63,7 +65,7 @@ const staying = (news: readonly [Term, Term, Term, Term], now: Term): Formula =>
 const news = (crosses: Formula, at: Term, never: number): Term =>
   smt.ite(crosses, at, smt.integer(never));
 
-/** Whatever the moved part has told by then was taken before the output leaves. */
+/** All batches sent so far are applied before the output leaves. */
 const waited = (derived: Term, sent: Term): Formula =>
   smt.and([
     smt.atMost(derived, sent),
@@ -74,14 +76,18 @@ const waited = (derived: Term, sent: Term): Formula =>
 const both = smt.and([ordered, got.one, got.two]);
 const bothCross = smt.and([crosses1, crosses2]);
 
-/** Of the construction: each bears load like a condition, but no program can fail it (test/rules/batches.test.ts). */
+/**
+ * Hypotheses that describe the generated protocol. Each is necessary, but no program can violate
+ * it.
+ */
 export const batching: readonly string[] = ['held-back', 'whole-batches', 'one-a-tick', 'in-order'];
 
 /**
- * The moved part takes m1 and m2, sends `one` and `two`, and may have news of either; the staying part takes m3 and the
- * batches, and sends `home`. m3 is sent after `one` was received, or m2 after `home`. Both parts restart together, which
- * is a run that ends: what a crash leaves on disk and loses on the way (`nothing-on-disk`, and the lossy channels of
- * `may-be-held-back`), and messages that a kept fact causes (`existence`), are the judge's.
+ * The moved component receives m1 and m2, sends `one` and `two`, and may derive a delta from
+ * either. The staying component receives m3 and the batches, and sends `home`. m3 is sent after
+ * `one` was received, or m2 after `home`. Both restart together, which ends a run. The effects of
+ * crashes (`nothing-on-disk`, the lossy channels of `may-be-held-back`) and messages caused by
+ * persistent facts (`existence`) are left to the model checker.
  */
 export function boundedAsymmetric(): readonly Obligation[] {
   return [
@@ -89,7 +95,8 @@ export function boundedAsymmetric(): readonly Obligation[] {
       rule: 'decouple/asymmetric',
       lemma: 'refines-the-whole',
       kind: 'bounded',
-      title: 'within 5 ticks and 3 messages, every history with batches is one of the whole',
+      title:
+        'within 5 ticks and 3 messages, every history with batches is a history of the original',
       hypotheses: [
         withinBound(
           [...taken, heard, batch1, rest1, batch2],
@@ -136,9 +143,11 @@ export function boundedAsymmetric(): readonly Obligation[] {
           smt.implies(smt.and([bothCross, smt.less(m1, m2)]), smt.atMost(batch1, batch2)),
           smt.implies(smt.and([bothCross, smt.less(m2, m1)]), smt.atMost(batch2, batch1)),
         ]),
-        hypothesis('independent(move, stay)', 'the moved part reads nothing of the staying one', [
-          smt.not(hears),
-        ]),
+        hypothesis(
+          'independent(move, stay)',
+          'the moved component does not depend on the staying one',
+          [smt.not(hears)],
+        ),
         hypothesis('may-be-held-back', 'no ordered channel is held back', [smt.not(ordered)]),
       ],
       goal: someOrder(3, isRunOfWhole),

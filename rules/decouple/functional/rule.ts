@@ -1,58 +1,58 @@
-import { type RefinementRule, refinement } from '../../../src/rewrite/rule.ts';
+/** The refinement rule `decouple/functional`. */
+
+import {
+  type Proposal,
+  type RefinementRule,
+  refinement,
+  type Site,
+} from '../../../src/rewrite/rule.ts';
 import {
   keepsOrder,
-  moveFunctional,
-  oneDelivery,
-  outlivesCrash,
+  lateSendsMayBeLost,
   redirectable,
-  repeatsHarmless,
   stayIndependent,
 } from '../../shared/conditions.ts';
-import { ownCuts } from '../../shared/cut.ts';
 import { cutLemma } from '../../shared/cut-lemma.ts';
-import { functionalLemma } from '../../shared/lemmas.ts';
+import {
+  functionalLemma,
+  moveFunctional,
+  oneDelivery,
+  repeatsHarmless,
+  startsAtSharedChannel,
+  tailCuts,
+} from '../../shared/functional.ts';
 import { boundedFunctional } from '../../shared/model/functional.ts';
 
-const program = ({ work = 'put(c, x)', also = '', flags = '', type = 'int' }): string => `
-role client external
-role server {
-  copy@n(x) :~ ${work}, store(n)
-  ${also}
-}
-role store[2] {
-  relation total(n: int)
-  init total(0)
-  total(n + 1) :+ total(n), copy(_)
-  total(n) :+ total(n), !copy(_)
-  sum@c(n) :~ ask(c), total(n)
-}
-channel put(c: client, x: int): client -> server
-channel get(c: client, x: int): client -> server
-channel ask(c: client): client -> store
-channel sum(n: int): store -> client
-channel copy(x: ${type}): server -> store ${flags}
-`;
-
 /**
- * Moves the functional tail of clauses that send to a process of its own.
+ * Moves the functional tail of a sending clause, such as a broadcast or a signature, to its own
+ * process. A tail is functional if it computes each message from one input fact and static data.
  *
- * Each message of such a tail is computed from one forwarded fact and rigid data, so delaying or
- * reordering the forwards delays or reorders messages that may be delayed and reordered anyway; nothing
- * has to be kept at the new place. The forward is sent after the tick that took the input, so the other
- * clauses of the part have seen it (docs/theory.md#equations-and-refinements).
+ *     before   copy@n(x) :~ put(_, x), store(n)
  *
- * It must not move a clause with negation: `done@c(x) :~ vote(x), !stop(x)` would answer before `stop`
- * arrives. Nor one that joins two facts: their forwards need not arrive in one tick.
+ *     stays    copyForward@me(x) :~ put(_, x)
+ *     moves    copy@n(x) :~ copyForward(x), store(n)
  *
- * Nor a message that may not be lost: when the member stops with the forward on its way, clients have what the rest of the tick
- * said, and never that message.
+ * Soundness: delaying or reordering the forwards only delays or reorders messages, which the
+ * network may do anyway. The moved component has no state. A forward leaves after the tick that
+ * processed the input, so the staying clauses have already seen that input
+ * (docs/theory.md#decoupling).
+ *
+ * The conditions exclude these counterexamples:
+ *
+ * - `functional(move)`: with negation, `done@c(x) :~ vote(x), !stop(x)` could answer before `stop`
+ *   arrives. With a join of two facts, their forwards need not arrive in the same tick.
+ * - `keeps-order`: forwards overtake each other, which would reorder an `ordered` channel.
+ * - `repeats-harmless`: `v@d(x) :~ r(x, _)` sends one message for `r(1, a)` and `r(1, b)` in one
+ *   tick, but two if the facts are forwarded separately.
+ * - `may-be-lost`: if the member crashes with a forward in flight, clients see the other outputs of
+ *   the tick but never the moved message.
  */
 export const decoupleFunctional: RefinementRule = refinement({
   name: 'decouple/functional',
   cites: [1],
   theorem:
-    'a part that is functional behind a forward emits, for every schedule, what the whole emits when the messages concerned are delayed by the time of the forward (technical report, A.3)',
-  choose: ownCuts,
+    'under every schedule, a functional component behind a forward sends what the original sends when those messages are delayed by the latency of the forward (technical report, A.3)',
+  choose: functionalCuts,
   where: [
     redirectable,
     stayIndependent,
@@ -60,18 +60,18 @@ export const decoupleFunctional: RefinementRule = refinement({
     moveFunctional,
     keepsOrder,
     repeatsHarmless,
-    outlivesCrash,
+    lateSendsMayBeLost,
     cutLemma,
     functionalLemma,
   ],
   bounded: () => boundedFunctional('decouple/functional'),
-  // The moved clause reads one forward under a new name and sends: `redirectable`, `independent(stay, move)` and
-  // `one-delivery` decline nothing that the rule proposes; nor does `functional` while the analysis is right.
-  // `cut-keeps-the-clause` declines a cut through a clause in which a definition stands in place of its relation:
-  // the clause as it was written is proposed beside it.
+  // Conditions without a rejected example: the moved clause only reads a new forward and sends, so
+  // `redirectable`, `independent(stay, move)` and `one-delivery` hold by construction. `functional`
+  // fails only if the analysis is wrong. `cut-keeps-the-clause` rejects a cut through a clause with
+  // an inlined definition, but the clause as written is proposed too.
   examples: {
     fires: [{ program: program({}), role: 'server' }],
-    declines: [
+    rejects: [
       { program: program({ type: 'max<int>' }), role: 'server', condition: 'functional(move)' },
       {
         program: program({ also: 'copy@n(x) :~ get(_, x), store(n), x > 0', flags: 'ordered' }),
@@ -91,3 +91,33 @@ export const decoupleFunctional: RefinementRule = refinement({
     ],
   },
 });
+
+/**
+ * Proposes the tails that start at a derived relation, or at a channel that no other clause reads.
+ */
+function functionalCuts(site: Site): Iterable<Proposal> {
+  return tailCuts(site, (clause, tail) => !startsAtSharedChannel(site, clause, tail));
+}
+
+/** The example program. The options introduce the counterexamples. */
+function program({ work = 'put(c, x)', also = '', flags = '', type = 'int' }): string {
+  return `
+role client external
+role server {
+  copy@n(x) :~ ${work}, store(n)
+  ${also}
+}
+role store[2] {
+  relation total(n: int)
+  init total(0)
+  total(n + 1) :+ total(n), copy(_)
+  total(n) :+ total(n), !copy(_)
+  sum@c(n) :~ ask(c), total(n)
+}
+channel put(c: client, x: int): client -> server
+channel get(c: client, x: int): client -> server
+channel ask(c: client): client -> store
+channel sum(n: int): store -> client
+channel copy(x: ${type}): server -> store ${flags}
+`;
+}

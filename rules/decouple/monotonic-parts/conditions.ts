@@ -1,21 +1,27 @@
-/** The side conditions of two parts that tell each other what they derive, on the clauses that late facts reach. */
+/**
+ * The side conditions that are specific to `decouple/monotonic-parts`. They apply to the clauses
+ * that forwarded, and therefore late, facts reach.
+ */
 
 import { type Component, namesOf, referencesOf } from '../../../src/analysis/component.ts';
-import { monotone, readFromKept } from '../../../src/analysis/monotonicity.ts';
+import {
+  functionsOfPersistedState,
+  monotone,
+} from '../../../src/analysis/monotonicity/monotonicity.ts';
 import type { Clause } from '../../../src/ir/clause.ts';
-import type { Holds } from '../../../src/prove/condition-result.ts';
+import type { ConditionResult } from '../../../src/prove/condition-result.ts';
+import { fromFinding } from '../../../src/prove/questions.ts';
 import type { Condition } from '../../../src/rewrite/rule.ts';
-import { fromFinding, no, yes } from '../../shared/conditions.ts';
-import { lateComponents } from '../../shared/late.ts';
+import { lateComponents, no, yes } from '../../shared/conditions.ts';
 
-/** More facts, or later ones, never take a message or a fact away, whichever part is told of them. */
+/** On both sides, additional or later facts never retract a message or a fact. */
 export const lateMonotonic: Condition = {
   name: 'monotonic(late)',
   holds: (match) => {
-    const claim = 'late facts never take a message away';
-    const found = lateComponents(match).map((component): Holds => {
-      const asked = { ...match, program: component.program };
-      return fromFinding(monotone(component).finding, claim, asked);
+    const claim = 'late facts never retract a message';
+    const found = lateComponents(match).map((component): ConditionResult => {
+      const context = { ...match, program: component.program };
+      return fromFinding(monotone(component).finding, claim, context);
     });
     const failed = found.find(({ kind }) => kind === 'no');
     if (failed !== undefined) return failed;
@@ -25,43 +31,47 @@ export const lateMonotonic: Condition = {
 };
 
 /**
- * What meets a late fact is still there when it arrives. With `ans@c(k) :~ ask(c, k), s(k)` a client that was told of `s(k)` by
- * the other part would never get its answer: the question came before `s(k)` did, and is gone.
+ * Everything that joins with a late fact is still there when that fact arrives. With
+ * `ans@c(k) :~ ask(c, k), s(k)`, a client that learned of `s(k)` from the other component might
+ * never get its answer: `ask` arrives before `s(k)` and is gone a tick later.
  */
-export const meetsWhatLasts: Condition = {
+export const joinsOnlyPersistent: Condition = {
   name: 'meets-what-lasts',
   holds: (match) => {
     for (const component of lateComponents(match)) {
-      const kept = readFromKept({ ...component, clauses: component.role.clauses });
+      const kept = functionsOfPersistedState({ ...component, clauses: component.role.clauses });
       const isEvent = (name: string): boolean => !kept.has(name);
       for (const clause of component.clauses) {
-        const fleeting = referencesOf(component, clause).find(isEvent);
-        if (fleeting === undefined || isArrival(component, clause)) continue;
+        const transient = referencesOf(component, clause).find(isEvent);
+        if (transient === undefined || isArrival(component, clause)) continue;
         return no(
-          `\`${fleeting}\` doesn't keep its facts, and \`${clause.id}\` reads it with late ones`,
+          `\`${transient}\` is not persistent, but \`${clause.id}\` joins it with late facts`,
         );
       }
     }
-    return yes('what a late fact meets is kept for ever');
+    return yes('late facts join only with persistent relations');
   },
 };
 
-/** A message is taken as it comes. */
+/** Checks whether the only reference of the clause is a channel, so that it joins with nothing. */
 function isArrival(component: Component, clause: Clause): boolean {
   const [only, second] = referencesOf(component, clause);
   return second === undefined && namesOf(component).get(only ?? '')?.kind === 'channel';
 }
 
-/** An invariant speaks of all facts of a run, and finds `right(x)` told before `left(x)` has arrived. */
+/**
+ * No invariant mentions a relation that is derived late. An invariant ranges over all processes, so
+ * it could see `right(x)` on one before `left(x)` has reached the other.
+ */
 export const unwatched: Condition = {
   name: 'unwatched',
   holds: (match) => {
-    const { observed } = match.site.part;
+    const { observed } = match.site.component;
     const late = new Set(
       lateComponents(match).flatMap(({ clauses }) => clauses.map(({ head }) => head.relation)),
     );
     const watched = observed.find((name) => late.has(name));
-    if (watched === undefined) return yes('no invariant speaks of what comes late');
-    return no(`an invariant speaks of \`${watched}\``);
+    if (watched === undefined) return yes('no invariant mentions a relation that is derived late');
+    return no(`an invariant mentions \`${watched}\``);
   },
 };

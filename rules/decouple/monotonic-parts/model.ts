@@ -1,4 +1,6 @@
-/** The bounded obligation of `decouple/monotonic-parts`: two parts that tell each other what they derive. */
+/**
+ * Bounded SMT model of `decouple/monotonic-parts`: two components send each other what they derive.
+ */
 
 import * as smt from '../../../src/smt/build.ts';
 import type { Formula, Term } from '../../../src/smt/formula.ts';
@@ -26,7 +28,7 @@ import {
   home,
   oneFirst,
   ordered,
-} from '../../shared/model/two-parts.ts';
+} from '../../shared/model/two-components.ts';
 
 const [there, told, back] = [
   tick('the fact of m1 arrives'),
@@ -45,17 +47,18 @@ const twoOf = (second: Formula, other: Formula): Formula => sends('two', [second
 const atHome = (inputs: readonly Term[], shared: Formula, now: Term): Formula =>
   sends('home', [...past(inputs, now), smt.and([reads, shared])]);
 
-/** The whole has at once what the parts tell each other, unless it has forgotten it. */
+/** The original has the exchanged fact at once, unless it has deleted it. */
 const holds = ([t1, , t3]: readonly [Term, Term, Term], now: Term): Formula =>
   smt.and([smt.atMost(t1, now), smt.not(smt.and([forgets, smt.less(t3, now)]))]);
 const becomes = (is: (now: Term) => Formula, now: Term): Formula =>
   smt.and([is(now), smt.not(is(smt.subtract(now, smt.integer(1))))]);
 
 /**
- * m1 makes a fact that the other part is told, which makes a fact of it and tells that; m2 makes one that stays. The other part
- * sends `one`, the staying part `two` of m2 and of what it was told, and `home` of whatever it has taken. m2 is sent
- * after `home` was received, m3 after `one`. Not modelled are `unwatched` and `said-in-one-place`, which are about
- * invariants and other clauses; `may-be-lost`, about runs that end; and `stutter-insensitive`, which every split asks.
+ * m1 produces a fact that is sent to the moved component, which derives another and sends it back.
+ * m2 produces a fact that stays. The moved component sends `one`. The staying one sends `two` from
+ * m2 and the returned fact, and `home` from whatever it has received. m2 is sent after `home` was
+ * received, m3 after `one`. `unwatched`, `said-in-one-place`, `may-be-lost` and
+ * `stutter-insensitive` are not modelled.
  */
 export function boundedMonotonicParts(): readonly Obligation[] {
   return [
@@ -64,10 +67,10 @@ export function boundedMonotonicParts(): readonly Obligation[] {
       lemma: 'refines-the-whole',
       kind: 'bounded',
       title:
-        'within 3 ticks and 3 messages, every history of two parts that tell each other is one of the whole',
+        'within 3 ticks and 3 messages, every history of two components that exchange facts is a history of the original',
       hypotheses: [
         withinBound([...taken, there, told, back], [one, two, home]),
-        hypothesis('told', 'what is told was derived in an earlier tick, or is never heard of', [
+        hypothesis('told', 'a forwarded fact arrives after the tick that derived it, or never', [
           later(m1, there),
           later(told, back),
           smt.implies(smt.atMost(back, smt.integer(3)), derived(smt.atMost(there, told))),
@@ -85,14 +88,16 @@ export function boundedMonotonicParts(): readonly Obligation[] {
           smt.implies(afterOne, smt.and([got.one, smt.less(one, m3)])),
           smt.implies(both, inOrder(oneFirst, one, two)),
         ]),
-        hypothesis('monotonic(late)', 'more facts never take a message away', [
+        hypothesis('monotonic(late)', 'more facts never retract a message', [
           ...grows('one'),
           ...grows('two'),
         ]),
         hypothesis('meets-what-lasts', 'what meets a late fact is never given up', [
           smt.not(forgets),
         ]),
-        hypothesis('mutually-independent', 'no relation is read in both parts', [smt.not(reads)]),
+        hypothesis('mutually-independent', 'no relation is read in both components', [
+          smt.not(reads),
+        ]),
         hypothesis('keeps-order', 'no ordered channel carries what is late', [smt.not(ordered)]),
       ],
       goal: someWhole(3, (run) => {

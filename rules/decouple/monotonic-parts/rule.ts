@@ -1,101 +1,67 @@
+/** The refinement rule `decouple/monotonic-parts`. */
+
 import { type RefinementRule, refinement } from '../../../src/rewrite/rule.ts';
 import {
   keepsOrder,
-  outlivesCrash,
-  partsMutuallyIndependent,
-  saidInOnePlace,
-  stutters,
+  lateSendsMayBeLost,
+  mutualIndependence,
+  stutterInsensitivity,
 } from '../../shared/conditions.ts';
 import { cutLemma } from '../../shared/cut-lemma.ts';
-import { monotonicLemma } from '../../shared/lemmas.ts';
-import { lateMonotonic, meetsWhatLasts, unwatched } from './conditions.ts';
-import { apartCuts } from './cuts.ts';
+import { monotonicLemma, singleSender } from '../../shared/monotonic.ts';
+import { examples } from './cases.ts';
+import { joinsOnlyPersistent, lateMonotonic, unwatched } from './conditions.ts';
+import { monotonicPartsCuts } from './match.ts';
 import { boundedMonotonicParts } from './model.ts';
 
-const program = ({ also = '', flags = '', invariant = '' }): string => `
-role client external
-role server {
-  relation member(x: int)
-  relation owner(x: int)
-  member(x) :- put(_, x)
-  persist member
-  owner(x + 2) :- member(x), x < 3
-  persist owner
-  member(x + 2) :- owner(x), x < 5
-  owns@c(x) :~ owner(x), client(c)
-  ${also}
-}
-channel put(c: client, x: int): client -> server
-channel ask(c: client, x: int): client -> server
-channel owns(x: int): server -> client ${flags}
-channel told(x: int): server -> client
-${invariant}
-`;
-
 /**
- * Puts relations that no clause reads together on two processes, though they may follow from each other: the processes tell
- * each other what they derive, and keep it.
+ * Puts relations that no clause reads together on two processes, even if they are mutually
+ * recursive. Each process forwards what it derives for the other, and the other persists it.
  *
- * Facts that are never given up may arrive late and in any order: each part derives of them what the whole does, later. A
- * clause stays with what it reads, so no relation is copied, and each part may then be spread by a key of its own.
+ *     before   owner(x + 2) :- member(x), x < 3
+ *              member(x + 2) :- owner(x), x < 5
  *
- * What a late fact meets must still be there. With `told@c(x) :~ ask(c, x), member(x)` a client that got owns(x) asks for what
- * follows from it, and gets no answer for ever: the question came before `member(x)` did. And nobody may ask for an absence:
- * `!owner(x)` holds until the fact has arrived.
+ *     stays    ownerForward@me(x) :~ member(x), x < 3
+ *              member(x + 2) :- memberForward(x)
+ *     moves    owner(x + 2) :- ownerForward(x)
+ *              memberForward@me(x) :~ owner(x), x < 5
+ *
+ * A clause stays with the relations that it reads, so no relation is copied, and each side can
+ * later be partitioned by its own key.
+ *
+ * Soundness: persistent facts may arrive late and in any order, and monotonic components derive
+ * from them what the original derives, only later (the CALM theorem; docs/theory.md#decoupling).
+ *
+ * The conditions exclude these counterexamples:
+ *
+ * - `meets-what-lasts`: with `told@c(x) :~ ask(c, x), member(x)`, a client that has received
+ *   `owns(x)` asks for a consequence of it and never gets an answer, because `ask` arrives before
+ *   the `member` fact.
+ * - `monotonic(late)`: `!owner(x)` holds until the late fact has arrived.
+ * - `unwatched`: an invariant over both sides fails while a forward is in flight.
+ * - `keeps-order`, `said-in-one-place`, `may-be-lost`: as for `decouple/monotonic`.
  */
 export const decoupleMonotonicParts: RefinementRule = refinement({
   name: 'decouple/monotonic-parts',
   cites: [1],
   theorem:
-    'two monotonic parts that keep what they tell each other derive, of any late and reordered delivery, what the whole derives, later (technical report, A.5; the CALM theorem)',
-  choose: apartCuts,
+    'two monotonic components that persist what they send each other derive the same facts as the original from any late and reordered delivery, only later (technical report, A.5; the CALM theorem)',
+  choose: monotonicPartsCuts,
   where: [
-    partsMutuallyIndependent,
-    meetsWhatLasts,
+    mutualIndependence,
+    joinsOnlyPersistent,
     lateMonotonic,
-    stutters,
+    stutterInsensitivity,
     keepsOrder,
-    saidInOnePlace,
-    outlivesCrash,
+    singleSender,
+    lateSendsMayBeLost,
     unwatched,
     cutLemma,
     monotonicLemma,
   ],
   bounded: boundedMonotonicParts,
-  // The rule proposes parts that share no name, and cuts clauses as they are written: `mutually-independent` and
-  // `cut-keeps-the-clause` decline nothing that it proposes; `monotonic` asks again what `monotonic(late)` has found.
-  examples: {
-    fires: [{ program: program({}), role: 'server' }],
-    declines: [
-      {
-        program: program({ also: 'told@c(x) :~ ask(c, x), member(x)' }),
-        role: 'server',
-        condition: 'meets-what-lasts',
-      },
-      {
-        program: program({ also: 'told@c(x) :~ owner(x), !owner(4), client(c)' }),
-        role: 'server',
-        condition: 'monotonic(late)',
-      },
-      {
-        program: program({
-          also: 'relation ticks(n: int) init ticks(0) ticks(n + 1) :+ ticks(n)  told@c(n) :~ ask(c, _), ticks(n)',
-        }),
-        role: 'server',
-        condition: 'stutter-insensitive',
-      },
-      { program: program({ flags: 'ordered' }), role: 'server', condition: 'keeps-order' },
-      {
-        program: program({ also: 'owns@c(x) :~ put(c, x)', flags: 'bag' }),
-        role: 'server',
-        condition: 'said-in-one-place',
-      },
-      { program: program({ flags: 'reliable' }), role: 'server', condition: 'may-be-lost' },
-      {
-        program: program({ invariant: 'invariant owned: owner(x) => member(x - 2)' }),
-        role: 'server',
-        condition: 'unwatched',
-      },
-    ],
-  },
+  // Conditions without a rejected example: the matcher proposes sides with disjoint references and
+  // cuts clauses as written, so `mutually-independent` and `cut-keeps-the-clause` hold by
+  // construction. `monotonic` has the solver confirm the syntactic check `monotonic(late)`.
+  examples,
 });

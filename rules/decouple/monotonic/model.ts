@@ -1,4 +1,4 @@
-/** The bounded obligation of `decouple/monotonic`: copies that arrive late, in any order, or are lost. */
+/** Bounded SMT model of `decouple/monotonic`: copies arrive late, in any order, or are lost. */
 
 import * as smt from '../../../src/smt/build.ts';
 import type { Formula, Term } from '../../../src/smt/formula.ts';
@@ -28,7 +28,7 @@ import {
   home,
   oneFirst,
   ordered,
-} from '../../shared/model/two-parts.ts';
+} from '../../shared/model/two-components.ts';
 
 const copies = ['m1', 'm2'].map((name) => tick(`${name} is copied`));
 const restart = tick('the last tick before the restart');
@@ -56,12 +56,11 @@ const atHome = (inputs: readonly Term[], derived: Term, now: Term): Formula =>
   sends('home', [...past(inputs, now), smt.ite(reads, derived, smt.integer(NEVER))]);
 
 /**
- * m1 and m2 make facts that are kept and copied; `one` and `two` are sent by the moved part when its body becomes
- * true, `home` by the staying part. m2 is sent after `home` was received, m3 after `one`. The moved part may restart
- * once, alone, and lose its copies. One clause sends each: `said-in-one-place` is about others that send the same. That a
- * crash may leave unsaid what was to be said (`may-be-lost`) is the judge's: it is a run that ends.
- * `stutter-insensitive` bears no load here: the theorem needs no clock to agree; the rule asks for it as every
- * split does.
+ * m1 and m2 produce persistent facts, which are copied. The moved component sends `one` and `two`
+ * when their bodies become true; the staying one sends `home`. m2 is sent after `home` was
+ * received, m3 after `one`. The moved component may restart once, alone, and lose its copies. One
+ * clause sends each output, so `said-in-one-place` is not modelled. `may-be-lost` is left to the
+ * model checker. `stutter-insensitive` is not needed here; the rule requires it as a precaution.
  */
 export function boundedMonotonic(): readonly Obligation[] {
   return [
@@ -70,7 +69,7 @@ export function boundedMonotonic(): readonly Obligation[] {
       lemma: 'refines-the-whole',
       kind: 'bounded',
       title:
-        'within 3 ticks, 3 messages and a restart, every history with copies is one of the whole',
+        'within 3 ticks, 3 messages and a restart, every history with copies is a history of the original',
       hypotheses: [
         withinBound([...taken, ...copies, restart], [one, two, home]),
         hypothesis('copied', 'a fact is copied after the tick that made it', [
@@ -89,14 +88,16 @@ export function boundedMonotonic(): readonly Obligation[] {
           smt.implies(afterOne, smt.and([got.one, smt.less(one, m3)])),
           smt.implies(both, inOrder(oneFirst, one, two)),
         ]),
-        hypothesis('monotonic(move)', 'more facts never take a message away', [
+        hypothesis('monotonic(move)', 'more facts never retract a message', [
           ...grows('one'),
           ...grows('two'),
         ]),
         hypothesis('inputs-last', 'what is copied is never given up', [smt.not(forgets)]),
-        hypothesis('independent(stay, move)', 'the staying part reads nothing of the moved one', [
-          smt.not(reads),
-        ]),
+        hypothesis(
+          'independent(stay, move)',
+          'the staying component does not depend on the moved one',
+          [smt.not(reads)],
+        ),
         hypothesis('keeps-order', 'no ordered channel is fed through copies', [smt.not(ordered)]),
       ],
       goal: someWhole(3, (run) => {

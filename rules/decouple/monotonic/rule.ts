@@ -1,100 +1,66 @@
+/** The refinement rule `decouple/monotonic`. */
+
 import { type RefinementRule, refinement } from '../../../src/rewrite/rule.ts';
 import {
-  inputsLast,
   keepsOrder,
-  moveMonotonic,
-  outlivesCrash,
+  lateSendsMayBeLost,
   redirectable,
-  saidInOnePlace,
   stayIndependent,
-  stutters,
+  stutterInsensitivity,
 } from '../../shared/conditions.ts';
-import { persistedCuts } from '../../shared/cut.ts';
-import { monotonicLemma } from '../../shared/lemmas.ts';
+import { monotonicLemma, singleSender } from '../../shared/monotonic.ts';
+import { examples } from './cases.ts';
+import { inputsPersist, moveMonotonic } from './conditions.ts';
+import { monotonicCuts } from './match.ts';
 import { boundedMonotonic } from './model.ts';
 
-const program = ({ keep = 'persist known', sent = 'x', also = '', flags = '' }): string => `
-role client external
-role server {
-  relation known(x: int)
-  relation asked(c: client)
-  known(x) :- put(_, x)
-  ${keep}
-  asked(c) :- ask(c)
-  persist asked
-  stored@c(x) :~ put(c, x)
-  told@c(${sent}) :~ asked(c), known(x)
-  ${also}
-}
-channel put(c: client, x: int): client -> server
-channel ask(c: client): client -> server
-channel drop(c: client, x: int): client -> server
-channel stored(x: int): server -> client
-channel told(x: int): server -> client ${flags}
-`;
-
 /**
- * Sends a message from a process that keeps copies of the relations it is derived from.
+ * Monotonic decoupling: sends a message from a separate process that keeps copies of the relations
+ * it is derived from.
  *
- * Facts that are never given up may arrive late and in any order: a monotonic part derives from a part
- * of them no more than from all, and what it derives late was a late message of the original.
+ *     before   told@c(x) :~ asked(c), known(x)
  *
- * An input that the staying part forgets must not be kept here: with `s :+ s, !t()`, `ans@c(k) :~ q(k), s(k)`
- * would answer from a fact that the original has given up. Nor may it read an event: two events of one
- * tick arrive in two, and two of different ticks would be kept together. And what a clause that stays sends as well, one
- * tick sends once, and two places twice.
+ *     stays    askedForward@me(c) :~ asked(c)
+ *              knownForward@me(x) :~ known(x)
+ *     moves    persists both forwards, and
+ *              told@c(x) :~ askedForwardKept(c), knownForwardKept(x)
+ *
+ * Soundness: persistent facts may arrive late and in any order. A monotonic component derives no
+ * more from a subset of its inputs than from all of them, and a message that it derives late looks
+ * like a late message of the original. This is the CALM theorem (Hellerstein and Alvaro, "Keeping
+ * CALM", CACM 2020; docs/theory.md#decoupling).
+ *
+ * The conditions exclude these counterexamples:
+ *
+ * - `inputs-last`: with `s :+ s, !t()`, a moved `ans@c(k) :~ q(k), s(k)` would answer from a fact
+ *   that the original has deleted. Events cannot be copied either: two events of one tick may
+ *   arrive in different ticks, and events of different ticks would be stored together.
+ * - `monotonic(move)`: `told@c(count<x>)` would report counts of incomplete copies.
+ * - `keeps-order`: copies arrive in any order, which would reorder an `ordered` channel.
+ * - `said-in-one-place`: if a staying clause sends the same message, the original sends it once per
+ *   tick and the two processes send it twice.
+ * - `may-be-lost`: a crash loses the forwards in flight, and with them the moved message.
  */
 export const decoupleMonotonic: RefinementRule = refinement({
   name: 'decouple/monotonic',
   cites: [1],
   theorem:
-    'a monotonic part whose inputs only grow derives from any late and reordered delivery of them what it derives from timely delivery, later (technical report, A.2; the CALM theorem)',
-  choose: persistedCuts,
+    'a monotonic component whose inputs only grow derives the same facts from any late and reordered delivery as from timely delivery, only later (technical report, A.2; the CALM theorem)',
+  choose: monotonicCuts,
   where: [
     redirectable,
     stayIndependent,
-    inputsLast,
+    inputsPersist,
     moveMonotonic,
-    stutters,
+    stutterInsensitivity,
     keepsOrder,
-    saidInOnePlace,
-    outlivesCrash,
+    singleSender,
+    lateSendsMayBeLost,
     monotonicLemma,
   ],
   bounded: boundedMonotonic,
-  // The moved clause reads copies under new names and sends: `redirectable` and `independent(stay, move)` decline
-  // nothing that the rule proposes; `monotonic` asks again what `monotonic(move)` has found.
-  examples: {
-    fires: [{ program: program({}), role: 'server' }],
-    declines: [
-      {
-        program: program({ keep: 'persist known(x) until drop(_, x)' }),
-        role: 'server',
-        condition: 'inputs-last',
-      },
-      {
-        program: program({ sent: 'count<x>' }),
-        role: 'server',
-        condition: 'monotonic(move)',
-      },
-      {
-        program: program({
-          also: 'relation ticks(n: int) init ticks(0) ticks(n + 1) :+ ticks(n)  told@c(n) :~ ask(c), ticks(n)',
-        }),
-        role: 'server',
-        condition: 'stutter-insensitive',
-      },
-      {
-        program: program({ also: 'told@c(0) :~ ask(c)', flags: 'ordered' }),
-        role: 'server',
-        condition: 'keeps-order',
-      },
-      {
-        program: program({ also: 'told@c(x) :~ put(c, x)', flags: 'bag' }),
-        role: 'server',
-        condition: 'said-in-one-place',
-      },
-      { program: program({ flags: 'reliable' }), role: 'server', condition: 'may-be-lost' },
-    ],
-  },
+  // Conditions without a rejected example: the moved clause only reads new copies and sends, so
+  // `redirectable` and `independent(stay, move)` hold by construction. `monotonic` has the solver
+  // confirm the syntactic check `monotonic(move)`.
+  examples,
 });

@@ -1,4 +1,4 @@
-/** The bounded obligation of `decouple/mutually-independent`: two halves with clocks of their own. */
+/** Bounded SMT model of `decouple/mutually-independent`: two components with separate clocks. */
 
 import * as smt from '../../../src/smt/build.ts';
 import type { Formula, Term } from '../../../src/smt/formula.ts';
@@ -46,9 +46,10 @@ const moved = (view: readonly [Term, Term, Term], count: Term): Formula => {
 const both = smt.and([ordered, gotOne, gotTwo]);
 
 /**
- * The staying half takes m1 and m2 and sends `one`, the moved half takes m3 and sends `two`. The client sends m3
- * after it received something of the tick that sent `one`. Each half has counted some ticks of its own. Halves
- * restart together, with their member: amnesia of one half is the deployment's question, and the judge's.
+ * The staying component receives m1 and m2 and sends `one`; the moved one receives m3 and sends
+ * `two`. The client sends m3 after it has received an output of the tick that sent `one`. Each
+ * component counts its own ticks. Both restart with their member; the restart of only one is left
+ * to the model checker.
  */
 export function boundedMutuallyIndependent(): readonly Obligation[] {
   return [
@@ -56,7 +57,8 @@ export function boundedMutuallyIndependent(): readonly Obligation[] {
       rule: 'decouple/mutually-independent',
       lemma: 'refines-the-whole',
       kind: 'bounded',
-      title: 'within 3 ticks and 3 messages, every history of two halves is one of the whole',
+      title:
+        'within 3 ticks and 3 messages, every history of two halves is a history of the original',
       hypotheses: [
         withinBound([...taken, again], [one, two, count1, count2]),
         hypothesis('sent', 'what is received was sent', [
@@ -64,7 +66,7 @@ export function boundedMutuallyIndependent(): readonly Obligation[] {
           smt.implies(gotTwo, moved([seen(m3, two), seen(again, two), none], count2)),
           smt.implies(before, smt.and([gotOne, smt.less(one, m3)])),
         ]),
-        hypothesis('stutter-insensitive', 'how many ticks pass cannot be seen', [smt.not(counts)]),
+        hypothesis('stutter-insensitive', 'the number of ticks is unobservable', [smt.not(counts)]),
         hypothesis('mutually-independent', 'the halves read no channel in common', [
           smt.not(shares),
         ]),

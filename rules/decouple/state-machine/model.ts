@@ -1,4 +1,7 @@
-/** The bounded obligation of `decouple/state-machine`: one part takes all messages, the other is behind, batch by batch. */
+/**
+ * Bounded SMT model of `decouple/state-machine`: one component receives all messages, and the other
+ * follows it batch by batch.
+ */
 
 import * as smt from '../../../src/smt/build.ts';
 import type { Formula, Term } from '../../../src/smt/formula.ts';
@@ -38,7 +41,9 @@ const [hears, late, direct] = [
 /** Two messages, a tick to settle after each, and a batch behind. */
 const TICKS = 6;
 const NEVER = smt.integer(TICKS + 1);
-/** Of the whole: a message, the tick after it, and one in which it has settled. */
+/**
+ * Ticks per message in a run of the original: its own, the next, and one in which it has settled.
+ */
 const APART = 3;
 
 /** Of a message's tick: not yet (0), in this tick (1), in the one before (2), settled since (3). */
@@ -64,7 +69,10 @@ const moved = (t1: Term, rest: Term, t2: Term, now: Term): Formula =>
 const settled = (one: Term, other: Term): Formula =>
   smt.less(smt.add([one, smt.integer(1)]), other);
 
-/** Of the construction: each bears load like a condition, but no program can fail it (test/rules/sequenced-batches.test.ts). */
+/**
+ * Hypotheses that describe the generated protocol. Each is necessary, but no program can violate
+ * it.
+ */
 export const sequencing: readonly string[] = [
   'whole-batches',
   'one-at-a-time',
@@ -73,8 +81,9 @@ export const sequencing: readonly string[] = [
 ];
 
 /**
- * The staying part takes m1 and m2 and sends `home`; the moved part takes their batches and sends `away`. m2 is sent after
- * `home` or `away` was received. What a crash loses (`may-be-lost`) or leaves on disk (`nothing-on-disk`) is the judge's.
+ * The staying component receives m1 and m2 and sends `home`; the moved one applies their batches
+ * and sends `away`. m2 is sent after `home` or `away` was received. The effects of crashes
+ * (`may-be-lost`, `nothing-on-disk`) are left to the model checker.
  */
 export function boundedStateMachine(): readonly Obligation[] {
   return [
@@ -82,7 +91,7 @@ export function boundedStateMachine(): readonly Obligation[] {
       rule: 'decouple/state-machine',
       lemma: 'refines-the-whole',
       kind: 'bounded',
-      title: `within ${TICKS} ticks and 2 messages, every history with one part behind is one of the whole`,
+      title: `within ${TICKS} ticks and 2 messages, every history with a lagging component is a history of the original`,
       hypotheses: [
         withinBound([m1, m2, batch1, rest1, batch2], [home, away], TICKS),
         hypothesis('settles', 'a node settles before it takes more', [
@@ -115,15 +124,19 @@ export function boundedStateMachine(): readonly Obligation[] {
           smt.implies(smt.and([smt.less(m1, m2), smt.not(direct)]), smt.atMost(batch1, batch2)),
           smt.implies(smt.and([smt.less(m2, m1), smt.not(direct)]), smt.atMost(batch2, batch1)),
         ]),
-        hypothesis('all-through-one', 'all messages come through the staying part', [
+        hypothesis('all-through-one', 'all messages pass through the staying component', [
           smt.not(direct),
         ]),
-        hypothesis('independent(stay, move)', 'the staying part reads nothing of the moved one', [
-          smt.not(hears),
-        ]),
-        hypothesis('existence', 'what is told is of the tick that took the message', [
-          smt.not(late),
-        ]),
+        hypothesis(
+          'independent(stay, move)',
+          'the staying component does not depend on the moved one',
+          [smt.not(hears)],
+        ),
+        hypothesis(
+          'existence',
+          'a batch contains only facts of the tick that received the message',
+          [smt.not(late)],
+        ),
       ],
       goal: someOrder(2, isRunOfWhole, APART),
       show: [m1, m2, batch1, rest1, batch2, home, away, afterHome, afterAway].map(shown),

@@ -1,53 +1,52 @@
-import { type RefinementRule, refinement } from '../../../src/rewrite/rule.ts';
-import { mayBeLost, nothingOnDisk, toldOfInputs } from '../../shared/batching/conditions.ts';
-import { ownsState, stayIndependent } from '../../shared/conditions.ts';
-import { boundedStateMachine } from './model.ts';
-import { sequencedCuts } from './sequenced-cuts.ts';
+/** The refinement rule `decouple/state-machine`. */
 
-const program = ({ total = '', sum = '' }): string => `
-role client external
-role server {
-  relation accepted(x: int)
-  ${total} relation total(n: int)
-  init total(0)
-  accepted(x) :- put(_, x), x > 0
-  stored@c(x) :~ put(c, x), accepted(x)
-  total(n + x) :+ total(n), accepted(x)
-  total(n) :+ total(n), !accepted(_)
-  sum@c(n) :~ ask(c), total(n)
-}
-channel put(c: client, x: int): client -> server
-channel ask(c: client): client -> server
-channel stored(x: int): server -> client
-channel sum(n: int): server -> client ${sum}
-`;
+import { type RefinementRule, refinement } from '../../../src/rewrite/rule.ts';
+import { mayBeLost, nothingOnDisk } from '../../shared/batching/conditions.ts';
+import { ownsState, stayIndependent } from '../../shared/conditions.ts';
+import { examples } from './cases.ts';
+import { batchesRequireInput } from './conditions.ts';
+import { stateMachineCuts } from './match.ts';
+import { boundedStateMachine } from './model.ts';
 
 /**
- * Moves clauses that the rest doesn't listen to, to a process that follows the rest batch by batch.
+ * State-machine decoupling: moves a downstream component to a process that follows the staying
+ * component batch by batch. The staying component reads nothing that the moved one derives (ADR 8).
  *
- * The staying part takes all messages, those for the moved clauses too, and what a tick has for them goes over as one
- * batch. Batches are taken whole, one at a time, in order, so the moved part is the state machine that it was, only behind:
- * what it sends leaves late, and no client can tell that from a slow network. It may count, ask what is missing, and
- * forget. Unlike `decouple/asymmetric` nothing waits for an acknowledgement, since nobody reads the moved part.
+ *     before   accepted(x) :- put(_, x), x > 0
+ *              total(n + x) :+ total(n), accepted(x)
+ *              sum@c(n) :~ ask(c), total(n)
  *
- * No message may go to the moved part by itself: with `ask` sent there a client that has seen `stored(1)` would find a sum
- * without it. Nor may it have a disk: after a crash that would lack a tick whose answers clients have seen.
+ *     stays    accepted(x) :- put(_, x), x > 0
+ *              sends the `accepted` and `ask` facts of a tick as one numbered batch
+ *     moves    applies one complete batch per tick, in order;
+ *              total(n + x) :+ total(n), acceptedTaken(x)
+ *              sum@c(n) :~ askTaken(c), total(n)
+ *
+ * Soundness: the moved component sees the same sequence of inputs as before, only later, and
+ * clients cannot distinguish its late outputs from a slow network. It may therefore aggregate,
+ * negate and delete. Unlike in `decouple/asymmetric`, nothing waits for an acknowledgement, because
+ * nothing reads the moved component. All messages must pass through the staying component: if `ask`
+ * went directly to the moved one, a client could see `stored(1)` and then a sum without the 1
+ * (docs/theory.md#batching).
+ *
+ * The conditions exclude these counterexamples:
+ *
+ * - `nothing-on-disk`: after a crash, the disk of the moved component could lack a tick whose
+ *   outputs clients have seen.
+ * - `may-be-lost`: a crash loses the batches in flight, and with them their outputs.
+ * - `existence`: `flag() :+ in(_)` holds for the one tick after an input. The moved component
+ *   settles between batches, so it would not see `flag` at that point.
  */
 export const decoupleStateMachine: RefinementRule = refinement({
   name: 'decouple/state-machine',
   cites: [1],
   theorem:
-    'a tick of the staying part together with the tick that takes its batch is a tick of the whole: batches are taken whole, one at a time, in order, with every message that the moved part reads, and a part without input rests (technical report, A.4)',
-  choose: sequencedCuts,
-  where: [stayIndependent, ownsState, toldOfInputs, nothingOnDisk, mayBeLost],
+    'a tick of the staying component and the tick that applies its batch together form a tick of the original, because batches contain every message that the moved component reads and are applied atomically, one at a time and in order, and a component without input is idle (technical report, A.4)',
+  choose: stateMachineCuts,
+  where: [stayIndependent, ownsState, batchesRequireInput, nothingOnDisk, mayBeLost],
   bounded: boundedStateMachine,
-  // What the rule proposes to move takes along what would read it, derive it, or last: `independent(stay, move)`,
-  // `owns-its-state` and `existence` decline nothing of it.
-  examples: {
-    fires: [{ program: program({}), role: 'server' }],
-    declines: [
-      { program: program({ total: 'durable' }), role: 'server', condition: 'nothing-on-disk' },
-      { program: program({ sum: 'reliable' }), role: 'server', condition: 'may-be-lost' },
-    ],
-  },
+  // Conditions without a rejected example: the matcher also moves every clause that reads or
+  // derives the moved state and every persistent relation that the moved clauses read, so
+  // `independent(stay, move)`, `owns-its-state` and `existence` hold by construction.
+  examples,
 });

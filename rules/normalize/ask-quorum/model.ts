@@ -1,4 +1,4 @@
-/** The bounded obligations of `normalize/ask-quorum`: a member that isn't asked, and how a command ends without it. */
+/** The bounded SMT model of `normalize/ask-quorum`: two members, of which one gets the message. */
 
 import * as smt from '../../../src/smt/build.ts';
 import type { Formula, Term } from '../../../src/smt/formula.ts';
@@ -30,7 +30,10 @@ const again = flag('it is told again to all');
 const needed = tick('answers that are needed');
 const told = flag('clients are told of each answer');
 
-/** The sender tells two members; a client sends m2 after it received `one`. What anybody sends may depend on all three. */
+/**
+ * The sender broadcasts to two members, and a client sends m2 after it receives `one`. Any output
+ * may depend on all three messages.
+ */
 function refinesTheWhole(): Obligation {
   const reads = (output: string, run: readonly Term[], now: Term): Formula =>
     sends(
@@ -41,10 +44,11 @@ function refinesTheWhole(): Obligation {
     rule: 'normalize/ask-quorum',
     lemma: 'refines-the-whole',
     kind: 'bounded',
-    title: 'within 3 ticks and 3 messages, every history with one member asked is one with both',
+    title:
+      'within 3 ticks and 3 messages, every history with one member addressed is a history with both',
     hypotheses: [
       withinBound(taken, [one, two]),
-      hypothesis('sent', 'what is received was sent, and the other member is not asked', [
+      hypothesis('sent', 'every received message was sent, and the other member is not addressed', [
         smt.implies(gotOne, reads('one', taken, one)),
         smt.implies(gotTwo, reads('two', taken, two)),
         smt.implies(before, smt.and([gotOne, smt.less(one, m2)])),
@@ -70,7 +74,7 @@ function refinesTheWhole(): Obligation {
   });
 }
 
-/** Once everything has arrived, clients have the outputs that they have when both members were asked. */
+/** Once all messages have arrived, clients have the same outputs as with the full broadcast. */
 function endsAsTheWhole(): Obligation {
   const isAnswered = (run: readonly Term[]): Formula => {
     const answers = run.map((each) =>
@@ -88,22 +92,22 @@ function endsAsTheWhole(): Obligation {
     rule: 'normalize/ask-quorum',
     lemma: 'ends-as-the-whole',
     kind: 'bounded',
-    title: 'within 3 ticks, a command ends with one member asked as it does with both',
+    title: 'within 3 ticks, a command ends the same way with one member addressed as with both',
     hypotheses: [
       withinBound([...plan, needed], []),
       hypothesis(
         'sent',
-        'who has stopped takes nothing; the other one is asked when it is told again',
+        'a stopped member receives nothing; a retransmission reaches the other member',
         [
           smt.iff(stopped, smt.equal(asked, never)),
           smt.iff(smt.and([stopped, again]), smt.atMost(other, last)),
         ],
       ),
-      hypothesis('enough', 'those asked are as many as have to answer', [
+      hypothesis('enough', 'as many members are addressed as must reply', [
         smt.equal(needed, smt.integer(1)),
       ]),
-      hypothesis('told-again', 'after a time all are told again', [again]),
-      hypothesis('answers-alike', 'clients see no answer by itself', [smt.not(told)]),
+      hypothesis('told-again', 'the sender retransmits to all members', [again]),
+      hypothesis('answers-alike', 'clients see no individual reply', [smt.not(told)]),
     ],
     goal: someWhole(2, (run) => {
       const [first = asked, second = other] = run;
@@ -118,7 +122,7 @@ function endsAsTheWhole(): Obligation {
   });
 }
 
-/** `takes-turns` and `may-take-longer` are about cost; `unwatched` is about what invariants say of messages. */
+/** Cost conditions and `unwatched` are not modelled. */
 export function boundedAskQuorum(): readonly Obligation[] {
   return [refinesTheWhole(), endsAsTheWhole()];
 }

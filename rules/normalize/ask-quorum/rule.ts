@@ -1,55 +1,45 @@
-import { type ProgramRule, programRule } from '../../../src/rewrite/rule.ts';
+/** The whole-program pass `normalize/ask-quorum`. */
+
+import { type PassRule, passRule } from '../../../src/rewrite/rule.ts';
 import { unwatched } from '../../shared/channel/conditions.ts';
-import { quorums } from '../../shared/quorum/quorum.ts';
 import {
-  answersAlike,
   maybeLost,
   mayTakeLonger,
-  takesTurns,
-  toldAgain,
-} from '../../shared/quorum/quorum-conditions.ts';
-import { type QuorumExample, quorumExample } from '../../shared/quorum/quorum-example.ts';
+  retransmits,
+  rotationBalanced,
+  sameReplies,
+} from '../../shared/quorum/conditions.ts';
+import { examples } from './cases.ts';
+import { proposeThriftyQuorums } from './match.ts';
 import { boundedAskQuorum } from './model.ts';
 
-const program = (parts: Partial<QuorumExample>): string =>
-  quorumExample({ stores: 3, least: 1, ...parts });
-
 /**
- * Where a program goes on after f + 1 of 2f + 1 answers, it asks f + 1 members, in turn (*thrifty* quorums).
+ * Thrifty quorums: where a program waits for f + 1 of 2f + 1 replies, it sends the request to only
+ * f + 1 members, chosen round-robin. After a retransmission it sends to all for a while (ADR 13).
  *
- * Every history is one of the original, whose message to the others got lost: that needs no word about quorums, since what
- * counts answers is as it was. What needs care is that commands end. If one of those asked has stopped, the program tells it
- * again after a time, and from then on all are asked for a while. A client that is told of each answer,
- * `each@c(s, x) :~ got(s, x)`, would get one less: no condition excludes that for all programs, so both are run and compared.
+ *     before   copy@s(x) :~ asked(x), store(s)
+ *     after    copy@s(x) :~ asked(x), store(s), (ordinal(s) + (x + x / 3)) % 3 < 2
+ *
+ * Every history is a history of the original in which the other messages were lost. This needs no
+ * argument about quorums, because the clauses that count replies are unchanged. Liveness is only
+ * tested by simulation, so the pass is used on request.
+ *
+ * The conditions exclude:
+ *
+ * - `unwatched`: an invariant that needs the message to be sent to every member.
+ * - `may-be-lost`: a reliable channel, on which every member eventually gets the message.
+ * - `told-again`: a sender that never retransmits, and would wait forever for a stopped member.
+ * - `answers-alike`: a client that sees each reply, as in `each@c(s, x) :~ got(s, x)`.
  */
-export const askQuorum: ProgramRule = programRule({
+export const askQuorum: PassRule = passRule({
   name: 'normalize/ask-quorum',
   cites: [],
   taken: 'on-request',
   theorem:
-    'a member that is not asked is one to which the message got lost; what the program tells again goes to all, so a command that waits for one that has stopped goes on',
-  choose: quorums,
-  where: [unwatched, maybeLost, toldAgain, takesTurns, mayTakeLonger, answersAlike],
+    'to a member outside the quorum the message appears lost; retransmissions go to all members, so a stopped member does not block a command',
+  choose: proposeThriftyQuorums,
+  where: [unwatched, maybeLost, retransmits, rotationBalanced, mayTakeLonger, sameReplies],
   bounded: boundedAskQuorum,
-  // `takes-turns` and `may-take-longer` are about cost: they need a run and an objective, and the tests of whole compiles show them.
-  examples: {
-    fires: [{ program: program({}), role: 'front' }],
-    declines: [
-      {
-        program: program({ tail: 'invariant everywhere: heard(_, x), store(s) => copy@s(x)' }),
-        role: 'front',
-        condition: 'unwatched',
-      },
-      { program: program({ flags: 'reliable' }), role: 'front', condition: 'may-be-lost' },
-      { program: program({ again: '' }), role: 'front', condition: 'told-again' },
-      {
-        program: program({
-          front: 'each@c(s, x) :~ got(s, x), client(c)',
-          tail: 'channel each(s: store, x: int): front -> client',
-        }),
-        role: 'front',
-        condition: 'answers-alike',
-      },
-    ],
-  },
+  // No counterexample: `takes-turns` and `may-take-longer` are cost conditions.
+  examples,
 });

@@ -1,62 +1,45 @@
-import { type ProgramRule, programRule } from '../../../src/rewrite/rule.ts';
-import { noneLost, sentTogether } from '../../shared/channel/aggregation-conditions.ts';
-import { sentOften, unwatched } from '../../shared/channel/conditions.ts';
-import { boundedBatches } from '../../shared/model/detours.ts';
-import { batches, overlapUnseen } from './batches.ts';
+/** The whole-program pass `normalize/batch-messages`. */
 
-const program = ({ source = 'put(k)', flags = 'reliable', packed = '', tail = '' }): string => `
-role client external
-role shop {
-  static kit(k: int, part: int) { (1, 10), (1, 11), (2, 20) }
-  relation seen(k: int)
-  seen(k) :- put(k)
-  persist seen
-  ok@c(k) :~ put(k), client(c)
-  line@p(k, part) :~ ${source}, kit(k, part), packer(p)
-}
-role packer {
-  packed@c(k, part) :~ line(k, part), client(c)
-}
-channel put(k: int): client -> shop reliable
-channel line(k: int, part: int): shop -> packer ${flags}
-channel ok(k: int): shop -> client reliable
-channel packed(k: int, part: int): packer -> client reliable ${packed}
-${tail}
-`;
+import { type PassRule, passRule } from '../../../src/rewrite/rule.ts';
+import {
+  channelReliable,
+  sentOften,
+  sentTogether,
+  unwatched,
+} from '../../shared/channel/conditions.ts';
+import { boundedBatches } from '../../shared/model/detours.ts';
+import { examples } from './cases.ts';
+import { duplicatesHarmless } from './conditions.ts';
+import { proposeBatches } from './match.ts';
 
 /**
- * What a clause sends to one receiver in a tick leaves as one list, and the receiver takes it apart in the tick in which it comes.
- * That is a run of the original in which these messages arrive together. Nothing waits to be batched: no command takes longer.
+ * Sends all messages from one clause to one receiver in a tick as a single list. The receiver
+ * unpacks the list in the tick in which it arrives. No message waits for a batch to fill.
  *
- * Of state, `line@p(k, part) :~ seen(k), ..`, only what has become true is sent, and a list would have all of it again.
+ *     before   line@p(k, part) :~ put(k), kit(k, part), packer(p)
+ *     after    lineBatch@p(collect<k, part>, choose<k, part>) :~ put(k), kit(k, part), packer(p)
  *
- * By name only: a batch must fit a frame of the runtime, and what is saved depends on whether the transport gathers writes by itself.
+ * Every run is a run of the original in which those messages arrive together. The pass is used only
+ * on request, because a batch must fit in one frame of the runtime, and the saving depends on
+ * whether the transport already coalesces writes.
+ *
+ * The conditions exclude:
+ *
+ * - `unwatched`: an invariant that needs the old channel's messages.
+ * - `sent-together`: a clause over state, `line@p(k, part) :~ seen(k), ..`. It sends only new
+ *   facts, but the list would contain all of them again.
+ * - `nothing-lost`: a lossy channel, where one loss would drop the whole batch.
+ * - `repeats-harmless`: a reader that counts arrivals.
  */
-export const batchMessages: ProgramRule = programRule({
+export const batchMessages: PassRule = passRule({
   name: 'normalize/batch-messages',
   cites: [],
   taken: 'on-request',
   theorem:
-    'the messages of a batch are messages that were sent in one tick, and happen to be taken in one tick',
-  choose: batches,
-  where: [sentOften(2), unwatched, sentTogether, noneLost, overlapUnseen],
+    'the messages of a batch were sent in one tick, and the original may also deliver them in one tick',
+  choose: proposeBatches,
+  where: [sentOften(2), unwatched, sentTogether, channelReliable, duplicatesHarmless],
   bounded: boundedBatches,
-  // `sent-often` is about cost.
-  examples: {
-    fires: [{ program: program({}), role: 'shop' }],
-    declines: [
-      {
-        program: program({ tail: 'invariant told: ok(1) => line(1, _)' }),
-        role: 'shop',
-        condition: 'unwatched',
-      },
-      {
-        program: program({ source: 'seen(k)', packed: 'bag' }),
-        role: 'shop',
-        condition: 'sent-together',
-      },
-      { program: program({ flags: 'lossy' }), role: 'shop', condition: 'nothing-lost' },
-      { program: program({ packed: 'bag' }), role: 'shop', condition: 'repeats-harmless' },
-    ],
-  },
+  // No counterexample: `sent-often` is a cost condition.
+  examples,
 });

@@ -1,52 +1,44 @@
-import { type ProgramRule, programRule, RATE_MIN } from '../../../src/rewrite/rule.ts';
-import { sentTogether } from '../../shared/channel/aggregation-conditions.ts';
-import { hasMachines, sentOften, unwatched } from '../../shared/channel/conditions.ts';
-import { boundedTree } from '../../shared/model/detours.ts';
-import { trees } from './tree.ts';
-import { lostWithBranch, oneBranchEach, soleSender, worthATree } from './tree-conditions.ts';
+/** The whole-program pass `normalize/broadcast-tree`. */
 
-/** The last of four readers says what it has heard, and after what. */
-const program = ({ source = 'put(x)', feed = '', flags = 'lossy ordered', tail = '' }): string => `
-role client external
-role feed {
-  relation seen(x: int)
-  seen(x) :- put(x)
-  persist seen
-  ok@c(x) :~ put(x), client(c)
-  copy@r(x) :~ ${source}, reader(r)
-  ${feed}
-}
-role reader[4] {
-  relation had(x: int)
-  had(x) :+ copy(x), ordinal(me) == 3
-  persist had
-  got@c(x) :~ copy(x), ordinal(me) == 3, client(c)
-  behind@c(x, y) :~ copy(x), had(y), client(c)
-}
-channel put(x: int): client -> feed reliable
-channel copy(x: int): feed -> reader ${flags}
-channel ok(x: int): feed -> client reliable
-channel got(x: int): reader -> client reliable
-channel behind(x: int, y: int): reader -> client reliable
-${tail}
-`;
+import { type PassRule, passRule, RATE_MIN } from '../../../src/rewrite/rule.ts';
+import {
+  hasMachines,
+  sentOften,
+  sentTogether,
+  unwatched,
+} from '../../shared/channel/conditions.ts';
+import { boundedTree } from '../../shared/model/detours.ts';
+import { examples } from './cases.ts';
+import { lostWithBranch, oneBranchEach, soleSender, worthATree } from './conditions.ts';
+import { proposeTrees } from './match.ts';
 
 /**
- * A broadcast to n receivers leaves from √n branches, which are parts of its sender. Each receiver has one branch, and a branch
- * passes on tick by tick, so an `ordered` channel keeps its order: processes that share the messages by a key can't do that.
+ * Sends a broadcast to n receivers through about √n branches, which are new processes of the
+ * sending member. Each receiver belongs to one branch, and a branch forwards the sender's ticks in
+ * order. So an `ordered` channel keeps its order, which partitioning by a key would not achieve.
  *
- * By induction on the ticks of the sender: a branch sends to its receivers what the clause would have, in that order and later, or,
- * when the member has crashed, the first of these. So the channel was slow, or lost the rest.
+ *     before   feed -> 4 readers
+ *     after    feed -> 2 branches -> 2 readers each
  *
- * What a second clause sends directly, `copy@r(9) :~ put(2), reader(r)`, would overtake what is still at a branch.
+ * By induction on the sender's ticks, a branch sends its receivers the same messages in the same
+ * order, only later. If the member crashes, the branch sends a prefix of them. In the original, the
+ * channel was slow or lost the rest.
+ *
+ * The conditions exclude:
+ *
+ * - `unwatched`: an invariant that needs a message to have been sent while it waits at a branch.
+ * - `sent-together`: a clause over state, which sends only new facts.
+ * - `may-be-lost`: a reliable channel, because a crash loses the messages held by a branch.
+ * - `said-in-one-place`: a second sender such as `copy@r(9) :~ put(2), reader(r)`, whose messages
+ *   would overtake those held by a branch.
  */
-export const broadcastTree: ProgramRule = programRule({
+export const broadcastTree: PassRule = passRule({
   name: 'normalize/broadcast-tree',
   cites: [],
   taken: 'if-cheaper',
   theorem:
-    'a message that waits at a branch is one that is on its way, and each receiver gets those of its one branch in the order of the sender',
-  choose: trees,
+    'a message held by a branch is a message in transit, and each receiver gets its messages from one branch in the order of the sender',
+  choose: proposeTrees,
   where: [
     worthATree,
     sentOften(RATE_MIN),
@@ -58,23 +50,7 @@ export const broadcastTree: ProgramRule = programRule({
     oneBranchEach,
   ],
   bounded: boundedTree,
-  // `worth-a-tree`, `sent-often` and `has-machines` are about cost. The branches are made with the rewrite: `one-branch-each` declines
-  // nothing while that is right.
-  examples: {
-    fires: [{ program: program({}), role: 'feed' }],
-    declines: [
-      {
-        program: program({ tail: 'invariant told: ok(x) => copy(x)' }),
-        role: 'feed',
-        condition: 'unwatched',
-      },
-      { program: program({ source: 'seen(x)' }), role: 'feed', condition: 'sent-together' },
-      { program: program({ flags: 'reliable ordered' }), role: 'feed', condition: 'may-be-lost' },
-      {
-        program: program({ feed: 'copy@r(9) :~ put(2), reader(r), ordinal(r) == 3' }),
-        role: 'feed',
-        condition: 'said-in-one-place',
-      },
-    ],
-  },
+  // No counterexample: `worth-a-tree`, `sent-often` and `has-machines` are cost conditions, and
+  // `one-branch-each` checks the generated clauses.
+  examples,
 });

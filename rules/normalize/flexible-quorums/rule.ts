@@ -1,12 +1,15 @@
-import type { QuorumSystem } from '../../../src/rewrite/quorum-system.ts';
-import { type ProgramRule, programRule } from '../../../src/rewrite/rule.ts';
-import { thresholdsMeet } from '../../shared/model/quorum-systems.ts';
-import { substitutable } from '../../shared/quorum/system-conditions.ts';
-import { substitutionExamples } from '../../shared/quorum/system-example.ts';
-import { substitutions } from '../../shared/quorum/system-substitute.ts';
+/** The whole-program pass `normalize/flexible-quorums`. */
+
+import { type PassRule, passRule } from '../../../src/rewrite/rule.ts';
+import { substitutionExamples } from '../../shared/quorum/system/cases.ts';
+import { quorumSystemConditions } from '../../shared/quorum/system/conditions.ts';
+import { proposeSubstitutions } from '../../shared/quorum/system/match.ts';
+import type { QuorumSystem } from '../../shared/quorum/system/quorum-system.ts';
+import { thresholdsMeet } from './model.ts';
 
 const name = 'normalize/flexible-quorums';
 
+/** Two columns of f + 1 members, with quorums of any f + 1 and any f + 2. */
 function halves(faults: number): QuorumSystem {
   const half = faults + 1;
   const demands = {
@@ -17,21 +20,31 @@ function halves(faults: number): QuorumSystem {
 }
 
 /**
- * 2f + 2 members in the place of 2f + 1 (Howard, Malkhi, Spiegelman, 2016). A command asks one half of them and waits for any f + 1,
- * an election for f + 2: one machine more, and a member takes part in every second command.
+ * Replaces majorities of 2f + 1 members by flexible quorums of 2f + 2 (Howard, Malkhi and
+ * Spiegelman, "Flexible Paxos", 2016). For one more machine, each member takes part in only every
+ * second command.
  *
- * **Instance-checked**, as `normalize/grid-quorums` is. An election that still waited for f + 1 could hear of the other half alone.
+ *     before   3 members; a command goes to all and waits for 2; an election waits for 2
+ *     after    4 members; a command goes to 2 and waits for 2; an election waits for 3
+ *
+ * The pass is instance-checked: no general theorem covers it. Instead, the program's invariants are
+ * proved from the sole assumption that quorums of different phases intersect, and these quorums are
+ * proved to intersect (ADR 16). An election that still waited for f + 1 could hear only from the
+ * half that did not vote.
+ *
+ * The conditions and their counterexamples are in `rules/shared/quorum/system/conditions.ts`.
  */
-export const flexibleQuorums: ProgramRule = programRule({
+export const flexibleQuorums: PassRule = passRule({
   name,
   cites: [],
   taken: 'on-request',
   theorem:
-    'instance-checked: invariants that are proved of any quorums whose two phases meet hold of these sizes; of histories nothing is claimed beyond them',
-  choose: (program) => substitutions(program, name, halves),
-  where: substitutable,
+    'instance-checked: invariants proved for any quorums whose two phases intersect hold for these sizes; nothing else is claimed about histories',
+  choose: (program) => proposeSubstitutions(program, name, halves),
+  where: quorumSystemConditions,
   bounded: thresholdsMeet,
-  // `sent-often`, `takes-turns`, `may-take-longer` and `has-machines` are about cost. `unwatched`, `may-be-lost`, `told-again` and
-  // `answers-alike` are those of `normalize/ask-quorum`. `quorums-meet` and `survives-as-many` decline nothing while `halves` is right.
+  // No counterexample here: `sent-often`, `takes-turns`, `may-take-longer` and `has-machines` are
+  // cost conditions. `unwatched`, `may-be-lost`, `told-again` and `answers-alike` have theirs in
+  // `normalize/ask-quorum`. `quorums-meet` and `survives-as-many` check `halves`.
   examples: substitutionExamples,
 });

@@ -1,21 +1,23 @@
-import { compareNumbers, groupBy, groupByEach } from '../../../src/base/order.ts';
-import type { Clause } from '../../../src/ir/clause.ts';
-import { oldestNode, oldestTerm } from '../../../src/rewrite/oldest.ts';
+/** The equation rule `normalize/fuse-clauses`. */
+
+import { groupBy, groupByEach } from '../../../src/base/collections.ts';
+import { compareNumbers } from '../../../src/base/order.ts';
+import type { EGraph } from '../../../src/egraph/egraph.ts';
+import type { ClassId } from '../../../src/egraph/ids.ts';
+import { substitution } from '../../../src/egraph/match/substitution.ts';
+import { type Rule as EGraphRule, searchRewrite } from '../../../src/egraph/rule.ts';
+import { childrenFirst } from '../../../src/egraph/term.ts';
+import { type Clause, readsOf } from '../../../src/ir/clause.ts';
 import {
-  type ClassId,
   type ComponentPayload,
   clauseTerm,
-  type EGraph,
-  type EGraphRule,
   type Payload,
-  readsOf,
-  rigidScans,
-  searchRewrite,
-  substitution,
+  type ScanPayload,
   termClause,
-  unfolded,
-} from '../../../src/rewrite/pattern.ts';
+} from '../../../src/rewrite/language.ts';
+import { oldestNode, oldestTerm } from '../../../src/rewrite/oldest.ts';
 import { type EquationRule, equation } from '../../../src/rewrite/rule.ts';
+import { unfoldClause } from './unfold.ts';
 
 interface Fusion {
   readonly reader: ClassId;
@@ -23,22 +25,25 @@ interface Fusion {
   readonly clause: Clause;
 }
 
-/** Names that one clause derives by `:-` and one message reads, once, and nobody else sees. */
+/**
+ * Finds relations that one `:-` clause derives, one atom of a sending clause reads, and no
+ * invariant mentions.
+ */
 function fusions(
   egraph: EGraph<Payload>,
   component: readonly ClassId[],
   observed: readonly string[],
 ): readonly Fusion[] {
   const clauses = component.map((id) => ({ id, clause: termClause(oldestTerm(egraph, id)) }));
-  const makers = groupBy(clauses, ({ clause }) => clause.head.relation);
+  const definitions = groupBy(clauses, ({ clause }) => clause.head.relation);
   const readers = groupByEach(clauses, ({ clause }) => readsOf(clause));
   return clauses.flatMap(({ id: definition, clause: source }) => {
     const name = source.head.relation;
     const [reader, ...more] = readers.get(name) ?? [];
-    const isSingle = makers.get(name)?.length === 1 && more.length === 0;
+    const isSingle = definitions.get(name)?.length === 1 && more.length === 0;
     if (source.kind !== 'now' || !isSingle || observed.includes(name)) return [];
     if (reader === undefined || reader.clause.kind !== 'send') return [];
-    const fused = unfolded(reader.clause, source);
+    const fused = unfoldClause(reader.clause, source);
     return fused === null ? [] : [{ reader: reader.id, definition, clause: fused }];
   });
 }
@@ -49,6 +54,17 @@ function contentsOf(
 ): { payload: ComponentPayload; clauses: readonly ClassId[] } {
   const { payload, children } = egraph.node(oldestNode(egraph, node));
   return { payload: payload as ComponentPayload, clauses: children };
+}
+
+/** Returns the static relations that the clauses scan. */
+function staticScans(egraph: EGraph<Payload>, clauses: readonly ClassId[]): ReadonlySet<string> {
+  const parts = clauses.flatMap((id) => childrenFirst(oldestTerm(egraph, id)));
+  return new Set(
+    parts.flatMap(({ op, payload }) => {
+      const scan = payload as ScanPayload;
+      return op === 'scan' && scan.rigid ? [scan.relation] : [];
+    }),
+  );
 }
 
 const fuse: EGraphRule<Payload> = searchRewrite<Payload>(
@@ -67,10 +83,10 @@ const fuse: EGraphRule<Payload> = searchRewrite<Payload>(
     let rest = clauses;
     const added: ClassId[] = [];
     for (const { reader, definition, clause } of fusions(egraph, clauses, payload.observed)) {
-      // A clause that an earlier fusion has taken is left for the fused component's own turn.
+      // A clause used by an earlier fusion is handled when the fused component is matched.
       if (!rest.includes(reader) || !rest.includes(definition)) continue;
       rest = rest.filter((id) => id !== reader && id !== definition);
-      added.push(egraph.addTerm(clauseTerm(clause, rigidScans(egraph, clauses))));
+      added.push(egraph.addTerm(clauseTerm(clause, staticScans(egraph, clauses))));
     }
     const children = [...rest, ...added].sort(compareNumbers);
     return egraph.add('component', children, payload);
@@ -91,34 +107,39 @@ ${invariant}
 `;
 
 /**
- * A name that one clause derives and one message reads is unfolded: `signed(v, g) :- in(v), g = sign(me, v)` and
- * `store@n(v, g) :~ signed(v, g), node(n)` are `store@n(v, g) :~ in(v), g = sign(me, v), node(n)`. Then the
- * signing can leave with the broadcast.
+ * Inlines a relation that one clause derives and one sending clause reads. A cut can then move the
+ * computation together with the send.
  *
- * A name with two clauses, or that an invariant speaks of, stays: dropping one clause would drop its facts.
+ *     before   signed(v, g) :- in(v), g = sign(me, v)
+ *              store@n(v, g) :~ signed(v, g), node(n)
+ *     after    store@n(v, g) :~ in(v), g = sign(me, v), node(n)
+ *
+ * This is the unfolding step of Tamaki and Sato (1984): within a tick, a relation with one defining
+ * clause equals that clause's body. The definition is removed, so the rule does not apply if the
+ * relation has a second defining clause, a second reader, or an invariant that mentions it.
  */
 export const fuseClauses: EquationRule = equation({
   name: 'normalize/fuse-clauses',
   cites: [],
-  law: 'a name that is derived by one clause of the same tick stands for its body',
+  law: 'a relation derived by a single same-tick clause equals the body of that clause',
   rewrites: [fuse],
   examples: {
     fires: [{ program: program({}), role: 'server' }],
-    declines: [
+    rejects: [
       {
         program: program({ also: 'doubled(c, 0) :- put(c, _)' }),
         role: 'server',
-        condition: 'one clause derives the name',
+        condition: 'one clause derives the relation',
       },
       {
         program: program({ also: 'ok@c(0) :~ put(c, x), !doubled(c, x)' }),
         role: 'server',
-        condition: 'one message reads it',
+        condition: 'one sending clause reads it',
       },
       {
         program: program({ invariant: 'invariant even: doubled(_, x) => x % 2 == 0' }),
         role: 'server',
-        condition: 'no invariant speaks of it',
+        condition: 'no invariant refers to it',
       },
     ],
   },

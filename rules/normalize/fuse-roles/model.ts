@@ -1,4 +1,4 @@
-/** The bounded obligation of `normalize/fuse-roles`: a tick of both is a tick of one, and then one of the other. */
+/** The bounded SMT model of `normalize/fuse-roles`: a fused tick is a tick of each component. */
 
 import * as smt from '../../../src/smt/build.ts';
 import type { Formula, Term } from '../../../src/smt/formula.ts';
@@ -31,7 +31,10 @@ const spread = flag('m2 and m3 go to different processes of the part');
 const shared = flag('the role reads a name under which the part keeps m3');
 const unseen = smt.integer(0);
 
-/** The role takes m1, sends `one`, and tells its part m2. The part takes m3 as well, and sends `two`. */
+/**
+ * The role receives m1, sends `one`, and sends m2 to its component. The component also receives m3,
+ * and sends `two`.
+ */
 export function boundedFuse(): readonly Obligation[] {
   const { last, never } = ticksOfOrder(3);
   const some = (isSent: (now: Term) => Formula): Formula =>
@@ -41,12 +44,13 @@ export function boundedFuse(): readonly Obligation[] {
       rule: 'normalize/fuse-roles',
       lemma: 'refines-the-whole',
       kind: 'bounded',
-      title: 'within 3 ticks and 3 messages, every history of one process is one of the two',
+      title:
+        'within 3 ticks and 3 messages, every history of the fused process is a history of the two',
       hypotheses: [
         withinBound(taken, [one, two]),
         hypothesis(
           'sent',
-          'what is received was sent, and what the role tells is there in the same tick',
+          'every received message was sent, and m2 arrives in the tick in which it is sent',
           [
             smt.equal(m1, m2),
             smt.implies(

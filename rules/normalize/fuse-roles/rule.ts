@@ -1,78 +1,38 @@
-import { type ProgramRule, programRule } from '../../../src/rewrite/rule.ts';
-import { fusions } from './fuse.ts';
-import { namesApart, oneProcessEach, saidByOne, unaddressedPart } from './fuse-conditions.ts';
+/** The whole-program pass `normalize/fuse-roles`. */
+
+import { type PassRule, passRule } from '../../../src/rewrite/rule.ts';
+import { examples } from './cases.ts';
+import { namesDisjoint, noClientSends, oneProcessEach, sharedSendsHarmless } from './conditions.ts';
+import { proposeFusions } from './match.ts';
 import { boundedFuse } from './model.ts';
 
-const program = ({ front = '', back = '', parts = '', route = '', tail = '' }): string => `
-role client external
-role front {
-  passed@me(c, x) :~ put(c, x)
-  ok@c(x) :~ done(c, x)
-  ${front}
-}
-role back of front ${parts} {
-  relation held(x: int)
-  relation total(n: int)
-  held(x) :- passed(_, x)
-  persist held
-  total(count<x>) :- held(x)
-  done@b(c, x) :~ passed(c, x), back(b)
-  size@c(n) :~ passed(c, _), total(n)
-  ${back}
-}
-channel put(c: client, x: int): client -> front reliable
-channel passed(c: client, x: int): front -> back reliable ${route}
-channel done(c: client, x: int): back -> front reliable
-channel ok(x: int): front -> client reliable
-channel size(n: int): front -> client reliable bag
-${tail}
-`;
-
 /**
- * The way back from a cut: a part of a member runs in the member's own process. That spares a machine and a hop, and the whole can
- * be cut anew where it pays, also across what was the border.
+ * The inverse of decoupling: runs a component of a member in the member's own process. This saves a
+ * machine and a hop, and lets the search cut the fused role in better places.
  *
- * A tick of both is a tick of the one that tells and then one of the other, which takes what it was told with its own inputs. While
- * one of them settles the other does too, or has empty ticks that do nothing. What they tell each other besides stays a message.
- * They were one fault domain before, so nothing fails together that didn't; roles that are no parts of one member aren't fused.
+ *     before   role front { passed@me(c, x) :~ put(c, x) }   role back of front { .. }
+ *     after    role front { passed(c, x) :- put(c, x)  .. }
  *
- * With `parts 2`, `total(count<x>) :- held(x)` counts what one process has, and fused it would count what both had.
+ * A fused tick is a tick of the sender followed by a tick of the receiver, which gets the local
+ * messages together with its own inputs. While one of them settles, the other either settles too or
+ * takes empty ticks that do nothing. Their other channels remain channels. The two already form one
+ * fault domain, so no new failures are correlated; roles of different members are never fused.
+ *
+ * The conditions exclude:
+ *
+ * - `one-process`: with `parts 2`, `total(count<x>) :- held(x)` would count both partitions.
+ * - `redirectable`: a client that sends to the component directly.
+ * - `owns-its-state`: two distinct relations with the same name, which would merge.
+ * - `said-in-one-place`: equal messages from both roles, which would become one.
  */
-export const fuseRoles: ProgramRule = programRule({
+export const fuseRoles: PassRule = passRule({
   name: 'normalize/fuse-roles',
   cites: [],
   taken: 'if-cheaper',
   theorem:
-    'a tick of the fused role is a tick of each of the two, between which what one tells the other has arrived',
-  choose: fusions,
-  where: [oneProcessEach, unaddressedPart, namesApart, saidByOne],
+    'a tick of the fused role is a tick of each of the two roles, with the local messages delivered in between',
+  choose: proposeFusions,
+  where: [oneProcessEach, noClientSends, namesDisjoint, sharedSendsHarmless],
   bounded: boundedFuse,
-  examples: {
-    fires: [{ program: program({}), role: 'front' }],
-    declines: [
-      {
-        program: program({ parts: 'parts 2', route: 'by (x)' }),
-        role: 'front',
-        condition: 'one-process',
-      },
-      {
-        program: program({
-          back: 'size@c(0) :~ ask(c)',
-          tail: 'channel ask(c: client): client -> back\nworkload { issue ask(me) to back until size(0) }',
-        }),
-        role: 'front',
-        condition: 'redirectable',
-      },
-      {
-        program: program({ front: 'relation held(x: int)  held(9) :- put(_, _)' }),
-        role: 'front',
-        condition: 'owns-its-state',
-      },
-      {
-        program: program({ front: 'size@c(1) :~ put(c, _)' }),
-        role: 'front',
-        condition: 'said-in-one-place',
-      },
-    ],
-  },
+  examples,
 });

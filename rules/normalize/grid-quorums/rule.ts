@@ -1,13 +1,15 @@
-import type { QuorumSystem } from '../../../src/rewrite/quorum-system.ts';
-import { type ProgramRule, programRule } from '../../../src/rewrite/rule.ts';
-import { gridsMeet } from '../../shared/model/quorum-systems.ts';
-import { substitutable } from '../../shared/quorum/system-conditions.ts';
-import { substitutionExamples } from '../../shared/quorum/system-example.ts';
-import { substitutions } from '../../shared/quorum/system-substitute.ts';
+/** The whole-program pass `normalize/grid-quorums`. */
+
+import { type PassRule, passRule } from '../../../src/rewrite/rule.ts';
+import { substitutionExamples } from '../../shared/quorum/system/cases.ts';
+import { quorumSystemConditions } from '../../shared/quorum/system/conditions.ts';
+import { proposeSubstitutions } from '../../shared/quorum/system/match.ts';
+import type { QuorumSystem } from '../../shared/quorum/system/quorum-system.ts';
+import { gridsMeet } from './model.ts';
 
 const name = 'normalize/grid-quorums';
 
-/** The smallest grid of which f stopped members leave a whole column, and one of each column. */
+/** The smallest grid in which any f failures leave a whole column and a member of every column. */
 function grid(faults: number): QuorumSystem {
   const least = faults + 1;
   const column = { of: 'one column', least } as const;
@@ -19,23 +21,31 @@ function grid(faults: number): QuorumSystem {
 }
 
 /**
- * A grid of f + 1 by f + 1 members in the place of majorities of 2f + 1 (Cheung, Ammar, Ahamad, 1990). A command asks one column and
- * waits for all of it, so a member takes part in one command of f + 1. An election waits for one of each column besides.
+ * Replaces majorities of 2f + 1 members by a grid of f + 1 by f + 1 (Cheung, Ammar and Ahamad, "The
+ * Grid Protocol", 1990). Each member takes part in only one of every f + 1 commands.
  *
- * **Instance-checked.** No theorem says that clients can't tell one quorum system from another. What is proved, of this program, is
- * that its invariants need no more of quorums than that the two phases meet (docs/adr/0016), and that these do. An election that
- * waits for *any* two of 2 by 2 misses the column that has voted; a program that needs two votes to meet is refused.
+ *     before   a command goes to all members; commands and elections wait for a majority
+ *     after    a command goes to one column and waits for all of it;
+ *              an election waits for a whole column and one member of every column
+ *
+ * The pass is instance-checked: no general theorem says that clients cannot distinguish two quorum
+ * systems. Instead, the program's invariants are proved from the sole assumption that quorums of
+ * different phases intersect, and the grid's quorums are proved to intersect (ADR 16). A program
+ * that needs two vote quorums to intersect is rejected.
+ *
+ * The conditions and their counterexamples are in `rules/shared/quorum/system/conditions.ts`.
  */
-export const gridQuorums: ProgramRule = programRule({
+export const gridQuorums: PassRule = passRule({
   name,
   cites: [],
   taken: 'on-request',
   theorem:
-    'instance-checked: invariants that are proved of any quorums whose two phases meet hold of a grid; of histories nothing is claimed beyond them',
-  choose: (program) => substitutions(program, name, grid),
-  where: substitutable,
+    'instance-checked: invariants proved for any quorums whose two phases intersect hold for a grid; nothing else is claimed about histories',
+  choose: (program) => proposeSubstitutions(program, name, grid),
+  where: quorumSystemConditions,
   bounded: gridsMeet,
-  // `sent-often`, `takes-turns`, `may-take-longer` and `has-machines` are about cost. `unwatched`, `may-be-lost`, `told-again` and
-  // `answers-alike` are those of `normalize/ask-quorum`. `quorums-meet` and `survives-as-many` decline nothing while `grid` is right.
+  // No counterexample here: `sent-often`, `takes-turns`, `may-take-longer` and `has-machines` are
+  // cost conditions. `unwatched`, `may-be-lost`, `told-again` and `answers-alike` have theirs in
+  // `normalize/ask-quorum`. `quorums-meet` and `survives-as-many` check `grid`.
   examples: substitutionExamples,
 });

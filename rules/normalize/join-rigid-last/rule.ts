@@ -1,26 +1,29 @@
-import { type Expression, variablesOf } from '../../../src/ir/expression.ts';
-import { columnsFact } from '../../../src/rewrite/facts.ts';
-import type { Payload, ScanPayload } from '../../../src/rewrite/language.ts';
+/** The equation rule `normalize/join-rigid-last`. */
+
+import { node, payloadVariable, variable } from '../../../src/egraph/match/pattern.ts';
 import {
-  type EGraphRule,
-  node,
-  payloadVariable,
-  type RuleCondition,
+  type Rule as EGraphRule,
+  type Condition as RuleCondition,
   rewrite,
-  variable,
-} from '../../../src/rewrite/pattern.ts';
+} from '../../../src/egraph/rule.ts';
+import { type Expression, variablesOf } from '../../../src/ir/expression.ts';
+import { boundVariablesIn } from '../../../src/rewrite/bound-variables.ts';
+import type { Payload, ScanPayload } from '../../../src/rewrite/language.ts';
 import { type EquationRule, equation } from '../../../src/rewrite/rule.ts';
 
 const a = variable('a');
+
 const b = variable('b');
+
 const rigid = node<Payload>('scan', [], payloadVariable('rigid'));
 
-const isRigid: RuleCondition<Payload> = (_, match) => (match.payload('rigid') as ScanPayload).rigid;
+const isStatic: RuleCondition<Payload> = (_, match) =>
+  (match.payload('rigid') as ScanPayload).rigid;
 
-/** What the operator uses is bound without the rigid scan. */
+/** Holds if the left side of the join binds every variable that the operator uses. */
 const needsOnlyA: RuleCondition<Payload> = (egraph, match, root) => {
-  if (!isRigid(egraph, match, root)) return false;
-  const bound = columnsFact(egraph)(match.class('a'));
+  if (!isStatic(egraph, match, root)) return false;
+  const bound = boundVariablesIn(egraph)(match.class('a'));
   return variablesUsed(match.payload('p')).every((name) => bound.has(name));
 };
 
@@ -35,7 +38,7 @@ function variablesUsed(payload: Payload): readonly string[] {
   );
 }
 
-function pastRigid(op: 'filter' | 'bind' | 'anti'): EGraphRule<Payload> {
+function pushBelowStaticJoin(op: 'filter' | 'bind' | 'anti'): EGraphRule<Payload> {
   return rewrite<Payload>(
     `normalize/join-rigid-last/${op}`,
     node<Payload>(op, [node<Payload>('join', [a, rigid])], payloadVariable('p')),
@@ -57,32 +60,36 @@ channel heavy(x: int): server -> client
 `;
 
 /**
- * Joins with rigid data (the members of a role, a static table) come last: what is left below them is
- * what has to be sent when the join is moved to another process. A broadcast is such a join.
+ * Moves joins with static ("rigid") relations, such as a role's members or a static table, to the
+ * top of a body. A cut can then move the join to another process and forward only the smaller input
+ * below it. A broadcast is such a join.
  *
- * A condition, bind or absence that uses a column of the rigid side can't pass it: `filter(w > q, join(r, weight(a, w)))`
- * would use `w` unbound.
+ *     before   filter(x > 1, join(weight(x, w), put(c, x)))
+ *     after    join(filter(x > 1, put(c, x)), weight(x, w))
+ *
+ * These are the standard laws of relational algebra. A condition, bind or negation stays above the
+ * join if it uses a variable that only the static side binds: `w > 1` would leave `w` unbound.
  */
 export const joinRigidLast: EquationRule = equation({
   name: 'normalize/join-rigid-last',
   cites: [],
-  law: 'join is commutative and associative; a condition over the columns of one side passes the join',
+  law: 'join is commutative and associative, and a condition on the columns of one side commutes with it',
   rewrites: [
     rewrite<Payload>(
       'normalize/join-rigid-last/commute',
       node<Payload>('join', [rigid, a]),
       node<Payload>('join', [a, rigid]),
-      { when: isRigid },
+      { when: isStatic },
     ),
     rewrite<Payload>(
       'normalize/join-rigid-last/associate',
       node<Payload>('join', [node<Payload>('join', [a, rigid]), b]),
       node<Payload>('join', [node<Payload>('join', [a, b]), rigid]),
-      { when: isRigid },
+      { when: isStatic },
     ),
-    pastRigid('filter'),
-    pastRigid('bind'),
-    pastRigid('anti'),
+    pushBelowStaticJoin('filter'),
+    pushBelowStaticJoin('bind'),
+    pushBelowStaticJoin('anti'),
   ],
   examples: {
     fires: [
@@ -90,16 +97,16 @@ export const joinRigidLast: EquationRule = equation({
       { program: program('put(c, x), weight(x, _), x > 1'), role: 'server' },
       { program: program('put(c, x), weight(x, _), !low(x)'), role: 'server' },
     ],
-    declines: [
+    rejects: [
       {
         program: program('put(c, x), weight(x, w), w > 1'),
         role: 'server',
-        condition: 'the condition uses no column of the rigid side alone',
+        condition: 'the condition uses no column that only the static side binds',
       },
       {
         program: program('put(c, x), low(x)'),
         role: 'server',
-        condition: 'one side is rigid',
+        condition: 'one side is static',
       },
     ],
   },

@@ -1,4 +1,4 @@
-/** The bounded obligation of `normalize/push-aggregation`: a message that is as good as another one. */
+/** The bounded SMT model of `normalize/push-aggregation`: a dominated message is not sent. */
 
 import * as smt from '../../../src/smt/build.ts';
 import type { Formula, Term } from '../../../src/smt/formula.ts';
@@ -35,7 +35,9 @@ const [lost, routed] = [flag('m2 is lost'), flag('m2 goes elsewhere')];
 const [ordered, watched] = [flag('the channel is ordered'), flag('an invariant speaks of m1')];
 const [never, last] = [smt.integer(NEVER), smt.integer(TICKS)];
 
-/** What the reader folds, m1 if nothing better has come, and what it can tell of the messages besides. */
+/**
+ * The reader observes m1 through its aggregate until m2 arrives, and directly if a condition fails.
+ */
 function reads(output: string, [t1, t2, t3]: readonly [Term, Term, Term], now: Term): Formula {
   const isWorse = smt.and([smt.atMost(t1, now), smt.less(now, t2)]);
   return sends(output, [
@@ -48,10 +50,9 @@ function reads(output: string, [t1, t2, t3]: readonly [Term, Term, Term], now: T
 }
 
 /**
- * A tick sends m1 and m2, of which m2 is better; the reader folds them. m3 comes from a client, which may have
- * received `one` before, or, where the channel has an order, from the same tick and stands between them. In the
- * plan m1 isn't sent. What a clause without an event would send again (`sent-together`) isn't modelled, nor are
- * messages that come twice (`repeats-harmless`).
+ * One tick sends m1 and the better m2, which the reader aggregates. A client sends m3, possibly
+ * after it receives `one`. On an ordered channel, m3 instead comes from the same tick, between the
+ * two. The plan does not send m1. `sent-together` and `repeats-harmless` are not modelled.
  */
 export function boundedAggregation(): readonly Obligation[] {
   return [
@@ -59,7 +60,8 @@ export function boundedAggregation(): readonly Obligation[] {
       rule: 'normalize/push-aggregation',
       lemma: 'refines-the-whole',
       kind: 'bounded',
-      title: 'within 3 ticks and 3 messages, every history without a worse message is one with it',
+      title:
+        'within 3 ticks and 3 messages, every history without a dominated message is a history with it',
       hypotheses: [
         withinBound(taken, [one, two]),
         hypothesis('sent', 'what is received was sent', [
@@ -71,8 +73,8 @@ export function boundedAggregation(): readonly Obligation[] {
           smt.implies(ordered, smt.atMost(m3, m2)),
           smt.implies(watched, smt.not(recorded)),
         ]),
-        hypothesis('unwatched', 'no invariant speaks of the messages', [smt.not(watched)]),
-        hypothesis('read-as-present', 'nobody asks for the absence of a message', [
+        hypothesis('unwatched', 'no invariant refers to the messages', [smt.not(watched)]),
+        hypothesis('read-as-present', 'no clause tests for the absence of a message', [
           smt.not(absent),
         ]),
         hypothesis('nothing-lost', 'the channel loses nothing', [smt.not(lost)]),

@@ -1,4 +1,4 @@
-/** The bounded obligation of `normalize/push-projection`: two messages that become one. */
+/** The bounded SMT model of `normalize/push-projection`: two messages that may merge. */
 
 import * as smt from '../../../src/smt/build.ts';
 import type { Formula, Term } from '../../../src/smt/formula.ts';
@@ -51,9 +51,9 @@ function reads(
 }
 
 /**
- * The reader takes m1 and m2 from the sender, whose last column nobody reads, and m3 from a client that sends it after it
- * received `one`; m2 may be a consequence of `one` too. In the plan m1 and m2 are one message if they differ in the
- * column alone. `keeps-spread` is about cost and has no counterpart here.
+ * The reader receives m1 and m2, whose last column is unread, and m3 from a client that has
+ * received `one`. m2 may also be caused by `one`. In the plan, m1 and m2 merge if they differ only
+ * in that column. The cost condition `keeps-spread` is not modelled.
  */
 export function boundedProjection(): readonly Obligation[] {
   const column = smt.ite(smt.or([used, folded]), value, asBefore);
@@ -62,7 +62,7 @@ export function boundedProjection(): readonly Obligation[] {
       rule: 'normalize/push-projection',
       lemma: 'refines-the-whole',
       kind: 'bounded',
-      title: 'within 3 ticks and 3 messages, every history without a column is one with it',
+      title: 'within 3 ticks and 3 messages, every history without the column is a history with it',
       hypotheses: [
         withinBound(taken, [one, two]),
         hypothesis('sent', 'what is received was sent', [
@@ -82,12 +82,12 @@ export function boundedProjection(): readonly Obligation[] {
           smt.atMost(m1, last),
           smt.implies(watched, smt.not(recorded)),
         ]),
-        hypothesis('unwatched', 'no invariant speaks of the messages', [smt.not(watched)]),
+        hypothesis('unwatched', 'no invariant refers to the messages', [smt.not(watched)]),
         hypothesis('not-routed', 'the column is no part of an address', [smt.not(routed)]),
         hypothesis('keeps-groups', 'nothing is folded by the column', [smt.not(folded)]),
         hypothesis('keeps-order', 'the channel has no order', [smt.not(ordered)]),
         hypothesis('one-message-each', 'only messages of one tick become one', [smt.not(news)]),
-        hypothesis('column-unread', 'nobody reads the column', [smt.not(used)]),
+        hypothesis('column-unread', 'no clause reads the column', [smt.not(used)]),
       ],
       goal: someWhole(3, (run) => {
         const [t1, t2, t3] = three(run);

@@ -1,86 +1,55 @@
-import { type ProgramRule, programRule } from '../../../src/rewrite/rule.ts';
+/** The whole-program pass `normalize/push-projection`. */
+
+import { type PassRule, passRule } from '../../../src/rewrite/rule.ts';
+import { notOrdered, notRouted } from '../../shared/channel/conditions.ts';
+import { examples } from './cases.ts';
 import {
+  columnUnread,
+  columnUnwatched,
   keepsGroups,
-  keepsSpread,
-  notOrdered,
-  notRouted,
+  keepsPartitioningKey,
   oneMessageEach,
-  unwatched,
-} from '../../shared/channel/conditions.ts';
-import { columnUnread } from '../../shared/channel/lemmas.ts';
-import { projections } from '../../shared/channel/project.ts';
+} from './conditions.ts';
+import { proposeProjections } from './match.ts';
 import { boundedProjection } from './model.ts';
 
-const program = ({
-  copy = 'copy@n(c, x, y) :~ put(c, x), store(n), y = hash(x)',
-  flags = 'reliable',
-  column = 'int',
-  parts = '',
-  invariant = '',
-}): string => `
-role client external
-role server {
-  relation seen(c: client, x: int)
-  seen(c, x) :- put(c, x)
-  persist seen
-  ${copy}
-}
-role store ${parts === '' ? '' : 'parts 2'} {
-  relation total(n: int)
-  got@c(x) :~ copy(c, x, _)
-}
-channel put(c: client, x: int): client -> server
-channel copy(c: client, x: int, y: ${column}): server -> store ${flags} ${parts}
-channel got(x: int): store -> client reliable bag
-${invariant}
-`;
-
 /**
- * A column that no clause reads isn't sent.
+ * Removes a channel column that no clause reads.
  *
- * Messages that differ in it alone become one. Where both were sent because each was news, the second isn't any
- * more: `copy@n(c, 0, x) :~ seen(c, x), store(n)` with seen(c, 1) and then seen(c, 2) would send copy(c, 0) once, and
- * a reader that counts would see it. A column that says where a message goes, or by which facts are folded, is read.
+ *     reader   got@c(x) :~ copy(c, x, _)
+ *     before   copy@n(c, x, y) :~ put(c, x), store(n), y = hash(x)
+ *     after    copy@n(c, x) :~ put(c, x), store(n)
+ *
+ * The readers get the same bindings. Messages that differ only in the column merge, which is sound
+ * if they were sent in one tick, because the original may deliver them together.
+ *
+ * The conditions exclude:
+ *
+ * - `unwatched`: an invariant that refers to the column.
+ * - `not-routed`: a channel that is routed by the column.
+ * - `keeps-groups`: an aggregate that groups by the column.
+ * - `keeps-order`: an ordered channel, whose messages of one tick are sorted by their columns.
+ * - `one-message-each`: `copy@n(c, 0, x) :~ seen(c, x), store(n)`. After `seen(c, 1)` and then
+ *   `seen(c, 2)`, it would send `copy(c, 0)` only once, which a counting reader observes.
  */
-export const pushProjection: ProgramRule = programRule({
+export const pushProjection: PassRule = passRule({
   name: 'normalize/push-projection',
   cites: [],
   taken: 'always',
   theorem:
-    'readers take the same bindings from messages without the column; messages that become one are sent in one tick and could have been taken in one',
-  choose: projections,
-  where: [unwatched, notRouted, keepsGroups, notOrdered, oneMessageEach, keepsSpread, columnUnread],
+    'readers get the same bindings without the column; messages that merge were sent in one tick and could have been received in one',
+  choose: proposeProjections,
+  where: [
+    columnUnwatched,
+    notRouted,
+    keepsGroups,
+    notOrdered,
+    oneMessageEach,
+    keepsPartitioningKey,
+    columnUnread,
+  ],
   bounded: boundedProjection,
-  // `keeps-spread` is about cost: it needs a run, and the tests of whole compiles show it. Proposals are made for
-  // columns that stand as `_` in every reader, so `column-unread` declines nothing while that is right.
-  examples: {
-    fires: [{ program: program({}), role: 'server' }],
-    declines: [
-      {
-        program: program({ invariant: 'invariant hashed: copy(_, x, y) => y == hash(x)' }),
-        role: 'server',
-        condition: 'unwatched',
-      },
-      {
-        program: program({ parts: 'by (y)' }),
-        role: 'server',
-        condition: 'not-routed',
-      },
-      {
-        program: program({ copy: 'copy@n(c, min<x>, y) :~ put(c, x), store(n), y = hash(x)' }),
-        role: 'server',
-        condition: 'keeps-groups',
-      },
-      {
-        program: program({ flags: 'reliable ordered' }),
-        role: 'server',
-        condition: 'keeps-order',
-      },
-      {
-        program: program({ copy: 'copy@n(c, 0, x) :~ seen(c, x), store(n)' }),
-        role: 'server',
-        condition: 'one-message-each',
-      },
-    ],
-  },
+  // No counterexample: `keeps-spread` is a cost condition, and `column-unread` checks the matcher,
+  // which proposes only unread columns.
+  examples,
 });

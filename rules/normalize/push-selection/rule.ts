@@ -1,83 +1,53 @@
-import { type ProgramRule, programRule } from '../../../src/rewrite/rule.ts';
+/** The whole-program pass `normalize/push-selection`. */
+
+import { type PassRule, passRule } from '../../../src/rewrite/rule.ts';
 import {
   readAsPresent,
-  readerStutters,
+  readerStutterInsensitive,
   senderDecides,
   unwatched,
 } from '../../shared/channel/conditions.ts';
-import { readersAsk, senderKeepsBack } from '../../shared/channel/lemmas.ts';
-import { selections } from '../../shared/channel/select.ts';
 import { boundedSelection } from '../../shared/model/selection.ts';
-
-const program = ({
-  copy = 'copy@n(c, x) :~ put(c, x), store(n)',
-  reads = 'big@c(x) :~ copy(c, x), x > 1',
-  also = '',
-  invariant = '',
-}): string => `
-role client external
-role server {
-  ${copy}
-}
-role store {
-  relation many(n: int)
-  ${reads}
-  ${also}
-}
-channel put(c: client, x: int): client -> server
-channel ask(c: client): client -> store
-channel copy(c: client, x: int): server -> store
-channel big(x: int): store -> client
-${invariant}
-`;
+import { examples } from './cases.ts';
+import { readersImplyPredicate, sendersFilterExactly } from './conditions.ts';
+import { proposeSelections } from './match.ts';
 
 /**
- * A condition that every reader of a channel asks moves to its senders: of `big@c(x) :~ copy(c, x), x > 1` the
- * sender knows before it sends that `x` is too small.
+ * Predicate pushdown across a channel: a condition that every reader applies is also applied by the
+ * senders, so that useless messages are never sent.
  *
- * One reader that takes every message is enough to need them all: `sum@c(n) :~ ask(c), !copy(_, _)` sees copy(1), and
- * so does a role that counts its ticks. A head that folds, `copy@n(k, count<x>)`, has no value to test in its body.
+ *     reader   big@c(x) :~ copy(c, x), x > 1
+ *     before   copy@n(c, x) :~ put(c, x), store(n)
+ *     after    copy@n(c, x) :~ put(c, x), store(n), x > 1
+ *
+ * A message that no clause uses has the effect of an empty tick. So a history without the message
+ * is a history of the original in which it arrives in a tick of its own.
+ *
+ * The conditions exclude:
+ *
+ * - `unwatched`: an invariant that needs a dropped message, such as `put(_, x) => copy(_, x)`.
+ * - `read-as-present`: a reader that observes one by negation, `!copy(_, _)`.
+ * - `sender-decides`: an aggregating sender, `copy@n(k, count<x>)`, whose body has no value to
+ *   test.
+ * - `stutter-insensitive`: a reader that counts its ticks.
+ * - `every-reader-asks`: a second reader that uses the messages with `x < 1`.
  */
-export const pushSelection: ProgramRule = programRule({
+export const pushSelection: PassRule = passRule({
   name: 'normalize/push-selection',
   cites: [],
   taken: 'always',
   theorem:
-    'a message of which no clause makes anything leaves its reader as an empty tick does, so a history without it is one with it, taken in a tick of its own',
-  choose: selections,
-  where: [unwatched, readAsPresent, senderDecides, readerStutters, readersAsk, senderKeepsBack],
+    'a message that no clause uses has the effect of an empty tick, so a history without it is a history in which it arrives in a tick of its own',
+  choose: proposeSelections,
+  where: [
+    unwatched,
+    readAsPresent,
+    senderDecides,
+    readerStutterInsensitive,
+    readersImplyPredicate,
+    sendersFilterExactly,
+  ],
   bounded: () => boundedSelection('normalize/push-selection'),
-  // The sender's clause is made by adding the condition: `sends-what-is-asked` declines nothing while that is right.
-  examples: {
-    fires: [{ program: program({}), role: 'server' }],
-    declines: [
-      {
-        program: program({ invariant: 'invariant told: put(_, x) => copy(_, x)' }),
-        role: 'server',
-        condition: 'unwatched',
-      },
-      {
-        program: program({ also: 'big@c(0) :~ ask(c), !copy(_, 2)' }),
-        role: 'server',
-        condition: 'read-as-present',
-      },
-      {
-        program: program({ copy: 'copy@n(c, max<x>) :~ put(c, x), store(n)' }),
-        role: 'server',
-        condition: 'sender-decides',
-      },
-      {
-        program: program({
-          also: 'init many(0)  many(n + 1) :+ many(n)  big@c(n) :~ ask(c), many(n)',
-        }),
-        role: 'server',
-        condition: 'stutter-insensitive',
-      },
-      {
-        program: program({ also: 'big@c(0) :~ copy(c, x), x < 1' }),
-        role: 'server',
-        condition: 'every-reader-asks',
-      },
-    ],
-  },
+  // No counterexample: `sends-what-is-asked` checks the generated clauses.
+  examples,
 });

@@ -1,4 +1,6 @@
-/** The bounded obligation of `normalize/push-total`: two messages that are added up before they are sent. */
+/**
+ * The bounded SMT model of `normalize/push-total`: two messages are summed before they are sent.
+ */
 
 import * as smt from '../../../src/smt/build.ts';
 import type { Formula, Term } from '../../../src/smt/formula.ts';
@@ -49,8 +51,9 @@ function reads(
 }
 
 /**
- * The reader adds up m1 and m2, which a tick sends. m3 comes from a client, which may have received `one` before, or,
- * where the channel has an order, from the same tick and stands between them. In the plan m1 and m2 are one message.
+ * The reader sums m1 and m2, which are sent in one tick. A client sends m3, possibly after it
+ * receives `one`. On an ordered channel, m3 instead comes from the same tick, between the two. In
+ * the plan, m1 and m2 are one message.
  */
 export function boundedTotal(): readonly Obligation[] {
   const whole = smt.integer(1);
@@ -60,7 +63,8 @@ export function boundedTotal(): readonly Obligation[] {
       rule: 'normalize/push-total',
       lemma: 'refines-the-whole',
       kind: 'bounded',
-      title: 'within 3 ticks and 3 messages, every history of a total is one of what it adds up',
+      title:
+        'within 3 ticks and 3 messages, every history with a total is a history with its summands',
       hypotheses: [
         withinBound(taken, [one, two]),
         hypothesis('sent', 'what is received was sent', [
@@ -71,7 +75,7 @@ export function boundedTotal(): readonly Obligation[] {
           smt.implies(afterOne, smt.and([gotOne, smt.less(one, m3), smt.not(ordered)])),
           smt.implies(watched, smt.not(recorded)),
         ]),
-        hypothesis('unwatched', 'no invariant speaks of the messages', [smt.not(watched)]),
+        hypothesis('unwatched', 'no invariant refers to the messages', [smt.not(watched)]),
         hypothesis('nothing-lost', 'the channel loses nothing', [smt.not(lost)]),
         hypothesis('not-routed', 'both go to one process', [smt.not(routed)]),
         hypothesis('keeps-order', 'the channel has no order', [smt.not(ordered)]),

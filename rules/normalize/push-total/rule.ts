@@ -1,74 +1,42 @@
-import { type ProgramRule, programRule } from '../../../src/rewrite/rule.ts';
-import { noneLost } from '../../shared/channel/aggregation-conditions.ts';
-import { notOrdered, notRouted, unwatched } from '../../shared/channel/conditions.ts';
-import { groupSaysAll } from '../../shared/channel/total-conditions.ts';
-import { boundedTotal } from './model.ts';
-import { totals } from './total.ts';
+/** The whole-program pass `normalize/push-total`. */
 
-const program = ({
-  line = 'line@n(k, part, x) :~ put(_, k), parts(k, part, x), store(n)',
-  flags = 'reliable',
-  parts = '',
-  invariant = '',
-}): string => `
-role client external
-role server {
-  relation seen(k: int)
-  static parts(k: int, part: int, x: int) { (1, 1, 5), (1, 2, 5), (2, 1, 7) }
-  seen(k) :- put(_, k)
-  persist seen
-  ${line}
-}
-role store ${parts === '' ? '' : 'parts 2'} {
-  relation weight(k: int, x: int)
-  weight(k, sum<x, part>) :- line(k, part, x)
-  whole@c(k, x) :~ weight(k, x), client(c)
-}
-channel put(c: client, k: int): client -> server
-channel line(k: int, part: int, x: int): server -> store ${flags} ${parts}
-channel whole(k: int, x: int): store -> client
-${invariant}
-`;
+import { type PassRule, passRule } from '../../../src/rewrite/rule.ts';
+import { channelReliable, notOrdered, notRouted } from '../../shared/channel/conditions.ts';
+import { groupDeterminesFacts } from '../../shared/channel/pre-aggregation.ts';
+import { examples } from './cases.ts';
+import { channelUnmentioned } from './conditions.ts';
+import { proposeTotals } from './match.ts';
+import { boundedTotal } from './model.ts';
 
 /**
- * Where the only reader of a channel counts or adds up what comes of each group, the sender does it and sends the
- * total.
+ * Pushes a `count` or `sum` from a channel's only reader to its only sender, which then sends one
+ * total per group.
  *
- * It must not where a group may be sent with other facts another time: the reader of {1, 2} and {2, 3} adds 2 once,
- * and the totals 3 and 5 don't say that both have it. So the group has to say which event it is of, and the rest
- * has to be tables that never change.
+ *     before   line@n(k, part, x) :~ put(_, k), parts(k, part, x), store(n)
+ *              weight(k, sum<x, part>) :- line(k, part, x)
+ *     after    lineFolded(k, sum<x, part>) :- put(_, k), parts(k, part, x)
+ *              line@n(k, x) :~ lineFolded(k, x), store(n)
+ *              weight(k, lineTotal) :- line(k, lineTotal)
+ *
+ * The original may deliver the messages of one tick together, and then computes the same total.
+ *
+ * The conditions exclude:
+ *
+ * - `unwatched`: an invariant about the individual messages.
+ * - `nothing-lost`: a lossy channel, where part of a group could arrive.
+ * - `not-routed`: routing by an aggregated column, where each partition has its own total.
+ * - `keeps-order`: an ordered channel, where the messages of groups may interleave.
+ * - `group-says-all`: a group that is sent again with other facts. The reader of {1, 2} and {2, 3}
+ *   adds 2 once, which it could not do from the totals 3 and 5.
  */
-export const pushTotal: ProgramRule = programRule({
+export const pushTotal: PassRule = passRule({
   name: 'normalize/push-total',
   cites: [],
   taken: 'if-cheaper',
   theorem:
-    'messages of one tick may be taken in one tick; a group that comes twice is the same facts, and adds up to the same total',
-  choose: totals,
-  where: [unwatched, noneLost, notRouted, notOrdered, groupSaysAll],
+    'messages sent in one tick may be received in one tick; a group that is sent twice has the same facts and the same total',
+  choose: proposeTotals,
+  where: [channelUnmentioned, channelReliable, notRouted, notOrdered, groupDeterminesFacts],
   bounded: boundedTotal,
-  examples: {
-    fires: [{ program: program({}), role: 'server' }],
-    declines: [
-      {
-        program: program({ invariant: 'invariant heavy: line(_, _, x) => x > 0' }),
-        role: 'server',
-        condition: 'unwatched',
-      },
-      { program: program({ flags: 'lossy' }), role: 'server', condition: 'nothing-lost' },
-      { program: program({ parts: 'by (part)' }), role: 'server', condition: 'not-routed' },
-      {
-        program: program({ flags: 'reliable ordered' }),
-        role: 'server',
-        condition: 'keeps-order',
-      },
-      {
-        program: program({
-          line: 'line@n(k, part, part) :~ put(_, k), seen(part), store(n)',
-        }),
-        role: 'server',
-        condition: 'group-says-all',
-      },
-    ],
-  },
+  examples,
 });

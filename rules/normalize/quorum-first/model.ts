@@ -1,4 +1,4 @@
-/** The bounded obligation of `normalize/quorum-first`: a message that waits where it has arrived is one that comes late. */
+/** The bounded SMT model of `normalize/quorum-first`: a deferred message is a late message. */
 
 import * as smt from '../../../src/smt/build.ts';
 import type { Formula, Term } from '../../../src/smt/formula.ts';
@@ -38,7 +38,7 @@ const counted = flag('the member counts its ticks');
 const skipped = flag('m1 is neither taken nor kept');
 const over = flag('everything has arrived');
 
-/** What the member sends may depend on all that it has taken, and on a tick that the arrival of m1 has given it. */
+/** An output may depend on all processed messages, and on the extra tick in which m1 arrives. */
 function reads(output: string, now: Term, run: readonly Term[], arrival: Term): Formula {
   const extra = smt.ite(counted, seen(arrival, now), smt.integer(0));
   return sends(output, [...run.map((each) => seen(each, now)), extra]);
@@ -53,7 +53,7 @@ export function boundedQuorumFirst(): readonly Obligation[] {
       lemma: 'refines-the-whole',
       kind: 'bounded',
       title:
-        'within 3 ticks and 3 messages, every history in which a message waits is one in which it comes late',
+        'within 3 ticks and 3 messages, every history with a deferred message is a history in which it arrives late',
       hypotheses: [
         withinBound([...taken, arrives], [one, two]),
         hypothesis('sent', 'what is received was sent, and m1 is taken after it has arrived', [

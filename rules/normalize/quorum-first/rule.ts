@@ -1,72 +1,62 @@
-import { type ProgramRule, programRule } from '../../../src/rewrite/rule.ts';
-import { notOrdered, readerStutters } from '../../shared/channel/conditions.ts';
+/** The whole-program pass `normalize/quorum-first`. */
+
+import { type PassRule, passRule } from '../../../src/rewrite/rule.ts';
+import { notOrdered, readerStutterInsensitive } from '../../shared/channel/conditions.ts';
 import {
   maybeLost,
   mayTakeLonger,
-  takesTurns,
-  toldAgain,
-} from '../../shared/quorum/quorum-conditions.ts';
-import { type QuorumExample, quorumExample } from '../../shared/quorum/quorum-example.ts';
+  retransmits,
+  rotationBalanced,
+} from '../../shared/quorum/conditions.ts';
+import { examples } from './cases.ts';
+import { obsoleteWhenDue, takenOrHeld, unwatchedArrival } from './conditions.ts';
+import { proposeDeferrals } from './match.ts';
 import { boundedQuorumFirst } from './model.ts';
-import { quorumsFirst } from './quorum-first.ts';
-import { takenOrHeld, unwatchedArrival, uselessLater } from './quorum-first-conditions.ts';
-
-const program = (parts: Partial<QuorumExample>): string =>
-  quorumExample({ stores: 2, least: 0, ...parts });
 
 /**
- * Where a program goes on after f + 1 of 2f + 1 answers, f + 1 members take its message at once, in turn, and the others a second
- * later. If the command is over by then and they have heard of it, there is nothing left to do: a vote that nobody needs is never
- * written to disk.
+ * Where a program waits for f + 1 of 2f + 1 replies, f + 1 members, chosen round-robin, process the
+ * request immediately, and the others a second later. If they have learned by then that the command
+ * is complete, they have nothing to do: an unneeded vote is never written to disk (ADR 14).
  *
- * Nothing is proved of quorums, and nothing is asked of what the program does about loss, as `normalize/ask-quorum` has to: every
- * message is sent and taken, and the network might have been as slow. So commands end as they did, also when members have
- * stopped. What the program tells again goes to all at once for a while, so that not every command waits for who has stopped.
+ *     before   got@f(me, x) :~ copy(x), front(f)
+ *     after    got@f(me, x) :~ copyTaken(x), front(f)
+ *              copyTaken(x) :- copy(x), <me is in the quorum for x>
+ *              copyHeld(x)  :- copy(x), <me is not>
+ *              copyTaken(x) :- after 1000 since copyHeld(x)
  *
- * On an `ordered` channel a message that waits would be overtaken by the next.
+ * Every message is still sent and processed, as on a network that is slow to some members. So
+ * safety and liveness are preserved, with no argument about quorums or loss. After a
+ * retransmission, all members process requests immediately for a while.
+ *
+ * The conditions exclude:
+ *
+ * - `unwatched`: an invariant that requires the message's effect in the tick of its arrival.
+ * - `keeps-order`: an ordered channel, where the next message would overtake a deferred one.
+ * - `may-be-lost`: a reliable channel, because a restart loses the deferred messages.
+ * - `stutter-insensitive`: a reader that counts ticks, because deferring adds one.
+ * - `told-again`: a sender that never retransmits, so a stopped member would keep delaying
+ *   commands.
  */
-export const quorumFirst: ProgramRule = programRule({
+export const quorumFirst: PassRule = passRule({
   name: 'normalize/quorum-first',
   cites: [],
   taken: 'on-request',
   theorem:
-    'a message that waits where it has arrived is one that is still on its way: whoever takes it later is a member to which the network is slow',
-  choose: quorumsFirst,
+    'a deferred message is a message still in transit, as if the network were slow to that member',
+  choose: proposeDeferrals,
   where: [
     unwatchedArrival,
     notOrdered,
     maybeLost,
-    readerStutters,
-    toldAgain,
-    takesTurns,
+    readerStutterInsensitive,
+    retransmits,
+    rotationBalanced,
     mayTakeLonger,
     takenOrHeld,
-    uselessLater,
+    obsoleteWhenDue,
   ],
   bounded: boundedQuorumFirst,
-  // `takes-turns`, `may-take-longer` and `useless-later` are about cost: they need a run and an objective, and the tests of whole
-  // compiles show them. The clauses are made with the rewrite: `taken-or-held` declines nothing while that is right.
-  examples: {
-    fires: [{ program: program({}), role: 'front' }],
-    declines: [
-      {
-        program: program({
-          store: 'relation has(x: int)  has(x) :- copy(x)  persist has',
-          tail: 'invariant kept now: copy(x) => has(x)',
-        }),
-        role: 'front',
-        condition: 'unwatched',
-      },
-      { program: program({ flags: 'ordered' }), role: 'front', condition: 'keeps-order' },
-      { program: program({ flags: 'reliable' }), role: 'front', condition: 'may-be-lost' },
-      {
-        program: program({
-          store: 'relation ticks(n: int)  init ticks(0)  ticks(n + 1) :+ ticks(n)',
-        }),
-        role: 'front',
-        condition: 'stutter-insensitive',
-      },
-      { program: program({ again: '' }), role: 'front', condition: 'told-again' },
-    ],
-  },
+  // No counterexample: `takes-turns`, `may-take-longer` and `useless-later` are cost conditions,
+  // and `taken-or-held` checks the generated clauses.
+  examples,
 });

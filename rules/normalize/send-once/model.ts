@@ -1,4 +1,4 @@
-/** The bounded obligation of `normalize/send-once`: a message that is not sent again. */
+/** The bounded SMT model of `normalize/send-once`: a message that is not sent again. */
 
 import * as smt from '../../../src/smt/build.ts';
 import type { Formula, Term } from '../../../src/smt/formula.ts';
@@ -32,7 +32,7 @@ const [told, lost, apart] = [
 const [never, last, none] = [smt.integer(NEVER), smt.integer(TICKS), smt.integer(0)];
 type Run = readonly [Term, Term, Term];
 
-/** What the reader knows in a tick: that it has m1, or how often it came. */
+/** The reader observes whether it has m1 and, if a condition fails, how often m1 arrived. */
 function reads(output: string, [first, repeat, other]: Run, now: Term): Formula {
   const kept = (each: Term): Formula =>
     smt.and([
@@ -45,10 +45,10 @@ function reads(output: string, [first, repeat, other]: Run, now: Term): Formula 
 }
 
 /**
- * The reader takes m1 from another part of its member, twice in the whole: the second one is sent after a restart, if there
- * is one. The client sends m2 after it received `one`. In the plan m1 is sent again only by a sender that has
- * forgotten it. `plain-columns` is about how a message is remembered, `repeats-often` about cost, and `told-before`
- * about the clause: they have no counterpart here.
+ * The reader receives m1 from another component of its member. The original sends it twice, the
+ * second time after the restart if there is one. The client sends m2 after it receives `one`. In
+ * the plan, only a restarted sender sends m1 again. `plain-columns`, `repeats-often` and
+ * `told-before` are not modelled.
  */
 export function boundedSendOnce(): readonly Obligation[] {
   const plan: Run = [m1, again, m2];
@@ -59,7 +59,8 @@ export function boundedSendOnce(): readonly Obligation[] {
       rule: 'normalize/send-once',
       lemma: 'refines-the-whole',
       kind: 'bounded',
-      title: 'within 3 ticks and 3 messages, every history without a repetition is one with it',
+      title:
+        'within 3 ticks and 3 messages, every history without a repetition is a history with it',
       hypotheses: [
         withinBound(taken, [one, two, restart]),
         hypothesis('sent', 'what is received was sent', [
@@ -71,7 +72,7 @@ export function boundedSendOnce(): readonly Obligation[] {
         ]),
         hypothesis('nothing-lost', 'what is sent arrives', [smt.not(lost)]),
         hypothesis('repeats-harmless', 'the reader keeps what it got', [smt.not(told)]),
-        hypothesis('restarts-together', 'who forgets that it was told forgets that it told', [
+        hypothesis('restarts-together', 'the sender restarts whenever the reader does', [
           smt.not(apart),
         ]),
       ],

@@ -1,85 +1,48 @@
-import { type ProgramRule, programRule } from '../../../src/rewrite/rule.ts';
-import { repetitions } from '../../shared/channel/dedupe.ts';
+/** The whole-program pass `normalize/send-once`. */
+
+import { type PassRule, passRule } from '../../../src/rewrite/rule.ts';
+import { examples } from './cases.ts';
 import {
   nothingLost,
   plainColumns,
+  repeatsHarmless,
   repeatsOften,
-  repeatsUnseen,
   restartsTogether,
-  toldBefore,
-} from './dedupe-conditions.ts';
+  sentBefore,
+} from './conditions.ts';
+import { proposeSendOnce } from './match.ts';
 import { boundedSendOnce } from './model.ts';
 
-const program = ({
-  of = 'of server',
-  to = 'me',
-  type = 'int',
-  flags = 'reliable',
-  held = 'held(x) :- copy(x)  persist held',
-  answer = 'old@c(x) :~ ask(c), held(x)',
-}): string => `
-role client external
-role server {
-  relation seen(x: int)
-  seen(x) :- put(_, x)
-  persist seen
-  ask@${to === 'me' ? 'me' : 'n'}(c) :~ get(c, _)${to === 'me' ? '' : ', store(n)'}
-  copy@${to}(x) :~ get(_, _), seen(x)${to === 'me' ? '' : ', store(n)'}
-}
-role store ${of} {
-  relation held(x: ${type})
-  relation total(n: int)
-  ${held}
-  ${answer}
-}
-channel put(c: client, x: int): client -> server
-channel get(c: client, x: int): client -> server
-channel ask(c: client): server -> store reliable
-channel copy(x: ${type}): server -> store ${flags}
-channel old(x: int): store -> client
-`;
-
 /**
- * A clause that tells another part of its member the same with every event, since it is derived of what the member keeps,
- * tells it once.
+ * Makes a clause that resends the same state to another component of its member on every event send
+ * each message only once.
  *
- * On a channel that loses messages, what is sent again is what arrives. A reader of another member may restart and
- * forget, and would be told nothing more: the original tells it again with the next event (docs/theory.md#faults and docs/theory.md#duplicates). A
- * reader that counts, `total(n + 1) :+ total(n), copy(_)`, counts repetitions.
+ *     before   copy@me(x) :~ get(_, _), seen(x)
+ *     after    copy@me(x) :~ get(_, _), seen(x), !copySent(x)
+ *              copySent(x) :+ get(_, _), seen(x)
+ *              persist copySent
+ *
+ * A reader that persists its messages and restarts together with the sender is unaffected by a
+ * duplicate (docs/theory.md#duplicates).
+ *
+ * The conditions exclude:
+ *
+ * - `nothing-lost`: a lossy channel, where the repetitions act as retransmissions.
+ * - `restarts-together`: a reader in another member, which may restart and lose the message. The
+ *   original resends it on the next event (docs/theory.md#faults).
+ * - `plain-columns`: a lattice column, which would record the merge of the sent values.
+ * - `repeats-harmless`: a reader that counts arrivals, `total(n + 1) :+ total(n), copy(_)`.
  */
-export const sendOnce: ProgramRule = programRule({
+export const sendOnce: PassRule = passRule({
   name: 'normalize/send-once',
   cites: [],
   taken: 'always',
   theorem:
-    'a reader that keeps what it got for ever, and restarts with its sender, makes nothing of getting it again',
-  choose: repetitions,
-  where: [nothingLost, restartsTogether, plainColumns, repeatsUnseen, repeatsOften, toldBefore],
+    'a reader that persists its messages and restarts with its sender is unaffected by receiving one again',
+  choose: proposeSendOnce,
+  where: [nothingLost, restartsTogether, plainColumns, repeatsHarmless, repeatsOften, sentBefore],
   bounded: boundedSendOnce,
-  // `repeats-often` is about cost: it needs a run, and the tests of whole compiles show it. The clauses are made with
-  // the rewrite: `told-before` declines nothing while that is right.
-  examples: {
-    fires: [{ program: program({}), role: 'server' }],
-    declines: [
-      { program: program({ flags: 'lossy' }), role: 'server', condition: 'nothing-lost' },
-      {
-        program: program({ of: '', to: 'n' }),
-        role: 'server',
-        condition: 'restarts-together',
-      },
-      {
-        program: program({ type: 'max<int>' }),
-        role: 'server',
-        condition: 'plain-columns',
-      },
-      {
-        program: program({
-          held: 'init total(0)  total(n + 1) :+ total(n), copy(_)  total(n) :+ total(n), !copy(_)',
-          answer: 'old@c(n) :~ ask(c), total(n)  old@c(x) :~ ask(c), held(x)',
-        }),
-        role: 'server',
-        condition: 'repeats-harmless',
-      },
-    ],
-  },
+  // No counterexample: `repeats-often` is a cost condition, and `told-before` checks the generated
+  // clauses.
+  examples,
 });

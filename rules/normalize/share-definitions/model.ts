@@ -1,4 +1,4 @@
-/** The bounded obligation of `normalize/share-definitions`: one relation in place of two. */
+/** The bounded SMT model of `normalize/share-definitions`: one relation replaces two. */
 
 import * as smt from '../../../src/smt/build.ts';
 import type { Formula, Term } from '../../../src/smt/formula.ts';
@@ -26,7 +26,7 @@ const watched = flag('an invariant speaks of the twin');
 const none = smt.integer(0);
 type Run = readonly [Term, Term];
 
-/** Whether the relation holds, of what the node has taken by then and still knows. */
+/** Whether the relation holds, given the messages received and not lost in a restart. */
 function holds(relation: string, run: Run, now: Term, forgets: Formula): Formula {
   const known = run.map((each) =>
     smt.ite(smt.and([forgets, smt.atMost(each, restart)]), none, recent(each, now)),
@@ -38,7 +38,7 @@ function first(run: Run, now: Term): Formula {
   return holds('the relation', run, now, smt.falsity);
 }
 
-/** The twin: the same, unless a condition of the rule is given up. */
+/** The duplicate relation, which equals the first unless a condition of the rule fails. */
 function twin(run: Run, now: Term): Formula {
   const forgets = smt.and([otherwise, smt.less(restart, now)]);
   return smt.ite(
@@ -49,8 +49,8 @@ function twin(run: Run, now: Term): Formula {
 }
 
 /**
- * A node takes two messages; `one` is sent of a relation, and `two` of its twin. The client sends m2 after it received
- * `one`. In the plan `two` is sent of the relation, too.
+ * A node receives two messages. It sends `one` from a relation and `two` from the duplicate. The
+ * client sends m2 after it receives `one`. The plan sends both from the first relation.
  */
 export function boundedSharing(): readonly Obligation[] {
   const plan: Run = [m1, m2];
@@ -61,7 +61,7 @@ export function boundedSharing(): readonly Obligation[] {
       rule: 'normalize/share-definitions',
       lemma: 'refines-the-whole',
       kind: 'bounded',
-      title: 'within 3 ticks and 2 messages, every history of one relation is one of two',
+      title: 'within 3 ticks and 2 messages, every history with one relation is a history with two',
       hypotheses: [
         withinBound(taken, [one, two, restart]),
         hypothesis('sent', 'what is received was sent', [
@@ -70,7 +70,7 @@ export function boundedSharing(): readonly Obligation[] {
           smt.implies(before, smt.and([gotOne, smt.less(one, m2)])),
           smt.implies(watched, smt.not(recorded)),
         ]),
-        hypothesis('unwatched', 'no invariant speaks of the twin', [smt.not(watched)]),
+        hypothesis('unwatched', 'no invariant refers to the duplicate', [smt.not(watched)]),
         hypothesis('kept-alike', 'they start and last alike', [smt.not(otherwise)]),
         hypothesis('same-definition', 'they are derived of the same facts', [smt.not(differs)]),
       ],

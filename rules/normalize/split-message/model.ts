@@ -1,4 +1,4 @@
-/** The bounded obligation of `normalize/split-message`: two kinds of messages, each on a channel of its own. */
+/** The bounded SMT model of `normalize/split-message`: two kinds of message on two channels. */
 
 import * as smt from '../../../src/smt/build.ts';
 import type { Formula, Term } from '../../../src/smt/formula.ts';
@@ -46,19 +46,20 @@ interface Run {
   readonly isSplit: boolean;
 }
 
-/** `one` is sent of the kind of m1, `two` of that of m2. */
+/** `one` is derived from messages of the kind of m1, and `two` from those of the kind of m2. */
 function reads(output: 'one' | 'two', now: Term, { taken: run, carries, isSplit }: Run): Formula {
   const [t1, t2, t3] = three(run);
   if (output === 'two') return sends('two', [seen(t2, now), seen(t3, now)]);
-  // On one channel a clause may ask for both kinds; on two, a message that leaves by the wrong one is read as the other kind.
+  // With one channel, a clause may read both kinds. With two, a message on the wrong channel is
+  // read as the other kind.
   const isOther = isSplit ? astray : smt.or([both, absent]);
   const other = smt.ite(isOther, seen(t2, now), none);
   return sends('one', [carries, seen(t1, now), other, seen(t3, now), order(t1, t3, now)]);
 }
 
 /**
- * The reader takes m1 and m2 from the sender, each of a kind of its own, and m3 from a client, which sends it after it
- * received `one`. Both kinds still go to one process: the plan differs in who reads them.
+ * The reader receives m1 and m2, of different kinds, and m3 from a client that has received `one`.
+ * Both kinds still go to one process; the plan differs only in which clauses read them.
  */
 export function boundedSplitMessage(): readonly Obligation[] {
   const plan: Run = { taken, carries: smt.ite(folded, value, asBefore), isSplit: true };
@@ -67,7 +68,7 @@ export function boundedSplitMessage(): readonly Obligation[] {
       rule: 'normalize/split-message',
       lemma: 'refines-the-whole',
       kind: 'bounded',
-      title: 'within 3 ticks and 3 messages, every history of two channels is one of one channel',
+      title: 'within 3 ticks and 3 messages, every history with two channels is a history with one',
       hypotheses: [
         withinBound(taken, [one, two]),
         hypothesis('sent', 'what is received was sent', [
@@ -76,8 +77,8 @@ export function boundedSplitMessage(): readonly Obligation[] {
           smt.implies(afterOne, smt.and([gotOne, smt.less(one, m3)])),
           smt.implies(watched, smt.not(recorded)),
         ]),
-        hypothesis('unwatched', 'no invariant speaks of the channel', [smt.not(watched)]),
-        hypothesis('read-as-present', 'nobody asks for the absence of a message', [
+        hypothesis('unwatched', 'no invariant refers to the channel', [smt.not(watched)]),
+        hypothesis('read-as-present', 'no clause tests for the absence of a message', [
           smt.not(absent),
         ]),
         hypothesis('keeps-order', 'messages of two kinds have no order to keep', [

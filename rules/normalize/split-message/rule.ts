@@ -1,92 +1,40 @@
-import { type ProgramRule, programRule } from '../../../src/rewrite/rule.ts';
-import { notOrdered, readAsPresent, senderDecides } from '../../shared/channel/conditions.ts';
-import { boundedSplitMessage } from './model.ts';
-import { splits } from './split.ts';
-import { sentByKind, takesOneKind, watchedByKind } from './split-conditions.ts';
+/** The whole-program pass `normalize/split-message`. */
 
-const program = ({
-  sends = 'entry@b(c, 0, x) :~ put(c, x), books(b)',
-  flags = '',
-  sold = 'entry(c, 1, x)',
-  also = '',
-  invariant = '',
-}): string => `
-role client external
-role front {
-  ${sends}
-  entry@b(c, 1, x) :~ buy(c, x), books(b)
-}
-role books {
-  relation paid(x: int)
-  relation sold(x: int)
-  paid(x) :- entry(_, 0, x)
-  persist paid
-  receipt@c(x) :~ entry(c, 0, x), paid(x)
-  sold(x) :- ${sold}
-  persist sold
-  bought@c(x) :~ entry(c, 1, x), sold(x)
-  ${also}
-}
-channel put(c: client, x: int): client -> front
-channel buy(c: client, x: int): client -> front
-channel ask(c: client): client -> books
-channel entry(c: client, kind: int, x: int): front -> books ${flags}
-channel receipt(x: int): books -> client
-channel bought(x: int): books -> client
-${invariant}
-`;
+import { type PassRule, passRule } from '../../../src/rewrite/rule.ts';
+import { notOrdered, readAsPresent, senderDecides } from '../../shared/channel/conditions.ts';
+import { examples } from './cases.ts';
+import { sentByKind, takesOneKind, watchedByKind } from './conditions.ts';
+import { proposeSplits } from './match.ts';
+import { boundedSplitMessage } from './model.ts';
 
 /**
- * Messages of two kinds under one name, `entry(c, 0, x)` and `entry(c, 1, x)`, get a channel each, where each kind has readers of
- * its own. Nothing else ties those readers together, so they may then run apart, each spread by a key of its own.
+ * Splits a channel that carries two kinds of message, each with its own readers, into two channels.
+ * The readers can then be decoupled, and partitioned by different keys.
  *
- * A reader that takes every message, or asks for the absence of any, would see half of them.
+ *     before   entry@b(c, 0, x) :~ put(c, x), books(b)        paid(x) :- entry(_, 0, x)
+ *     after    entryPaid@b(c, 0, x) :~ put(c, x), books(b)    paid(x) :- entryPaid(_, 0, x)
+ *
+ * Every message is sent, delivered and lost as before. Its new channel name only encodes a
+ * predicate that its readers test anyway.
+ *
+ * The conditions exclude:
+ *
+ * - `unwatched`: an invariant about messages of both kinds.
+ * - `read-as-present`: a negation of the channel, which would see only one kind.
+ * - `keeps-order`: an ordered channel, because two channels have no common order.
+ * - `sender-decides`: a sender that computes the kind by aggregation.
+ * - `takes-one-kind`: a reader of both kinds, such as `entry(c, k, x), k < 2`.
  */
-export const splitMessage: ProgramRule = programRule({
+export const splitMessage: PassRule = passRule({
   name: 'normalize/split-message',
   cites: [],
   taken: 'if-cheaper',
   theorem:
-    'a message is on its way, arrives and is lost as before, under a name that says what its readers ask of it anyway',
-  choose: splits,
+    'every message is sent, delivered and lost as before, on a channel that encodes a predicate which its readers test anyway',
+  choose: proposeSplits,
   where: [watchedByKind, readAsPresent, notOrdered, senderDecides, takesOneKind, sentByKind],
   bounded: boundedSplitMessage,
-  // A sender of both kinds is divided in two where `sent-by-kind` declines that it sends one of them, so it stops nothing.
-  examples: {
-    fires: [
-      {
-        program: program({ invariant: 'invariant paid: entry(c, 0, x) => put(c, x)' }),
-        role: 'front',
-      },
-      {
-        program: program({
-          sends: 'entry@b(c, x % 2, x) :~ put(c, x), books(b)',
-        }),
-        role: 'front',
-      },
-    ],
-    declines: [
-      {
-        program: program({ invariant: 'invariant told: entry(c, k, x), k < 1 => put(c, x)' }),
-        role: 'front',
-        condition: 'unwatched',
-      },
-      {
-        program: program({ also: 'bought@c(0) :~ ask(c), !entry(_, 1, _)' }),
-        role: 'front',
-        condition: 'read-as-present',
-      },
-      { program: program({ flags: 'ordered' }), role: 'front', condition: 'keeps-order' },
-      {
-        program: program({ sends: 'entry@b(c, min<x>, 0) :~ put(c, x), books(b)' }),
-        role: 'front',
-        condition: 'sender-decides',
-      },
-      {
-        program: program({ sold: 'entry(c, k, x), k < 2' }),
-        role: 'front',
-        condition: 'takes-one-kind',
-      },
-    ],
-  },
+  // No counterexample: if `sent-by-kind` rejects a sender of both kinds, the next proposal divides
+  // that sender in two.
+  examples,
 });

@@ -1,4 +1,4 @@
-/** The bounded obligation of `normalize/take-once`: what a second message says again isn't derived again. */
+/** The bounded SMT model of `normalize/take-once`: a repeated fact is not derived again. */
 
 import * as smt from '../../../src/smt/build.ts';
 import type { Formula, Term } from '../../../src/smt/formula.ts';
@@ -45,8 +45,8 @@ function second([t1, t2]: readonly [Term, Term, Term]): Term {
 }
 
 /**
- * `one` is sent of the fact, which is kept, and of m3; `two` of all else that m1 and m2 say. Where the fact may have been given
- * up, its second coming can be told.
+ * `one` depends on the persisted fact and on m3, and `two` on the rest of m1 and m2. If the fact
+ * may have been deleted, its second derivation is observable.
  */
 function reads(output: 'one' | 'two', now: Term, run: readonly Term[], isPlan: boolean): Formula {
   const [t1, t2, t3] = three(run);
@@ -57,7 +57,7 @@ function reads(output: 'one' | 'two', now: Term, run: readonly Term[], isPlan: b
   return sends('one', [seen(since, now), again, seen(t3, now), order(since, t3, now)]);
 }
 
-/** m1 and m2 say the same of something that is kept. The client sends m3 after it received `one`. */
+/** m1 and m2 derive the same persisted fact. The client sends m3 after it receives `one`. */
 export function boundedTakeOnce(): readonly Obligation[] {
   return [
     obligation({
@@ -65,7 +65,7 @@ export function boundedTakeOnce(): readonly Obligation[] {
       lemma: 'refines-the-whole',
       kind: 'bounded',
       title:
-        'within 3 ticks and 3 messages, every history of facts derived once is one of facts derived again',
+        'within 3 ticks and 3 messages, every history with facts derived once is a history with facts derived again',
       hypotheses: [
         withinBound(taken, [one, two]),
         hypothesis('sent', 'what is received was sent', [
@@ -74,7 +74,7 @@ export function boundedTakeOnce(): readonly Obligation[] {
           smt.implies(afterOne, smt.and([gotOne, smt.less(one, m3)])),
           smt.implies(watched, smt.not(recorded)),
         ]),
-        hypothesis('unwatched', 'no invariant speaks of the fact', [smt.not(watched)]),
+        hypothesis('unwatched', 'no invariant refers to the fact', [smt.not(watched)]),
         hypothesis('repeats-harmless', 'nothing follows from a fact that was given up', [
           smt.not(givenUp),
         ]),

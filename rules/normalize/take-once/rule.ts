@@ -1,84 +1,47 @@
-import { type ProgramRule, programRule } from '../../../src/rewrite/rule.ts';
-import { boundedTakeOnce } from './model.ts';
-import { repeatedNews } from './news.ts';
+/** The whole-program pass `normalize/take-once`. */
+
+import { type PassRule, passRule } from '../../../src/rewrite/rule.ts';
+import { examples } from './cases.ts';
 import {
   derivedBefore,
-  newsAreRare,
-  newsLasts,
-  newsUnwatched,
-  plainNews,
-} from './news-conditions.ts';
-
-const program = ({
-  type = 'int',
-  keeps = 'persist seen(e) until top(t), e < t',
-  also = '',
-  invariant = '',
-}): string => `
-role client external
-role writer {
-  relation seen(e: ${type})
-  relation top(e: int)
-  seen(e) :- kept(_, e)
-  ${keeps}
-  top(max<e>) :- seen(e)
-  replaced@c(t) :~ ask(c), top(t)
-  keep@s(x) :~ put(x), store(s)
-  written@c(x) :~ kept(x, _), client(c)
-  ${also}
-}
-role store {
-  kept@w(x, 1) :~ keep(x), writer(w)
-}
-channel put(x: int): client -> writer
-channel ask(c: client): client -> writer
-channel replaced(e: int): writer -> client
-channel written(x: int): writer -> client
-channel keep(x: int): writer -> store
-channel kept(x: int, e: ${type}): store -> writer
-${invariant}
-`;
+  derivedUnwatched,
+  newFactsRare,
+  plainColumns,
+  repeatsHarmless,
+} from './conditions.ts';
+import { proposeTakeOnce } from './match.ts';
+import { boundedTakeOnce } from './model.ts';
 
 /**
- * Of answers that nearly all say the same besides what they answer, the highest epoch that a store has heard of, say, only what is
- * new is derived. Then the clauses that count answers can leave, and the rest hears of a rejection (a *nack*) and not of every
- * answer: what is told by asymmetric decoupling is news.
+ * Derives a persisted fact from a channel only the first time. Replies often repeat a value, such
+ * as the highest epoch that a store has seen. After this pass, asymmetric decoupling can move the
+ * clauses that count replies, and forward only a new epoch (a *nack*) instead of every reply.
  *
- * What the role has given up meanwhile would be there again: with `persist seen(e) until reset()` the next answer after a reset
- * brings `seen(1)` back, and a clause that remembers doesn't.
+ *     before   seen(e) :- kept(_, e)
+ *     after    seenNews(e) :- kept(_, e), !seenTold(e)
+ *              seen(e) :- seenNews(e)
+ *              seenTold(e) :+ seenNews(e)
+ *              persist seenTold
+ *
+ * Deriving a fact that is still present changes nothing, and neither does deriving one that has
+ * been garbage-collected for good.
+ *
+ * The conditions exclude:
+ *
+ * - `unwatched`: an invariant that needs the fact in the tick of each message.
+ * - `plain-columns`: a lattice column, which would record the merge of the derived values.
+ * - `repeats-harmless`: `persist seen(e) until reset()`, where the next reply restores the fact.
  */
-export const takeOnce: ProgramRule = programRule({
+export const takeOnce: PassRule = passRule({
   name: 'normalize/take-once',
   cites: [],
   taken: 'if-cheaper',
   theorem:
-    'a fact that is derived again while it is kept changes nothing, and nothing follows from one that was given up for good',
-  choose: repeatedNews,
-  where: [newsUnwatched, plainNews, newsAreRare, newsLasts, derivedBefore],
+    'deriving a fact again has no effect while it is persisted, and no consequences once it is garbage-collected for good',
+  choose: proposeTakeOnce,
+  where: [derivedUnwatched, plainColumns, newFactsRare, repeatsHarmless, derivedBefore],
   bounded: boundedTakeOnce,
-  // `news-are-rare` is about cost: it needs a run, and the tests of whole compiles show it. The clauses are made with
-  // the rewrite: `derived-before` declines nothing while that is right.
-  examples: {
-    fires: [
-      { program: program({}), role: 'writer' },
-      { program: program({ keeps: 'persist seen' }), role: 'writer' },
-    ],
-    declines: [
-      {
-        program: program({ invariant: 'invariant heard: kept(_, e) => seen(e)' }),
-        role: 'writer',
-        condition: 'unwatched',
-      },
-      {
-        program: program({ type: 'max<int>', keeps: 'persist seen' }),
-        role: 'writer',
-        condition: 'plain-columns',
-      },
-      {
-        program: program({ keeps: 'persist seen(_) until ask(_)' }),
-        role: 'writer',
-        condition: 'repeats-harmless',
-      },
-    ],
-  },
+  // No counterexample: `news-are-rare` is a cost condition, and `derived-before` checks the
+  // generated clauses.
+  examples,
 });

@@ -1,4 +1,4 @@
-/** The bounded obligation of `partition/co-hashing`: the key of a fact is some of its columns. */
+/** Bounded SMT model of `partition/co-hashing`: the key of a fact is some of its columns. */
 
 import * as smt from '../../../src/smt/build.ts';
 import type { Obligation } from '../../../src/smt/obligation.ts';
@@ -9,7 +9,7 @@ export function boundedCoHashing(): readonly Obligation[] {
   return boundedPartition({
     rule: 'partition/co-hashing',
     hypotheses: [
-      hypothesis('co-hashing', 'facts that meet have one key', [smt.implies(meet, together)]),
+      hypothesis('co-hashing', 'facts that meet have the same key', [smt.implies(meet, together)]),
     ],
     conditions: ['co-hashing'],
     whole: () => [],

@@ -1,48 +1,60 @@
-import { type RefinementRule, refinement } from '../../../src/rewrite/rule.ts';
-import { keepsOrder, messagesCarryKey, stutters } from '../../shared/conditions.ts';
-import { coHashLemma, keyedInputs } from '../../shared/lemmas.ts';
-import { policies } from '../../shared/policies.ts';
+/** The refinement rule `partition/co-hashing`. */
+
+import { partitioningPolicies } from '../../../src/analysis/partitioning/policies.ts';
+import {
+  type Proposal,
+  type RefinementRule,
+  refinement,
+  type Site,
+} from '../../../src/rewrite/rule.ts';
+import { keepsOrder, stutterInsensitivity } from '../../shared/conditions.ts';
+import { asComponent } from '../../shared/cut.ts';
+import {
+  coHashLemma,
+  keyedInputs,
+  messagesCarryKey,
+  POLICIES_MAX,
+  plausiblePolicy,
+  printPolicy,
+} from '../../shared/partitioning.ts';
 import { boundedCoHashing } from './model.ts';
 
-const program = ({ state = '', sent = 'k, x', also = '', flags = '', answers = '' }): string => `
-role client external
-role front {
-  put@s(c, k, x) :~ write(c, k, x), server(s)
-  get@s(c, k) :~ read(c, k), server(s)
-}
-role server {
-  relation cell(k: int, x: int)
-  cell(k, x) :- put(_, k, x)
-  persist cell
-  ${state}
-  answer@c(${sent}) :~ get(c, k), cell(k, x)
-  ${also}
-}
-channel write(c: client, k: int, x: int): client -> front
-channel read(c: client, k: int): client -> front
-channel put(c: client, k: int, x: int): front -> server ${flags}
-channel get(c: client, k: int): front -> server
-channel answer(k: int, x: int): server -> client ${answers}
-`;
-
 /**
- * Spreads the facts of a part over processes by a key, so that facts that meet stay together.
+ * Partitions a component by key columns, chosen so that facts that meet are on the same partition.
+ * Facts meet in joins, antijoins and aggregation groups, and in the head of a local clause.
  *
- * Facts meet in joins, antijoins and groups, and in the head of a clause whose relation stays. A fact
- * without a key (a timer's firing, an initial fact, a keyless count) would have to be everywhere at once.
- * With a wrong key two facts that derive something together are on different processes, and it is lost.
+ *     before   cell(k, x) :- put(_, k, x)
+ *              answer@c(k, x) :~ get(c, k), cell(k, x)
+ *
+ *     after    the same clauses on every partition; senders route `put` and `get` by `k`
+ *
+ * Soundness: all facts of a derivation are on one partition, so each partition derives from its
+ * share what the original derives from that share. The ticks of different partitions commute
+ * (docs/theory.md#partitioning).
+ *
+ * The conditions exclude these counterexamples:
+ *
+ * - `co-hashing`: in `answer@c(0, 0) :~ get(c, j), cell(k, _), j < k`, the two facts may be on
+ *   different partitions, and the answer is lost.
+ * - `keyed-inputs`: a timer firing or an initial fact has no key, so it would have to be on every
+ *   partition at once.
+ * - `stutter-insensitive`: `cell(k, x + 1) :+ cell(k, x)` counts ticks, and partitions tick
+ *   independently.
+ * - `keeps-order`: messages of an `ordered` channel that go to different partitions lose their
+ *   order.
+ * - `messages-carry-key`: two partitions could each send a message that the original sends once.
  */
 export const partitionCoHashing: RefinementRule = refinement({
   name: 'partition/co-hashing',
   cites: [1],
   theorem:
-    'when all facts of every proof tree live on one process, each process derives what the whole derives from its share, and the shares of stutter-insensitive parts interleave freely (technical report, B.1)',
-  choose: policies,
-  where: [keyedInputs, stutters, keepsOrder, messagesCarryKey, coHashLemma],
+    'if all facts of every proof tree are on one partition, each partition derives what the original derives from its share, and the partitions of a stutter-insensitive component interleave freely (technical report, B.1)',
+  choose: columnPartitionings,
+  where: [keyedInputs, stutterInsensitivity, keepsOrder, messagesCarryKey, coHashLemma],
   bounded: boundedCoHashing,
   examples: {
     fires: [{ program: program({}), role: 'server' }],
-    declines: [
+    rejects: [
       {
         program: program({
           also: 'timer beat every 100  answer@c(0, x) :~ beat(), cell(_, x), client(c)',
@@ -69,3 +81,41 @@ export const partitionCoHashing: RefinementRule = refinement({
     ],
   },
 });
+
+/** Proposes the policies by plain columns that the key analysis finds. */
+function* columnPartitionings(site: Site): Iterable<Proposal> {
+  const limits = { policiesMax: POLICIES_MAX, stepsMax: 20_000 };
+  const component = asComponent(site.view);
+  const found = partitioningPolicies(component, undefined, limits).policies;
+  // If there is none, propose a plausible policy anyway. Its refutation shows the user two facts
+  // that must meet but would be on different partitions.
+  const proposed = found.length > 0 ? found : [plausiblePolicy(site.view)];
+  for (const policy of proposed) {
+    const text = printPolicy(site.view, policy);
+    yield { kind: 'partition', policy, summary: `partitions its facts by ${text}` };
+  }
+}
+
+/** The example program. The options introduce the counterexamples. */
+function program({ state = '', sent = 'k, x', also = '', flags = '', answers = '' }): string {
+  return `
+role client external
+role front {
+  put@s(c, k, x) :~ write(c, k, x), server(s)
+  get@s(c, k) :~ read(c, k), server(s)
+}
+role server {
+  relation cell(k: int, x: int)
+  cell(k, x) :- put(_, k, x)
+  persist cell
+  ${state}
+  answer@c(${sent}) :~ get(c, k), cell(k, x)
+  ${also}
+}
+channel write(c: client, k: int, x: int): client -> front
+channel read(c: client, k: int): client -> front
+channel put(c: client, k: int, x: int): front -> server ${flags}
+channel get(c: client, k: int): front -> server
+channel answer(k: int, x: int): server -> client ${answers}
+`;
+}

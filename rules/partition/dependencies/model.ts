@@ -1,4 +1,7 @@
-/** The bounded obligation of `partition/dependencies`: the key of m1 is a function of it, and that of m2 one of its columns. */
+/**
+ * Bounded SMT model of `partition/dependencies`: the key of m1 is a function of a column, and the
+ * key of m2 is a column.
+ */
 
 import * as smt from '../../../src/smt/build.ts';
 import type { Obligation } from '../../../src/smt/obligation.ts';
@@ -17,7 +20,7 @@ const [keyless, answered, ends] = [
   flag('the history is complete'),
 ];
 
-/** A message without a key goes nowhere: with nothing to compare it with, only that it isn't answered shows it. */
+/** A message without a key is never delivered, which shows only as a missing answer. */
 export function boundedDependencies(): readonly Obligation[] {
   return boundedPartition({
     rule: 'partition/dependencies',

@@ -1,5 +1,12 @@
-import { type Examples, type RefinementRule, refinement } from '../../../src/rewrite/rule.ts';
-import { redirectable, stutters } from '../../shared/conditions.ts';
+/** The refinement rule `partition/partial`. */
+
+import {
+  type Proposal,
+  type RefinementRule,
+  refinement,
+  type Site,
+} from '../../../src/rewrite/rule.ts';
+import { redirectable, stutterInsensitivity } from '../../shared/conditions.ts';
 import {
   coHashed,
   keepsOrder,
@@ -9,75 +16,55 @@ import {
   replicatedAlike,
   restoredAlike,
 } from '../../shared/coordinator/conditions.ts';
-import { coordinatedCuts } from '../../shared/coordinator/cuts.ts';
+import { coordinatorProposals } from '../../shared/coordinator/match.ts';
 import { boundedPartial } from '../../shared/model/partial.ts';
-
-const program = (changes: Readonly<Record<string, string>>): string =>
-  Object.entries(changes).reduce(
-    (text, [from, to]) => text.replace(from, to),
-    `
-role client external
-role front {
-  raise@s(c, n) :~ up(c, n), server(s)
-  put@s(c, k, n) :~ write(c, k, n), server(s)
-}
-role server {
-  durable relation raised(n: int)
-  relation top(n: int)
-  relation cell(k: int)
-  init raised(0)
-  raised(n) :- raise(_, n)
-  persist raised
-  top(max<n>) :- raised(n)
-  level@c(m) :~ raise(c, _), top(m)
-  cell(k) :- put(_, k, n), top(n)
-  persist cell
-  done@c(k, n) :~ put(c, k, n), top(n)
-  refused@c(k, m) :~ put(c, k, n), top(m), n < m
-  held@c(k, m) :~ raise(c, _), top(m), cell(k)
-}
-channel up(c: client, n: int): client -> front
-channel write(c: client, k: int, n: int): client -> front
-channel raise(c: client, n: int): front -> server
-channel put(c: client, k: int, n: int): front -> server
-channel level(m: int): server -> client
-channel done(k: int, n: int): server -> client
-channel refused(k: int, m: int): server -> client
-channel held(k: int, m: int): server -> client
-`,
-  );
-
-const declined = (condition: string, changes: Readonly<Record<string, string>>): Declined => {
-  return { program: program(changes), role: 'server', condition };
-};
-type Declined = Examples['declines'][number];
+import { examples } from './cases.ts';
 
 /**
- * Spreads by a key what has one, and gives every process a copy of what has none: a ballot beside a log.
+ * Partial partitioning: partitions the state that has a key and replicates the rest, such as a log
+ * of slots next to a ballot (ADR 9).
  *
- * What some channels alone decide (*orders*: a promise, a watermark) is replicated; a coordinator, which keeps the
- * address, takes them in turns. It locks all processes, whose inputs then wait; when all have said so it takes the orders
- * and hands them on; each process takes them in a tick of its own, and lets its inputs in again. So a turn is one
- * tick of the whole: nobody who saw it at one process can reach another that hasn't had it. The first tick after every start
- * is a turn as well, which hands on what is initial or on disk: no process starts before it, none waits for an order.
- * If the coordinator dies half-way, so does its member, and the next incarnation begins with such a turn.
+ *     before        raised(n) :- raise(_, n)
+ *                   top(max<n>) :- raised(n)
+ *                   cell(k) :- put(_, k, n), top(n)
  *
- * Without the lock a client that was told of a higher ballot could still get a vote for a lower one, from a process that
- * hasn't heard of it.
- * The published mechanism replicates inputs as well, but lets a process take them with what has waited: a message that was
- * sent because of the turn would count as if it had come with it.
+ *     coordinator   derives `raised` and `top`; broadcasts `raise` in barrier rounds
+ *     partitions    receive `put` by `k`; keep copies of `raised` and `top`; derive `cell`
+ *
+ * The channels without a key are the replicated inputs. The coordinator keeps the member's address
+ * and processes them in barrier rounds. It locks all partitions, which then buffer their keyed
+ * inputs. When all have confirmed, it applies the replicated inputs and broadcasts them. Each
+ * partition applies them in a tick of their own and then unlocks. The first tick after every start
+ * is also a round, which distributes the initial and recovered facts. If the coordinator crashes
+ * during a round, the whole member crashes, and the next incarnation begins with such a round.
+ *
+ * Soundness: a round is equivalent to one tick of the original, because a client that has seen it
+ * on one partition cannot reach a partition that has not applied it. Without the lock, a client
+ * could learn of a higher ballot and then still get a vote for a lower one. The published mechanism
+ * lets a partition apply replicated inputs together with the buffered ones; a message caused by the
+ * round would then appear simultaneous with it (docs/theory.md#partitioning).
+ *
+ * The partitioned clauses must meet the conditions of `partition/co-hashing`. Further conditions
+ * exclude these counterexamples:
+ *
+ * - `replicated-alike`: with `raised(9) :- beat()`, the timer fires separately on each partition
+ *   and the copies diverge.
+ * - `may-be-lost`: after a crash during a round, some partitions have sent their outputs of the
+ *   round and others never will.
+ * - `restored-alike`: after a crash, the coordinator's disk could reflect a round that a
+ *   partition's disk does not.
  */
 export const partitionPartial: RefinementRule = refinement({
   name: 'partition/partial',
   cites: [1],
   theorem:
-    'a turn of all processes is one tick of the whole with its orders and nothing else, since all are locked; between turns what is replicated rests, and shares of the rest interleave as under co-hashing (technical report, B.3, with a turn of its own in the place of merging with what has waited)',
-  choose: coordinatedCuts,
+    'a barrier round is one tick of the original that receives only the replicated inputs, because all partitions are locked; between rounds the replicated state is constant and the partitions interleave as under co-hashing (technical report, B.3, with a separate tick for the round instead of merging it with buffered inputs)',
+  choose: partialPartitionings,
   where: [
     redirectable,
     keyedInputs,
     replicatedAlike,
-    stutters,
+    stutterInsensitivity,
     keepsOrder,
     messagesCarryKey,
     mayBeLost,
@@ -85,28 +72,12 @@ export const partitionPartial: RefinementRule = refinement({
     coHashed,
   ],
   bounded: boundedPartial,
-  // What the rule proposes has policies that a search found: `keyed-inputs` and `co-hashing` confirm them.
-  examples: {
-    fires: [{ program: program({}), role: 'server' }],
-    declines: [
-      declined('redirectable', {
-        '  put@s(c, k, n) :~ write(c, k, n), server(s)\n': '',
-        'front -> server\nchannel level': 'client -> server\nchannel level',
-      }),
-      declined('replicated-alike', {
-        'top(max': 'timer beat every 9  raised(9) :- beat()  top(max',
-      }),
-      declined('stutter-insensitive', { 'persist raised': 'raised(n + 1) :+ raised(n)' }),
-      declined('keeps-order', { 'server\nchannel level': 'server ordered\nchannel level' }),
-      declined('messages-carry-key', {
-        'done@c(k, n)': 'done@c(0, n)',
-        'client\nchannel refused': 'client bag\nchannel refused',
-      }),
-      declined('may-be-lost', { 'held(k: int, m: int): server -> client': '$& reliable' }),
-      declined('restored-alike', {
-        'relation cell': 'durable relation cell',
-        'persist cell': 'cell(k) :- raise(_, n), cell(k)  persist cell',
-      }),
-    ],
-  },
+  // Conditions without a rejected example: the matcher searches for valid policies, so
+  // `keyed-inputs` and `co-hashing` only confirm its result.
+  examples,
 });
+
+/** Proposes the splits that need no aggregate across partitions. */
+function* partialPartitionings(site: Site): Iterable<Proposal> {
+  yield* coordinatorProposals(site, ({ sums }) => sums.length === 0);
+}

@@ -1,5 +1,12 @@
-import { type RefinementRule, refinement } from '../../../src/rewrite/rule.ts';
-import { redirectable, stutters } from '../../shared/conditions.ts';
+/** The refinement rule `partition/sealing`. */
+
+import {
+  type Proposal,
+  type RefinementRule,
+  refinement,
+  type Site,
+} from '../../../src/rewrite/rule.ts';
+import { redirectable, stutterInsensitivity } from '../../shared/conditions.ts';
 import {
   coHashed,
   keepsOrder,
@@ -8,58 +15,45 @@ import {
   messagesCarryKey,
   replicatedAlike,
   restoredAlike,
-  sumsAddUp,
 } from '../../shared/coordinator/conditions.ts';
-import { sealedCuts } from '../../shared/coordinator/cuts.ts';
+import { coordinatorProposals } from '../../shared/coordinator/match.ts';
 import { boundedSealing } from '../../shared/model/partial.ts';
-
-const program = ({ size = 'count<k>', flags = '' }): string => `
-role client external
-role front {
-  asks@s() :~ ask(), server(s)
-  put@s(k, n) :~ write(k, n), server(s)
-}
-role server {
-  relation cell(k: int, n: int)
-  relation size(s: int)
-  cell(k, n) :- put(k, n)
-  persist cell
-  other@c(k) :~ put(k, n), cell(k, m), m < n, client(c)
-  size(${size} default 0 over asks()) :- asks(), cell(k, n)
-  total@c(s) :~ size(s), client(c)
-  item@c(k, n) :~ asks(), cell(k, n), client(c)
-}
-channel ask(): client -> front
-channel write(k: int, n: int): client -> front
-channel asks(): front -> server
-channel put(k: int, n: int): front -> server
-channel total(s: int): server -> client ${flags}
-channel item(k: int, n: int): server -> client
-channel other(k: int): server -> client
-`;
+import { examples } from './cases.ts';
+import { sumsAddUp } from './conditions.ts';
 
 /**
- * Spreads by a key what sends a sealed set: facts, and a message that says how many they are.
+ * Partitions a component that sends a sealed set: some facts, and a seal that states how many there
+ * are. The receiver waits for that many facts, so each partition can send its own (ADR 9).
  *
- * Who gets the set waits until it has as many facts as the seal says, so each process may send its own. The seal is of
- * all processes. What asks for it is an order, taken in a turn as in `partition/partial`; each process tells the coordinator its
- * share of that turn, and when all have, the coordinator adds them up and sends the seal. Nobody but messages may read the sum.
+ *     before        size(count<k> default 0 over asks()) :- asks(), cell(k, n)
+ *                   total@c(s) :~ size(s), client(c)
+ *                   item@c(k, n) :~ asks(), cell(k, n), client(c)
  *
- * If each process sealed its own share, a new leader of Paxos would take a part of an acceptor's log for the whole, and
- * give a slot that the others hold to another command. Shares must be of different facts: a count of values `n`
- * counts those twice that two processes have. And an order must ask for them, or there would be no turn in which they are there.
+ *     partitions    send their own `item` facts; send their share of `size` to the coordinator
+ *     coordinator   broadcasts `asks` in a barrier round; adds up the shares; sends `total`
+ *
+ * Soundness: the request is a replicated input, as in `partition/partial`. All partitions are
+ * locked during its round, so their shares belong to one tick of the original, and the sum is the
+ * seal of that tick. Only sending clauses may read the sum. If each partition sealed its own share,
+ * a new Paxos leader would mistake part of an acceptor's log for all of it and reassign an occupied
+ * slot (docs/theory.md#partitioning).
+ *
+ * The conditions are those of `partition/partial`. One more excludes these counterexamples:
+ *
+ * - `sums-add-up`: `count<n>` counts a value twice if two partitions hold it. An aggregate that no
+ *   replicated input triggers has no round in which to collect the shares.
  */
 export const partitionSealing: RefinementRule = refinement({
   name: 'partition/sealing',
   cites: [1],
   theorem:
-    'the shares of a turn are those of one tick of the whole, since all processes are locked, so a seal that adds them up is the one that the whole would send in that tick; the rest is as under partial partitioning (technical report, B.4, with the sum at the sender in the place of the receiver)',
-  choose: sealedCuts,
+    'all partitions are locked during a barrier round, so their shares belong to one tick of the original, and their sum is the seal that the original sends in that tick; the rest is as for partial partitioning (technical report, B.4, with the sum computed by the sender instead of the receiver)',
+  choose: sealedPartitionings,
   where: [
     redirectable,
     keyedInputs,
     replicatedAlike,
-    stutters,
+    stutterInsensitivity,
     keepsOrder,
     messagesCarryKey,
     sumsAddUp,
@@ -68,13 +62,13 @@ export const partitionSealing: RefinementRule = refinement({
     coHashed,
   ],
   bounded: boundedSealing,
-  // The examples of `partition/partial` show the others: `redirectable`, `keyed-inputs`, `replicated-alike`,
-  // `stutter-insensitive`, `keeps-order`, `messages-carry-key`, `restored-alike` and `co-hashing`.
-  examples: {
-    fires: [{ program: program({}), role: 'server' }],
-    declines: [
-      { program: program({ size: 'count<n>' }), role: 'server', condition: 'sums-add-up' },
-      { program: program({ flags: 'reliable' }), role: 'server', condition: 'may-be-lost' },
-    ],
-  },
+  // Conditions without a rejected example here are covered by `partition/partial`: `redirectable`,
+  // `keyed-inputs`, `replicated-alike`, `stutter-insensitive`, `keeps-order`, `messages-carry-key`,
+  // `restored-alike` and `co-hashing`.
+  examples,
 });
+
+/** Proposes the splits in which an output reads an aggregate across partitions. */
+function* sealedPartitionings(site: Site): Iterable<Proposal> {
+  yield* coordinatorProposals(site, ({ sums }) => sums.length > 0);
+}

@@ -1,4 +1,7 @@
-/** The side conditions of cuts with batches, on the clauses as they were before the cut. */
+/**
+ * The side conditions shared by the cuts that use batches. They examine the original clauses, not
+ * the generated protocol.
+ */
 
 import {
   type Component,
@@ -10,16 +13,21 @@ import { eventClause, eventRelations } from '../../../src/analysis/events.ts';
 import type { Clause } from '../../../src/ir/clause.ts';
 import type { Channel } from '../../../src/ir/program.ts';
 import { encodeClauses } from '../../../src/prove/encode/clause.ts';
-import { dependenciesIn, type HowDeclared } from '../../../src/prove/encode/dependencies.ts';
+import {
+  type DependencyProvenance,
+  dependenciesIn,
+} from '../../../src/prove/encode/dependencies.ts';
 import { existenceDependency } from '../../../src/prove/lemmas/existence-dependency.ts';
-import type { PartView } from '../../../src/rewrite/part.ts';
+import type { ComponentView } from '../../../src/rewrite/component-view.ts';
 import type { Condition, Match, Proposal } from '../../../src/rewrite/rule.ts';
 import type { Obligation } from '../../../src/smt/obligation.ts';
-import { asComponent, no, yes } from '../conditions.ts';
+import { no, yes } from '../conditions.ts';
+import { asComponent } from '../cut.ts';
 
 /**
- * What moves reads nothing that stays: neither what the rest derives nor what it reads, but for what moves itself.
- * Two deliveries of one channel would show a message's effect at one place and its absence at the other.
+ * The moved component reads nothing that the staying one derives, and shares no input with it. With
+ * two deliveries of one channel, a client could see the effect of a message on one process and its
+ * absence on the other.
  */
 export const moveIndependent: Condition = {
   name: 'independent(move, stay)',
@@ -32,23 +40,26 @@ export const moveIndependent: Condition = {
       ...referencesOf(component, clause).filter((name) => !derived.has(name)),
     ]);
     const shared = foreign.find((name) => read.has(name));
-    if (shared === undefined) return yes('the moved part reads nothing of the staying one');
-    return no(`both parts need \`${shared}\``);
+    if (shared === undefined) return yes('the moved component does not depend on the staying one');
+    return no(`both components need \`${shared}\``);
   },
 };
 
 /**
- * What the staying part is told, and what is sent, happens in ticks with input only: with `out@c(x) :~ ready(x)` over
- * kept facts, a message that was held back would be sent again when it no longer is.
+ * Existence dependency: the moved component produces deltas and messages only in ticks with input.
+ * With `out@c(x) :~ ready(x)` over persistent facts, a held message would be sent a second time
+ * when the hold ends.
  */
-export const newsOfInputs: Condition = {
+export const deltasRequireInput: Condition = {
   name: 'existence',
   holds: (match) => {
     const { component, moved, crossing } = sidesOf(match);
     const silent = eventRelations(component);
-    const kept = crossing.find((name) => !silent.has(name));
-    if (kept !== undefined) {
-      return no(`\`${kept}\` may hold in a tick without input, so it is no news of a tick`);
+    const persistent = crossing.find((name) => !silent.has(name));
+    if (persistent !== undefined) {
+      return no(
+        `\`${persistent}\` may hold in a tick without input, so it cannot be sent as a delta`,
+      );
     }
     const late = moved.find((clause) => clause.kind === 'send' && !eventClause(component, clause));
     if (late !== undefined) {
@@ -56,23 +67,23 @@ export const newsOfInputs: Condition = {
         `\`${late.head.relation}\` is sent when \`${late.id}\` becomes true, without an input`,
       );
     }
-    const told = moved.filter(
+    const checked = moved.filter(
       ({ kind, head }) => kind === 'send' || (kind === 'now' && silent.has(head.relation)),
     );
     return {
       kind: 'ask',
-      claim: 'in a tick without input nothing is told and nothing is sent',
-      obligations: silentWithoutInput('decouple/asymmetric', told, component, match.declared),
+      claim: 'a tick without input produces no delta and no message',
+      obligations: silentWithoutInput('decouple/asymmetric', checked, component, match.declared),
     };
   },
 };
 
-/** That the clauses derive nothing in a tick without input. */
+/** Builds the obligations that the clauses derive nothing in a tick without input. */
 export function silentWithoutInput(
   rule: string,
   clauses: readonly Clause[],
   component: Component,
-  declared: HowDeclared,
+  declared: DependencyProvenance,
 ): readonly Obligation[] {
   const silent = eventRelations(component);
   const dependencies = dependenciesIn(component, declared);
@@ -84,34 +95,9 @@ export function silentWithoutInput(
 }
 
 /**
- * What the moved part is told happens in ticks with input only, and it settles between two batches. With
- * `flag() :+ in(_)` read by the moved part the whole is one tick behind the input, and a part that has settled is more.
- */
-export const toldOfInputs: Condition = {
-  name: 'existence',
-  holds: (match) => {
-    const { component, moved, rest } = sidesOf(match);
-    const silent = eventRelations(component);
-    const read = new Set(moved.flatMap((clause) => referencesOf(component, clause)));
-    const told = rest.filter(({ kind, head }) => kind !== 'send' && read.has(head.relation));
-    const kept = told.find(({ head }) => !silent.has(head.relation));
-    if (kept !== undefined) {
-      return no(
-        `\`${kept.head.relation}\` may hold in a tick without input, so it is no news of a tick`,
-      );
-    }
-    if (told.length === 0) return yes('the moved part is told nothing but messages');
-    return {
-      kind: 'ask',
-      claim: 'in a tick without input nothing is told',
-      obligations: silentWithoutInput('decouple/state-machine', told, component, match.declared),
-    };
-  },
-};
-
-/**
- * A crash loses what the moved part has yet to send although the other one has done its share of that tick, so the
- * channel must be one that may lose messages. And what both parts send in one tick would arrive twice.
+ * The moved component sends only on lossy channels, because a crash can lose its outputs after the
+ * staying component has completed its share of the tick. No channel is sent by both sides, which
+ * could duplicate a message.
  */
 export const mayBeLost: Condition = {
   name: 'may-be-lost',
@@ -119,15 +105,19 @@ export const mayBeLost: Condition = {
     const { moved, rest } = sidesOf(match);
     const sent = sentBy(match, moved);
     const reliable = sent.find((channel) => !channel.flags.lossy);
-    if (reliable !== undefined) return no(`\`${reliable.name}\` may not be lost in a crash`);
-    const home = new Set(sentBy(match, rest).map((channel) => channel.name));
-    const both = sent.find((channel) => home.has(channel.name));
-    if (both !== undefined) return no(`\`${both.name}\` would be sent by both parts`);
-    return yes('what the moved part sends may be lost, and comes from one place');
+    if (reliable !== undefined)
+      return no(`\`${reliable.name}\` is reliable, but a crash could lose its messages`);
+    const staying = new Set(sentBy(match, rest).map((channel) => channel.name));
+    const both = sent.find((channel) => staying.has(channel.name));
+    if (both !== undefined) return no(`\`${both.name}\` would be sent by both components`);
+    return yes('the moved component sends only on lossy channels, and is their only sender');
   },
 };
 
-/** What is held back leaves with what was held back before and after it: in no order, and two copies as one. */
+/**
+ * The outputs of the moved component tolerate being held back. Held messages are released together,
+ * so they lose their order, and equal messages merge. A crash loses them.
+ */
 export const mayBeHeldBack: Condition = {
   name: 'may-be-held-back',
   holds: (match) => {
@@ -135,10 +125,10 @@ export const mayBeHeldBack: Condition = {
     const ordered = sent.find((channel) => channel.flags.ordered);
     if (ordered !== undefined) return no(`\`${ordered.name}\` is declared \`ordered\``);
     const bag = sent.find((channel) => channel.flags.bag);
-    if (bag !== undefined) return no(`every arrival of \`${bag.name}\` counts`);
+    if (bag !== undefined) return no(`\`${bag.name}\` is declared \`bag\`, so duplicates matter`);
     const lost = mayBeLost.holds(match);
     if (lost.kind !== 'yes') return lost;
-    return yes('what is held back has neither order nor number, and may be lost');
+    return yes('held messages go on lossy channels that are neither `ordered` nor `bag`');
   },
 };
 
@@ -151,8 +141,9 @@ function sentBy({ site }: Match, clauses: readonly Clause[]): readonly Channel[]
 }
 
 /**
- * After a crash the disk must not know of a tick that the staying part never took: with `durable seen(x)` in the
- * moved part and `known(x) :- alarm(x)` in the other, a restart between them would show the one without the other.
+ * The moved component has no durable relation, because after a crash its disk could disagree with
+ * the staying component. With a moved `durable seen(x)` and a staying `known(x) :- alarm(x)`, a
+ * restart could show one without the other.
  */
 export const nothingOnDisk: Condition = {
   name: 'nothing-on-disk',
@@ -160,37 +151,41 @@ export const nothingOnDisk: Condition = {
     const { moved } = sidesOf(match);
     const heads = new Set(moved.map((clause) => clause.head.relation));
     const durable = match.site.role.relations.find((each) => each.durable && heads.has(each.name));
-    if (durable === undefined) return yes('the moved part keeps nothing on disk');
+    if (durable === undefined) return yes('the moved component keeps nothing on disk');
     return no(`\`${durable.name}\` is on disk`);
   },
 };
 
-/** Of a proposal whose parts don't have the clauses as they were. */
-const remembered = new WeakMap<Proposal, Sides>();
+/** The sides of proposals for which they cannot be recovered from clause ids. */
+const registeredSides = new WeakMap<Proposal, CutSides>();
 
-export function rememberSides(proposal: Proposal, sides: Sides): void {
-  remembered.set(proposal, sides);
+/** Records the sides of a proposal whose staying component also gets rewritten moved clauses. */
+export function registerSides(proposal: Proposal, sides: CutSides): void {
+  registeredSides.set(proposal, sides);
 }
 
-export interface Sides {
+/** The original clauses on each side of a cut. */
+export interface CutSides {
   readonly component: Component;
   readonly moved: readonly Clause[];
   readonly rest: readonly Clause[];
-  /** Relations that moved clauses derive and others read. */
+  /** The relations that moved clauses derive and staying clauses read. */
   readonly crossing: readonly string[];
 }
 
-function sidesOf({ site, stay, proposal }: Match): Sides {
-  const known = remembered.get(proposal);
+/** Returns the sides of a match, in terms of the clauses before the cut. */
+export function sidesOf({ site, stay, proposal }: Match): CutSides {
+  const known = registeredSides.get(proposal);
   if (known !== undefined) return known;
-  const home = new Set(stay.part.clauses.map((clause) => clause.id));
-  return sidesBy(site, (clause) => !home.has(clause.id));
+  const staying = new Set(stay.component.clauses.map((clause) => clause.id));
+  return sidesBy(site, (clause) => !staying.has(clause.id));
 }
 
-export function sidesBy(site: PartView, isMoved: (clause: Clause) => boolean): Sides {
+/** Splits the clauses of a component by a predicate. */
+export function sidesBy(site: ComponentView, isMoved: (clause: Clause) => boolean): CutSides {
   const component = asComponent(site);
-  const moved = site.part.clauses.filter(isMoved);
-  const rest = site.part.clauses.filter((clause) => !isMoved(clause));
+  const moved = site.component.clauses.filter(isMoved);
+  const rest = site.component.clauses.filter((clause) => !isMoved(clause));
   const readers = readersOf(component);
   const isRead = (name: string): boolean =>
     readers.get(name)?.some((clause) => !isMoved(clause)) === true;

@@ -1,8 +1,7 @@
-/** Who sends and who reads a channel, and programs in which both ends of one have changed. */
+/** Finds the clauses that send and read each channel, and classifies how they use it. */
 
+import { groupBy } from '../../../src/base/collections.ts';
 import { memoized } from '../../../src/base/memoized.ts';
-import { groupBy } from '../../../src/base/order.ts';
-import { unusedName } from '../../../src/base/unused-name.ts';
 import {
   type Atom,
   atomOf,
@@ -14,26 +13,26 @@ import {
 import { variablesOf } from '../../../src/ir/expression.ts';
 import type { Channel, Program, Role } from '../../../src/ir/program.ts';
 import { baseRole } from '../../../src/ir/schema.ts';
-import { type PartView, viewPart } from '../../../src/rewrite/part.ts';
 
-export interface Place {
+/** A clause and the role that it belongs to. */
+export interface LocatedClause {
   readonly role: Role;
   readonly clause: Clause;
 }
 
-/** With the atoms by which the clause reads the channel. */
-export interface Reader extends Place {
+/** A clause that reads a channel, with the atoms that do so. */
+export interface Reader extends LocatedClause {
   readonly atoms: readonly Atom[];
 }
 
 export interface ChannelUse {
   readonly channel: Channel;
-  readonly senders: readonly Place[];
+  readonly senders: readonly LocatedClause[];
   readonly readers: readonly Reader[];
 }
 
 export function channelUse(program: Program, channel: Channel): ChannelUse {
-  const { sent, read } = placesOf(program);
+  const { sent, read } = clauseIndexOf(program);
   return {
     channel,
     senders: sent.get(channel.name) ?? [],
@@ -41,8 +40,8 @@ export function channelUse(program: Program, channel: Channel): ChannelUse {
   };
 }
 
-/** Channels between roles of the program, which clients neither send nor get, with a sender and a reader. */
-export function innerChannels(program: Program): readonly ChannelUse[] {
+/** Returns the channels that have a sender and a reader, and no external role at either end. */
+export function internalChannels(program: Program): readonly ChannelUse[] {
   const external = new Set(program.roles.filter((role) => role.external).map((role) => role.name));
   return program.channels
     .filter((channel) => !external.has(channel.from) && !external.has(channel.to))
@@ -50,15 +49,15 @@ export function innerChannels(program: Program): readonly ChannelUse[] {
     .filter(({ senders, readers }) => senders.length > 0 && readers.length > 0);
 }
 
-interface Places {
+interface ClauseIndex {
   /** By channel. */
-  readonly sent: ReadonlyMap<string, readonly Place[]>;
+  readonly sent: ReadonlyMap<string, readonly LocatedClause[]>;
   /** By name that a body reads. */
   readonly read: ReadonlyMap<string, ChannelUse['readers']>;
 }
 
-/** Asked for every channel of a program; programs never change. */
-const placesOf: (program: Program) => Places = memoized((program) => {
+/** Memoized, because `channelUse` is called for every channel of a program. */
+const clauseIndexOf: (program: Program) => ClauseIndex = memoized((program) => {
   const places = program.roles.flatMap((role) => role.clauses.map((clause) => ({ role, clause })));
   const sends = places.filter(({ clause }) => clause.kind === 'send');
   const reads = places.flatMap(({ role, clause }) => {
@@ -73,7 +72,7 @@ const placesOf: (program: Program) => Places = memoized((program) => {
   };
 });
 
-/** `ask@a(..) :~ .., acceptor(a)`, with nothing else about `a`. */
+/** Recognizes a send to all members: `ask@a(..) :~ .., acceptor(a)`, with no other use of `a`. */
 export function isBroadcast(program: Program, clause: Clause, channel: Channel): boolean {
   const { head, body } = clause;
   if (head.destination?.kind !== 'variable') return false;
@@ -86,13 +85,16 @@ export function isBroadcast(program: Program, clause: Clause, channel: Channel):
   return !inHead && isEach && more.length === 0;
 }
 
-/** The body without what it says of the receiver. */
-export function unaddressed({ head: { destination }, body }: Clause): readonly Literal[] {
+/** Returns the body without the literals that mention the destination variable. */
+export function bodyWithoutDestination({
+  head: { destination },
+  body,
+}: Clause): readonly Literal[] {
   if (destination?.kind !== 'variable') return body;
   return body.filter((literal) => !variablesIn([literal]).includes(destination.name));
 }
 
-/** Its messages are rows of its body as they are: nothing is folded, and no column merges. */
+/** Whether each message is one binding of the body, with no aggregate and no lattice column. */
 export function sendsRows({ head }: Clause, { columns }: Channel): boolean {
   return (
     head.args.every(({ kind }) => kind === 'plain') &&
@@ -100,90 +102,30 @@ export function sendsRows({ head }: Clause, { columns }: Channel): boolean {
   );
 }
 
-/** Variables named after the hints, which are different from each other and from the parameters. */
-export function freshVariables(
-  { parameters }: Program,
-  hints: readonly string[],
-): readonly string[] {
-  const taken = new Set(parameters.map(({ name }) => name));
-  return hints.map((hint) => {
-    const name = unusedName(hint, taken);
-    taken.add(name);
-    return name;
-  });
-}
-
-/** The program with another role in the place of the one that has this name. */
-export function changeRole(program: Program, name: string, change: (role: Role) => Role): Program {
-  return {
-    ...program,
-    roles: program.roles.map((role) => (role.name === name ? change(role) : role)),
-  };
-}
-
 export function sends(clause: Clause, channel: string): boolean {
   return clause.kind === 'send' && clause.head.relation === channel;
 }
 
-/** The atoms that give a default aggregate its groups. */
+/** Returns the `over` atoms, which supply the groups of aggregates that have a default. */
 function groupAtoms(clause: Clause): readonly Atom[] {
   return clause.head.args.flatMap((arg) =>
     arg.kind === 'aggregate' && arg.fallback !== null ? [arg.fallback.over] : [],
   );
 }
 
-/** Whether every read is a positive literal: nobody asks for absence, and nobody takes groups from it. */
-export function isReadAsPresent(place: Place, channel: string): boolean {
+/** Whether the clause reads the channel only in positive body atoms. */
+export function isReadAsPresent(place: LocatedClause, channel: string): boolean {
   const isAbsence = (literal: Literal): boolean =>
     literal.kind !== 'atom' && atomOf(literal)?.relation === channel;
   return !place.clause.body.some(isAbsence) && !takesGroups(place, channel);
 }
 
-/** A default aggregate has a row for every message. */
-export function takesGroups({ clause }: Place, channel: string): boolean {
+/** Whether an aggregate with a default takes its groups from the channel's messages. */
+export function takesGroups({ clause }: LocatedClause, channel: string): boolean {
   return groupAtoms(clause).some((atom) => atom.relation === channel);
 }
 
-export function mapClauses(
-  program: Program,
-  change: (clause: Clause, role: Role) => Clause,
-): Program {
-  return replaceClauses(program, (clause, role) => [change(clause, role)]);
-}
-
-/** Each clause with those that stand for it; roles in which none changes stay the same objects. */
-export function replaceClauses(
-  program: Program,
-  change: (clause: Clause, role: Role) => readonly Clause[],
-): Program {
-  const roles = program.roles.map((role) => {
-    const clauses = role.clauses.flatMap((clause) => change(clause, role));
-    return clauses.every((clause, at) => clause === role.clauses[at]) ? role : { ...role, clauses };
-  });
-  return { ...program, roles };
-}
-
-/** The role as a part that has all of its clauses: what lemmas encode clauses in. */
-export function wholeRole(program: Program, role: Role): PartView {
-  const none = { channels: new Map(), relations: new Map() };
-  const { name, clauses } = role;
-  return viewPart(program, none, { role: name, relayed: [], observed: [], clauses });
-}
-
-/** The channel's arguments when every one fills one column: all but a `min` or `max` of several expressions. */
+/** Returns one head argument per column, or none if a `min` or `max` fills several columns. */
 export function columnArguments(clause: Clause, { columns }: Channel): readonly HeadArgument[] {
   return clause.head.args.length === columns.length ? clause.head.args : [];
-}
-
-/** The hint, or one like it that nothing in the program is called. */
-export function freshName(program: Program, hint: string): string {
-  const taken = new Set([
-    ...program.channels.map((each) => each.name),
-    ...program.functions.map((each) => each.name),
-    ...program.roles.flatMap((role) => [
-      role.name,
-      ...[...role.relations, ...role.statics, ...role.timers].map((each) => each.name),
-    ]),
-  ]);
-  return unusedName(hint, taken);
 }

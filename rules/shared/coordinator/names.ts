@@ -1,32 +1,50 @@
-/** What the pieces of a coordinated spread are called, and the columns that they have. */
+/**
+ * Names and declares the relations and channels that the barrier protocol in `protocol.ts` uses.
+ */
 
 import type { Channel, Relation } from '../../../src/ir/program.ts';
 import { type Column, INT } from '../../../src/ir/type.ts';
-import type { PartView } from '../../../src/rewrite/part.ts';
+import type { ComponentView } from '../../../src/rewrite/component-view.ts';
 import type { Fresh } from '../../../src/rewrite/rule.ts';
-import { relation } from '../batching/names.ts';
-import { readOnDisk, relationNamed, type Sides, type Sum, seeds } from './sides.ts';
+import { relation } from '../cut.ts';
+import { readOnDisk, relationNamed, type Split, type Sum, seeds } from './split.ts';
 
-/** Facts that the coordinator hands to all processes in one turn. */
-export interface Parcel {
-  readonly kind: 'order' | 'seed' | 'disk';
-  /** The channel or relation that it is of. */
+/**
+ * The generated names for facts that the coordinator broadcasts in a round. They are the messages
+ * of a replicated input (`input`), the initial or recovered facts of a relation (`seed`), or its
+ * newly flushed facts (`disk`).
+ */
+export interface RoundPayload {
+  readonly kind: 'input' | 'seed' | 'disk';
+  /** The channel or relation that the facts come from. */
   readonly of: string;
   readonly columns: readonly Column[];
-  /** Variables for the columns. */
+  /** Variable names for the columns. */
   readonly variables: readonly string[];
-  /** At the coordinator: what the turn takes, and how many facts they are. */
+  /**
+   * At the coordinator: the facts of this round, their number, and the channel that broadcasts
+   * them.
+   */
   readonly taken: string;
   readonly size: string;
-  readonly told: string;
-  /** At each process: what has arrived, how many, and what the turn takes. */
-  readonly got: string;
-  readonly have: string;
+  readonly sent: string;
+  /**
+   * At a partition: the buffered facts and their number. `now` holds the input being applied or,
+   * for `disk` at the coordinator, the facts known to be on disk.
+   */
+  readonly received: string;
+  readonly receivedCount: string;
   readonly now: string;
-  /** Orders: those that wait for a turn. Disk: what is known to be on disk, and what more is. */
+  /**
+   * At the coordinator: inputs that wait for a round or, for `disk`, the facts already broadcast
+   * (`held`) and the newly flushed ones (`fresh`).
+   */
   readonly held: string;
   readonly fresh: string;
-  /** Disk, at each process: what the turn takes, what is known to be on disk, and what was in the tick before. */
+  /**
+   * For `disk`, at a partition: the facts of this round, all facts known to be on disk, and those
+   * known in the previous tick.
+   */
   readonly copied: DiskNames;
 }
 
@@ -36,18 +54,26 @@ export interface DiskNames {
   readonly held: string;
 }
 
+/**
+ * The generated names for a sum. A partition counts its facts (`shares`) and sends them (`sent`).
+ * The coordinator buffers them (`received`), compares `receivedCount` with the announced number
+ * (`owed`), and combines them (`total`).
+ */
 export interface SumNames {
   readonly sum: Sum;
   readonly variables: readonly string[];
   readonly shares: string;
-  readonly told: string;
-  readonly got: string;
-  readonly have: string;
+  readonly sent: string;
+  readonly received: string;
+  readonly receivedCount: string;
   readonly owed: string;
   readonly total: string;
 }
 
-/** A channel whose messages wait while the process is locked. */
+/**
+ * A keyed input. Its messages are buffered in `held` while the partition is locked, and then read
+ * from `now`.
+ */
 export interface Gate {
   readonly channel: Channel;
   readonly variables: readonly string[];
@@ -55,15 +81,16 @@ export interface Gate {
   readonly held: string;
 }
 
+/** All generated names of a coordinated partitioning. */
 export interface Names {
-  /** The parameter that says how many processes there are. */
-  readonly parts: string;
-  readonly parcels: readonly Parcel[];
+  /** The parameter for the number of partitions. */
+  readonly partitionCount: string;
+  readonly payloads: readonly RoundPayload[];
   readonly sums: readonly SumNames[];
   readonly gates: readonly Gate[];
-  /** Of replicated relations. */
+  /** Maps each replicated relation to its copy on a partition. */
   readonly copies: ReadonlyMap<string, string>;
-  /** What sums are read together with, as it was in the turn. */
+  /** Maps each name that is read together with a sum to its snapshot from the round. */
   readonly kept: ReadonlyMap<string, string>;
   readonly keptDisk: ReadonlyMap<string, string>;
   readonly coordinator: Readonly<Record<CoordinatorName, string>>;
@@ -71,6 +98,11 @@ export interface Names {
   readonly channel: Readonly<Record<ChannelName, string>>;
 }
 
+/**
+ * Suffixes of the coordinator's control relations; they appear in plans. A round is requested
+ * (`wants`), starts (`locks`), applies its inputs once all partitions are locked (`grants`),
+ * releases the partitions (`unlocks`) and finishes (`ends`). `each` enumerates the partitions.
+ */
 const coordinatorNames = [
   'begun',
   'starting',
@@ -86,8 +118,14 @@ const coordinatorNames = [
   'takenCount',
   'ends',
 ] as const;
+
 type CoordinatorName = (typeof coordinatorNames)[number];
 
+/**
+ * Suffixes of a partition's control relations. A partition is unlocked (`free`), is about to
+ * confirm a lock (`locking`), has the round's header (`unlocked`), applies the round (`takes`), and
+ * admits its buffered inputs (`opens`).
+ */
 const processNames = [
   'free',
   'locking',
@@ -97,37 +135,50 @@ const processNames = [
   'opens',
   'started',
 ] as const;
+
 type ProcessName = (typeof processNames)[number];
 
+/**
+ * Suffixes of the protocol's channels, in the order of a round. `turn` is a partition's message to
+ * itself that the round has settled, and `taken` acknowledges the round.
+ */
 const channelNames = ['lock', 'locked', 'unlock', 'turn', 'taken'] as const;
+
 type ChannelName = (typeof channelNames)[number];
 
-export interface Copies {
-  readonly view: PartView;
-  readonly sides: Sides;
-  /** Replicated clauses of which every process has a copy. */
-  readonly copies: Sides['replicated'];
+export interface NamingContext {
+  readonly view: ComponentView;
+  readonly split: Split;
+  /** The replicated clauses that every partition evaluates too. */
+  readonly copies: Split['replicated'];
 }
 
-export function namesFor({ view, sides, copies }: Copies, fresh: Fresh): Names {
-  const stem = sides.role;
+export function namesFor({ view, split, copies }: NamingContext, fresh: Fresh): Names {
+  const stem = split.role;
   const named = <K extends string>(names: readonly K[]): Readonly<Record<K, string>> =>
     Object.fromEntries(
       names.map((each) => [each, fresh(`${stem}${each.charAt(0).toUpperCase()}${each.slice(1)}`)]),
     ) as Record<K, string>;
   const disk = [
-    ...readOnDisk([...sides.replicated, ...sides.told, ...sides.spread, ...sides.summed]),
-  ].filter((name) => sides.replicated.some((clause) => clause.head.relation === name));
-  const parcels = [
-    ...sides.orders.map(({ name, columns }) => parcel('order', name, columns, fresh)),
-    ...seeds(view, copies).map(({ name, columns }) => parcel('seed', name, columns, fresh)),
-    ...disk.map((name) => parcel('disk', name, relationNamed(view, name).columns, fresh)),
+    ...readOnDisk([
+      ...split.replicated,
+      ...split.replicatedSends,
+      ...split.partitioned,
+      ...split.sumSends,
+    ]),
+  ].filter((name) => split.replicated.some((clause) => clause.head.relation === name));
+  const payloads = [
+    ...split.replicatedInputs.map(({ name, columns }) =>
+      payloadNames('input', name, columns, fresh),
+    ),
+    ...seeds(view, copies).map(({ name, columns }) => payloadNames('seed', name, columns, fresh)),
+    ...disk.map((name) => payloadNames('disk', name, relationNamed(view, name).columns, fresh)),
   ];
   const heads = new Set(copies.map((clause) => clause.head.relation));
-  const sumNames = new Set(sides.sums.map((sum) => sum.relation.name));
-  const orders = new Set(sides.orders.map(({ name }) => name));
-  const own = new Set(sides.replicated.map((clause) => clause.head.relation));
-  const atoms = sides.summed.flatMap(({ body }) =>
+  const sumNames = new Set(split.sums.map((sum) => sum.relation.name));
+  const replicatedInputs = new Set(split.replicatedInputs.map(({ name }) => name));
+  const own = new Set(split.replicated.map((clause) => clause.head.relation));
+  const atoms = split.sumSends.flatMap(({ body }) =>
     body.flatMap((literal) =>
       literal.kind === 'condition' || literal.kind === 'bind' ? [] : [literal],
     ),
@@ -136,13 +187,13 @@ export function namesFor({ view, sides, copies }: Copies, fresh: Fresh): Names {
     atoms.flatMap(({ kind, atom }) => (kind === 'stable' ? [] : [atom.relation])),
   );
   const keptNames = [...read].filter(
-    (name) => !sumNames.has(name) && (orders.has(name) || own.has(name)),
+    (name) => !sumNames.has(name) && (replicatedInputs.has(name) || own.has(name)),
   );
   return {
-    parts: fresh(`${stem}Parts`),
-    parcels,
-    sums: sides.sums.map((sum) => sumNamesFor(sum, fresh)),
-    gates: sides.inputs.map((channel) => ({
+    partitionCount: fresh(`${stem}Parts`),
+    payloads,
+    sums: split.sums.map((sum) => sumNamesFor(sum, fresh)),
+    gates: split.inputs.map((channel) => ({
       channel,
       variables: numbered(channel.columns),
       now: fresh(`${channel.name}Now`),
@@ -151,7 +202,7 @@ export function namesFor({ view, sides, copies }: Copies, fresh: Fresh): Names {
     copies: new Map([...heads].map((name) => [name, fresh(`${name}Copy`)])),
     kept: new Map(keptNames.map((name) => [name, fresh(`${name}Then`)])),
     keptDisk: new Map(
-      [...readOnDisk(sides.summed)].map((name) => [name, fresh(`${name}DiskThen`)]),
+      [...readOnDisk(split.sumSends)].map((name) => [name, fresh(`${name}DiskThen`)]),
     ),
     coordinator: named(coordinatorNames),
     process: named(processNames),
@@ -159,13 +210,13 @@ export function namesFor({ view, sides, copies }: Copies, fresh: Fresh): Names {
   };
 }
 
-function parcel(
-  kind: Parcel['kind'],
+function payloadNames(
+  kind: RoundPayload['kind'],
   of: string,
   columns: readonly Column[],
   fresh: Fresh,
-): Parcel {
-  const stem = kind === 'order' ? of : `${of}${kind === 'seed' ? 'Start' : 'Disk'}`;
+): RoundPayload {
+  const stem = kind === 'input' ? of : `${of}${kind === 'seed' ? 'Start' : 'Disk'}`;
   return {
     kind,
     of,
@@ -173,9 +224,9 @@ function parcel(
     variables: numbered(columns),
     taken: fresh(`${stem}Taken`),
     size: fresh(`${stem}Size`),
-    told: fresh(`${stem}Told`),
-    got: fresh(`${stem}Got`),
-    have: fresh(`${stem}Have`),
+    sent: fresh(`${stem}Told`),
+    received: fresh(`${stem}Got`),
+    receivedCount: fresh(`${stem}Have`),
     now: fresh(`${stem}Now`),
     held: fresh(`${stem}Held`),
     fresh: fresh(`${stem}New`),
@@ -193,9 +244,9 @@ function sumNamesFor(sum: Sum, fresh: Fresh): SumNames {
     sum,
     variables: numbered(columns),
     shares: fresh(`${name}Shares`),
-    told: fresh(`${name}Told`),
-    got: fresh(`${name}Got`),
-    have: fresh(`${name}Have`),
+    sent: fresh(`${name}Told`),
+    received: fresh(`${name}Got`),
+    receivedCount: fresh(`${name}Have`),
     owed: fresh(`${name}Owed`),
     total: fresh(`${name}Total`),
   };
@@ -205,38 +256,43 @@ function numbered(columns: readonly unknown[]): readonly string[] {
   return columns.map((_, at) => `x${at + 1}`);
 }
 
-const PART: Column = { name: 'part', type: INT };
+const PARTITION: Column = { name: 'part', type: INT };
 
 function sizes(of: readonly unknown[]): readonly Column[] {
   return of.map((_, at) => ({ name: `n${at + 1}`, type: INT }));
 }
 
-/** Of both sides; those that are never used are left out by whoever views or prints a part. */
-export function relationsOf(names: Names, { view }: Copies): readonly Relation[] {
-  const { parcels, sums, gates, coordinator: c, process: p } = names;
+/**
+ * Declares the generated relations of both sides. Unused ones are dropped when a component is
+ * viewed or printed.
+ */
+export function relationsOf(names: Names, { view }: NamingContext): readonly Relation[] {
+  const { payloads, sums, gates, coordinator: c, process: p } = names;
   const one = sizes([0]);
   const columnsOf = (name: string): readonly Column[] =>
-    parcels.find((each) => each.kind === 'order' && each.of === name)?.columns ??
+    payloads.find((each) => each.kind === 'input' && each.of === name)?.columns ??
     relationNamed(view, name).columns;
   const flags = [c.begun, c.starting, c.wants, c.busy, c.locks, c.grants, c.ends];
   const processFlags = [p.free, p.arrives, p.takes, p.opens, p.started];
   return [
     ...[...flags, ...processFlags].map((name) => relation(name, [])),
-    ...[c.each, c.lockedBy, p.locking].map((name) => relation(name, [PART])),
+    ...[c.each, c.lockedBy, p.locking].map((name) => relation(name, [PARTITION])),
     ...[c.lockedCount, c.takenCount].map((name) => relation(name, one)),
-    relation(c.unlocks, sizes(parcels)),
-    relation(c.takenBy, [PART, ...sizes(sums)]),
-    relation(p.unlocked, [PART, ...sizes(parcels)]),
-    ...parcels.flatMap(({ kind, columns, taken, size, got, have, now, held, fresh, copied }) => [
-      ...[taken, got, now, held].map((name) => relation(name, columns)),
-      ...(kind === 'disk' ? [fresh, ...Object.values(copied)] : []).map((name) =>
-        relation(name, columns),
-      ),
-      ...[size, have].map((name) => relation(name, one)),
-    ]),
-    ...sums.flatMap(({ sum, shares, got, have, owed, total }) => [
-      ...[shares, have, owed].map((name) => relation(name, one)),
-      relation(got, [PART, ...sum.relation.columns]),
+    relation(c.unlocks, sizes(payloads)),
+    relation(c.takenBy, [PARTITION, ...sizes(sums)]),
+    relation(p.unlocked, [PARTITION, ...sizes(payloads)]),
+    ...payloads.flatMap(
+      ({ kind, columns, taken, size, received, receivedCount, now, held, fresh, copied }) => [
+        ...[taken, received, now, held].map((name) => relation(name, columns)),
+        ...(kind === 'disk' ? [fresh, ...Object.values(copied)] : []).map((name) =>
+          relation(name, columns),
+        ),
+        ...[size, receivedCount].map((name) => relation(name, one)),
+      ],
+    ),
+    ...sums.flatMap(({ sum, shares, received, receivedCount, owed, total }) => [
+      ...[shares, receivedCount, owed].map((name) => relation(name, one)),
+      relation(received, [PARTITION, ...sum.relation.columns]),
       relation(total, sum.relation.columns),
     ]),
     ...gates.flatMap(({ channel: { columns }, now, held }) =>
@@ -251,37 +307,46 @@ export function relationsOf(names: Names, { view }: Copies): readonly Relation[]
   ];
 }
 
-/** The clause that sends a channel to all processes, beside what one of them gets of it: loads are by name. */
+/**
+ * The id of the coordinator's clause that broadcasts a channel. Loads are recorded by id, and the
+ * plain channel name stands for what one partition receives.
+ */
 export function toAll(channel: string): string {
   return `${channel}ToAll`;
 }
 
-/** The clause of one process that sends the channel, beside what the coordinator gets of all. */
+/**
+ * The id of one partition's clause that sends a channel. The plain channel name stands for what the
+ * coordinator receives from all partitions.
+ */
 export function toOne(channel: string): string {
   return `${channel}ToOne`;
 }
 
-/** Channels of the coordinator to each of the processes: their first column says to which. */
+/**
+ * Returns the channels from the coordinator to the partitions. Their first column is the partition
+ * number.
+ */
 export function broadcasts(names: Names): readonly string[] {
   const { lock, unlock } = names.channel;
-  return [lock, unlock, ...names.parcels.map(({ told }) => told)];
+  return [lock, unlock, ...names.payloads.map(({ sent }) => sent)];
 }
 
 export function channelsOf(role: string, names: Names): readonly Channel[] {
-  const { parcels, sums, channel: c } = names;
+  const { payloads, sums, channel: c } = names;
   const flags = { lossy: false, duplicating: false, ordered: false, bag: false };
   const channel = (name: string, columns: readonly Column[]): Channel => {
-    // Distinct names of columns, as for relations.
-    const all = relation(name, [PART, ...columns]).columns;
+    // Reuse the renaming that gives the columns of a relation distinct names.
+    const all = relation(name, [PARTITION, ...columns]).columns;
     return { name, columns: all, dependencies: [], from: role, to: role, flags, route: [] };
   };
   return [
     channel(c.lock, []),
     channel(c.locked, []),
-    channel(c.unlock, sizes(parcels)),
+    channel(c.unlock, sizes(payloads)),
     channel(c.turn, sizes(sums)),
     channel(c.taken, sizes(sums)),
-    ...parcels.map(({ told, columns }) => channel(told, columns)),
-    ...sums.map(({ told, sum }) => channel(told, sum.relation.columns)),
+    ...payloads.map(({ sent, columns }) => channel(sent, columns)),
+    ...sums.map(({ sent, sum }) => channel(sent, sum.relation.columns)),
   ];
 }

@@ -1,6 +1,7 @@
 /**
- * The bounded obligations of rules by which messages take another way: through a branch, in a batch, by another member. A clause
- * sends m1 and then m2; however they arrive that way, the channel might have brought them so by itself.
+ * Bounded SMT models of the passes that reroute messages: through a branch, in a batch, or via
+ * another member. A clause sends m1 and then m2. Every way in which they can arrive must also be
+ * possible on the original channel.
  */
 
 import * as smt from '../../../src/smt/build.ts';
@@ -49,7 +50,7 @@ interface Detour {
   /** When m1 and m2 are taken. */
   readonly goes: readonly Formula[];
   readonly conditions: readonly Hypothesis[];
-  /** That the faults of the run allow the channel itself to lose one of the two, or both. */
+  /** Whether the faults of the run allow the original channel to lose one message, or both. */
   readonly loses: { readonly one: Formula; readonly both: Formula };
   readonly show: readonly Term[];
 }
@@ -143,7 +144,7 @@ export function boundedProxies(): readonly Obligation[] {
   const again = flag('m1 is told again, by the sender itself');
   return detour({
     rule: 'normalize/share-proxies',
-    way: 'by the members in turn',
+    way: 'through the members round-robin',
     goes: [
       smt.implies(stops, isLost(first)),
       smt.or([again, later(first, m1)]),
@@ -155,7 +156,7 @@ export function boundedProxies(): readonly Obligation[] {
     ],
     conditions: [
       hypothesis('keeps-order', 'messages may overtake each other', [smt.not(ordered)]),
-      hypothesis('told-again', 'what is lost is told again', [smt.implies(stops, again)]),
+      hypothesis('told-again', 'a lost message is resent', [smt.implies(stops, again)]),
     ],
     loses: { one: smt.falsity, both: smt.falsity },
     show: [first, second, stops, again],

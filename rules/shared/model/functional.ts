@@ -1,4 +1,7 @@
-/** The bounded obligation of the two rules that move a functional tail behind a forward. */
+/**
+ * Bounded SMT model of `alias` and `decouple/functional`, which move a functional tail behind a
+ * forward.
+ */
 
 import * as smt from '../../../src/smt/build.ts';
 import type { Formula, Term } from '../../../src/smt/formula.ts';
@@ -20,7 +23,7 @@ import {
   withinBound,
 } from './runs.ts';
 import { afterOne, m1, m2, m3, one, taken, two } from './three-messages.ts';
-import { both, got, home, oneFirst, ordered } from './two-parts.ts';
+import { both, got, home, oneFirst, ordered } from './two-components.ts';
 
 const [forward1, forward2] = [
   tick('m1 is taken from the forward'),
@@ -50,10 +53,10 @@ const atHome = (inputs: readonly Term[], derived: Term, now: Term): Formula =>
   sends('home', [...past(inputs, now), smt.ite(reads, derived, smt.integer(NEVER))]);
 
 /**
- * The staying part takes three messages and sends `home`; what it takes of m1 and m2 is forwarded, and `one` and
- * `two` are sent of it. The client sends m3 after it received `one`. A restart of the moved part loses forwards
- * and nothing else, which is a forward that is never taken. Addresses (`redirectable`) have no counterpart here,
- * and `functional` is asked of the clauses what `functional(move)` says of the part.
+ * The staying component receives three messages and sends `home`. It forwards m1 and m2, from which
+ * the moved component sends `one` and `two`. The client sends m3 after it has received `one`. A
+ * restart of the moved component only loses forwards. `redirectable` is not modelled, and
+ * `functional` repeats `functional(move)` per clause.
  */
 export function boundedFunctional(rule: string): readonly Obligation[] {
   return [
@@ -62,7 +65,7 @@ export function boundedFunctional(rule: string): readonly Obligation[] {
       lemma: 'refines-the-whole',
       kind: 'bounded',
       title:
-        'within 3 ticks and 3 messages, every history with a tail behind a forward is one of the whole',
+        'within 3 ticks and 3 messages, every history with a tail behind a forward is a history of the original',
       hypotheses: [
         withinBound([...taken, ...forwards], [one, two, home]),
         hypothesis('sent', 'what is received was sent', [
@@ -73,18 +76,21 @@ export function boundedFunctional(rule: string): readonly Obligation[] {
           smt.implies(both, inOrder(oneFirst, one, two)),
           smt.implies(twice, smt.and([counted, got.one, got.two, smt.not(smt.equal(one, two))])),
         ]),
-        hypothesis('one-delivery', 'the moved part gets what the staying part has taken', [
-          later(m1, forward1),
-          later(m2, forward2),
-        ]),
+        hypothesis(
+          'one-delivery',
+          'the moved component gets a message only after the staying one',
+          [later(m1, forward1), later(m2, forward2)],
+        ),
         hypothesis('functional(move)', 'each message comes from one forwarded fact', [
           smt.not(joins),
         ]),
-        hypothesis('independent(stay, move)', 'the staying part reads nothing of the moved one', [
-          smt.not(reads),
-        ]),
+        hypothesis(
+          'independent(stay, move)',
+          'the staying component does not depend on the moved one',
+          [smt.not(reads)],
+        ),
         hypothesis('keeps-order', 'no ordered channel is fed through forwards', [smt.not(ordered)]),
-        hypothesis('repeats-harmless', 'nobody can tell repetitions', [smt.not(counted)]),
+        hypothesis('repeats-harmless', 'duplicates are unobservable', [smt.not(counted)]),
         hypothesis(
           'cut-keeps-the-clause',
           'the halves make what the whole clause makes',

@@ -1,6 +1,7 @@
 /**
- * The bounded obligations of `partition/partial` and `partition/sealing`: two processes that are locked while the coordinator
- * takes an order, and a sum of what they have then.
+ * Bounded SMT models of `partition/partial` and `partition/sealing`: two partitions are locked
+ * while the coordinator applies a replicated input ("the order" in the SMT symbols) and sums their
+ * shares.
  */
 
 import * as smt from '../../../src/smt/build.ts';
@@ -22,7 +23,7 @@ import {
 } from './runs.ts';
 
 const [m1, m2] = [tick('m1 is taken'), tick('m2 is taken')];
-/** The order: its turn at the coordinator and at each process. */
+/** The ticks in which the coordinator and each partition apply the replicated input. */
 const [turn, turn1, turn2] = [
   tick('the coordinator takes the order'),
   tick('the process of m1 takes the order'),
@@ -68,15 +69,18 @@ const process = (output: string, count: Term, views: readonly [Term, Term, Term]
   return sends(output, [smt.ite(counts, count, none), own, smt.ite(meet, met, none), replicated]);
 };
 const coordinator = (order: Term): Formula => sends('home', [order]);
-/** What each process had, when the order was taken. */
+/** The sum of the shares that the partitions held in the round. */
 const total = (shares: readonly [Term, Term]): Formula => sends('sum', shares);
 const both = smt.and([ordered, got.one, got.two]);
-const inTurn = (formula: Formula): Formula => smt.implies(smt.not(byItself), formula);
+const inRound = (formula: Formula): Formula => smt.implies(smt.not(byItself), formula);
 const isTaken = (order: Term, last: Term): Formula => smt.not(smt.equal(order, last));
 
-/** Of the construction: each bears load like a condition, but no program can fail it (test/rules/partial.test.ts). */
-export const turns: readonly string[] = ['locked', 'handed-on', 'alone'];
-export const sealing: readonly string[] = [...turns, 'sealed'];
+/**
+ * Hypotheses that describe the generated protocol. Each is necessary, but no program can violate
+ * it.
+ */
+export const barrierSteps: readonly string[] = ['locked', 'handed-on', 'alone'];
+export const sealing: readonly string[] = [...barrierSteps, 'sealed'];
 
 export function boundedPartial(): readonly Obligation[] {
   const noSum = hypothesis('nothing-summed', 'no message needs what all processes have', [
@@ -101,19 +105,21 @@ const addedUp = hypothesis('added-up', 'a sum is sent when the coordinator has s
 ]);
 
 /**
- * m1 and m2 go to two processes, which send `one` and `two`; the order comes to the coordinator, which sends `home` and,
- * with the shares of both, `sum`. m1 is sent after `two` or `home` was received, or the order after `two`. All of a
- * member restart together, which is a run that ends: what the disks know then, and what a crash leaves unsaid of a turn
- * (`restored-alike`, `may-be-lost`), and whether a sum is one of shares (`sums-add-up`), are the judge's.
+ * m1 and m2 go to two partitions, which send `one` and `two`. The replicated input goes to the
+ * coordinator, which sends `home` and, from both shares, `sum`. m1 is sent after `two` or `home`
+ * was received, or the replicated input after `two`. All processes of a member restart together,
+ * which ends a run. `restored-alike`, `may-be-lost` and `sums-add-up` are left to the model
+ * checker.
  */
 function refinesWhole(rule: string, ofSums: readonly Hypothesis[]): Obligation {
   const locked = (own: Term, at: Term): Formula =>
-    inTurn(smt.or([smt.less(own, turn), smt.atMost(at, own)]));
+    inRound(smt.or([smt.less(own, turn), smt.atMost(at, own)]));
   return obligation({
     rule,
     lemma: 'refines-the-whole',
     kind: 'bounded',
-    title: 'within 5 ticks and 3 messages, every history with turns is one of the whole',
+    title:
+      'within 5 ticks and 3 messages, every history with barrier rounds is a history of the original',
     hypotheses: [
       withinBound([m1, m2, turn, turn1, turn2], [one, two, home, sum, count1, count2], TICKS),
       hypothesis('sent', 'what is received was sent', [
@@ -126,24 +132,25 @@ function refinesWhole(rule: string, ofSums: readonly Hypothesis[]): Obligation {
         smt.implies(twice, smt.and([same, got.one, got.two])),
       ]),
       ...ofSums,
-      hypothesis('locked', 'from before the turn until its own one a process takes nothing', [
-        locked(m1, turn1),
-        locked(m2, turn2),
+      hypothesis(
+        'locked',
+        'a partition receives nothing between the lock and its part of the round',
+        [locked(m1, turn1), locked(m2, turn2)],
+      ),
+      hypothesis('handed-on', 'partitions apply a replicated input after the coordinator', [
+        inRound(smt.atMost(turn, turn1)),
+        inRound(smt.atMost(turn, turn2)),
       ]),
-      hypothesis('handed-on', 'a process takes the order after the coordinator, if that does', [
-        inTurn(smt.atMost(turn, turn1)),
-        inTurn(smt.atMost(turn, turn2)),
+      hypothesis('alone', 'a partition applies a replicated input in a tick of its own', [
+        inRound(smt.or([smt.not(smt.equal(m1, turn1)), smt.equal(m1, never)])),
+        inRound(smt.or([smt.not(smt.equal(m2, turn2)), smt.equal(m2, never)])),
       ]),
-      hypothesis('alone', 'with the order a process takes nothing else', [
-        inTurn(smt.or([smt.not(smt.equal(m1, turn1)), smt.equal(m1, never)])),
-        inTurn(smt.or([smt.not(smt.equal(m2, turn2)), smt.equal(m2, never)])),
-      ]),
-      hypothesis('replicated-alike', 'a process takes nothing replicated by itself', [
+      hypothesis('replicated-alike', 'replicated state changes only in barrier rounds', [
         smt.not(byItself),
       ]),
-      hypothesis('co-hashing', 'facts that meet have one key', [smt.not(meet)]),
-      hypothesis('stutter-insensitive', 'how many ticks pass cannot be seen', [smt.not(counts)]),
-      hypothesis('keeps-order', 'no ordered channel is spread', [smt.not(ordered)]),
+      hypothesis('co-hashing', 'facts that meet have the same key', [smt.not(meet)]),
+      hypothesis('stutter-insensitive', 'the number of ticks is unobservable', [smt.not(counts)]),
+      hypothesis('keeps-order', 'no ordered channel is partitioned', [smt.not(ordered)]),
       hypothesis('messages-carry-key', 'two processes never send one counted message', [
         smt.not(same),
       ]),

@@ -1,4 +1,7 @@
-/** What the bounded obligations of partitionings have in common: two processes, each with the facts of its key. */
+/**
+ * The bounded SMT model shared by `partition/co-hashing` and `partition/dependencies`: two
+ * partitions, each with the facts of its key.
+ */
 
 import * as smt from '../../../src/smt/build.ts';
 import type { Formula, Term } from '../../../src/smt/formula.ts';
@@ -47,17 +50,18 @@ export interface Partitioning {
   readonly rule: string;
   /** What puts facts that meet on one process, and what else the rule relies on. */
   readonly hypotheses: readonly Hypothesis[];
-  /** Those that are conditions of the rule. */
+  /** The names of the hypotheses that are conditions of the rule. */
   readonly conditions: readonly string[];
-  /** What a run of the whole has in common with the partitions besides, given the tick of m1. */
+  /** Further constraints on the run of the original, given the tick of m1. */
   readonly whole: (t1: Term) => readonly Formula[];
   readonly show: readonly Term[];
 }
 
 /**
- * m1 and m2 go to the processes of their keys, which send `one` and `two`; m3 has no key when it is a timer or the
- * like, and comes to each process at its own time. The client sends m1 after it received `two`. Processes of one
- * member restart together; amnesia of one is the deployment's question, and the judge's.
+ * m1 and m2 go to the partitions of their keys, which send `one` and `two`. If m3 has no key, like
+ * a timer firing, it reaches each partition at a different time. The client sends m1 after it has
+ * received `two`. The partitions of a member restart together; the restart of only one is left to
+ * the model checker.
  */
 export function boundedPartition(of: Partitioning): readonly Obligation[] {
   return [
@@ -65,7 +69,8 @@ export function boundedPartition(of: Partitioning): readonly Obligation[] {
       rule: of.rule,
       lemma: 'refines-the-whole',
       kind: 'bounded',
-      title: 'within 3 ticks and 3 messages, every history of two partitions is one of the whole',
+      title:
+        'within 3 ticks and 3 messages, every history of two partitions is a history of the original',
       hypotheses: [
         withinBound([m1, m2, m3one, m3two], [one, two, count1, count2]),
         hypothesis('one-process', 'a process has one clock and takes a message once', [
@@ -93,9 +98,9 @@ export function boundedPartition(of: Partitioning): readonly Obligation[] {
           smt.implies(twice, smt.and([same, smt.not(together), gotOne, gotTwo])),
         ]),
         ...of.hypotheses,
-        hypothesis('stutter-insensitive', 'how many ticks pass cannot be seen', [smt.not(counts)]),
+        hypothesis('stutter-insensitive', 'the number of ticks is unobservable', [smt.not(counts)]),
         hypothesis('keyed-inputs', 'every input has a key', [smt.not(keyless)]),
-        hypothesis('keeps-order', 'no ordered channel is spread', [smt.not(ordered)]),
+        hypothesis('keeps-order', 'no ordered channel is partitioned', [smt.not(ordered)]),
         hypothesis('messages-carry-key', 'two processes never send one counted message', [
           smt.implies(same, together),
         ]),

@@ -1,12 +1,14 @@
 /**
- * Runs within a bound, as formulas: three ticks, at most three messages with the ticks that take them, and
- * outputs with the ticks that send them. A bounded obligation of a rule says that every history of the cut
- * component within the bound is one of the whole (docs/theory.md#what-is-proved). The component is symbolic: what a tick
- * sends is an uninterpreted predicate over what the node has taken so far. The runs of the cut component are
- * the solver's to choose; those of the whole are enumerated, so no quantifier is left.
+ * Building blocks for the bounded SMT models of rules (docs/theory.md#what-is-proved).
  *
- * Time is common to the nodes of a cut. A condition of the rule is a hypothesis that switches a way to go
- * wrong off: without it the solver must find a history that the whole doesn't have.
+ * A model states that every history of the rewritten component within a bound, by default three
+ * ticks and three messages, is a history of the original ("the whole" in identifiers and symbols).
+ * The component is symbolic: the output of a tick is an uninterpreted predicate over the inputs so
+ * far. The solver chooses the run of the rewritten component. The runs of the original are
+ * enumerated, so the formula has no quantifiers.
+ *
+ * All processes share one time axis. Each condition of the rule is a hypothesis that disables one
+ * failure mode; without it, the solver must find a history that the original lacks.
  */
 
 import { defined } from '../../../src/base/assert.ts';
@@ -74,7 +76,7 @@ export function order(one: Term, other: Term, now: Term): Term {
   return smt.ite(both, smt.ite(smt.equal(one, other), smt.integer(1), which), smt.integer(0));
 }
 
-/** What the component does, whatever it is: true when it sends the output. */
+/** The uninterpreted behaviour of the component: true if it sends the output. */
 export function sends(output: string, args: readonly Term[]): Formula {
   const symbol = functionSymbol(
     output,
@@ -119,7 +121,10 @@ export function ticksOfOrder(
   return { last: never - 1, never };
 }
 
-/** Some ticks that send outputs. What is said of different outputs is best said apart: there are fewer tuples. */
+/**
+ * Existentially chooses the ticks that send outputs. Separate calls for unrelated outputs enumerate
+ * fewer tuples.
+ */
 export function someTicks(
   outputs: number,
   isSent: (sent: readonly Term[]) => Formula,

@@ -1,6 +1,6 @@
 /**
- * The bounded obligation of `normalize/push-selection` and `normalize/push-semi-join`: a message that is no longer
- * sent, whatever it is that tells that nobody wants it.
+ * Bounded SMT model of `normalize/push-selection` and `normalize/push-semi-join`: the sender drops
+ * a message that every reader would ignore.
  */
 
 import * as smt from '../../../src/smt/build.ts';
@@ -42,7 +42,7 @@ const [counts, watched] = [flag('ticks are counted'), flag('an invariant speaks 
 const [folded, other] = [flag('m1 is folded of all messages'), flag('m1 is kept back or changed')];
 const [none, asBefore] = [smt.integer(0), smt.integer(1)];
 
-/** What the reader does in a tick, of all that it can tell. */
+/** The reader's output in a tick, as a function of everything that it can observe. */
 function reads(
   output: string,
   [t1, t2, t3]: readonly [Term, Term, Term],
@@ -85,14 +85,14 @@ export function boundedSelection(rule: string): readonly Obligation[] {
           smt.implies(afterOne, smt.and([gotOne, smt.less(one, m3)])),
           smt.implies(watched, smt.iff(recorded, wanted)),
         ]),
-        hypothesis('unwatched', 'no invariant speaks of the messages', [smt.not(watched)]),
-        hypothesis('read-as-present', 'nobody asks for the absence of a message', [
+        hypothesis('unwatched', 'no invariant mentions the messages', [smt.not(watched)]),
+        hypothesis('read-as-present', 'no clause reads the absence of a message', [
           smt.not(absent),
         ]),
         hypothesis('sender-decides', 'what is sent is not folded of what is kept back', [
           smt.not(folded),
         ]),
-        hypothesis('stutter-insensitive', 'how many ticks pass cannot be seen', [smt.not(counts)]),
+        hypothesis('stutter-insensitive', 'the number of ticks is unobservable', [smt.not(counts)]),
         hypothesis('every-reader-asks', 'every clause that reads the message asks the condition', [
           smt.not(asked),
         ]),

@@ -1,6 +1,6 @@
 /**
- * What most bounded runs are of: three messages that are taken, and two that are sent, `one` and `two`, which a client
- * may have received before it sends the next one.
+ * SMT variables that most bounded models share: three input messages, and the outputs `one` and
+ * `two`, which a client may receive before it sends its next message.
  */
 import * as smt from '../../../src/smt/build.ts';
 import type { Formula, Term } from '../../../src/smt/formula.ts';

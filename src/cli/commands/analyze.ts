@@ -1,35 +1,29 @@
-/** `optimize analyze PROGRAM`: what holds of it, and which compartmentalizations are legal. */
+/** `optimize analyze PROGRAM`: reports the properties of a program and which rewrites are legal. */
 
-import { analyzeProgram } from '../../analysis/report.ts';
-import { groupBy } from '../../base/order.ts';
+import { provedRules } from '../../../rules/index.ts';
+import { analyzeWithRules } from '../../api/analyze.ts';
+import { loadBounded } from '../../api/load.ts';
 import type { Program } from '../../ir/program.ts';
-import { answerQuestions, questionsOf } from '../../prove/answer.ts';
-import { type Established, establishDependencies, howDeclared } from '../../prove/dependencies.ts';
-import { confirmStateMachines } from '../../prove/state-machine.ts';
-import { type Saturated, saturate } from '../../rewrite/saturate.ts';
-import { createSolver } from '../../smt/solver.ts';
 import type { Context } from '../context.ts';
 import { EXIT, type ExitStatus } from '../exit-status.ts';
-import { report, showDiagnostics, unusable } from '../failure.ts';
-import { readProgramText } from '../files.ts';
-import { readSettings } from '../flags.ts';
-import { defaultJobFlags, loadBounded, readJob } from '../job.ts';
-import { commandMessages } from '../messages.ts';
 import {
-  analyzeReport,
-  analyzeRoleReport,
-  type Columns,
-  type DeclaredDependency,
-  type LegalRewrite,
-} from '../report/analyze-report.ts';
-import { placeClauses } from '../report/clause-places.ts';
+  type Failure,
+  inputError,
+  loadFailure,
+  reportFailure,
+  showDiagnostics,
+} from '../failure.ts';
+import { noteShipped, readProgramText } from '../input/files.ts';
+import { oneOf, optional, readSettings } from '../options/values.ts';
+import { type Columns, roleDetails } from '../report/analyze-details.ts';
+import { analyzeReport } from '../report/analyze-report.ts';
+import { clauseLocator } from '../report/clause-locations.ts';
 import { watchInterrupts } from '../terminal/interrupt.ts';
-import { noteShipped } from './optimize.ts';
 
 export interface AnalyzeFlags {
   readonly set: readonly string[];
-  /** Only this one, with every reason. */
   readonly role?: string;
+  readonly verbose: boolean;
   readonly json: boolean;
 }
 
@@ -38,87 +32,32 @@ export async function analyzeCommand(
   file: string,
   flags: AnalyzeFlags,
 ): Promise<ExitStatus> {
+  const fail = (failure: Failure): ExitStatus => reportFailure(terminal, failure, flags.json);
   const set = readSettings(flags.set);
-  if (set.kind === 'err') return report(terminal, unusable(...set.error), flags.json);
+  if (set.kind === 'err') return fail(inputError(...set.error));
   const text = await readProgramText(file, 'analyze');
-  if (text.kind === 'err') return report(terminal, text.error, flags.json);
+  if (text.kind === 'err') return fail(text.error);
   const { source, isShipped } = text.value;
   if (isShipped) noteShipped(terminal, file);
   const loaded = loadBounded(source, set.value);
-  if (loaded.kind === 'err') return report(terminal, loaded.error, flags.json);
-  showDiagnostics(terminal.err, loaded.value.warnings, source);
-  const { program } = loaded.value;
-  const job = await readJob(defaultJobFlags);
-  if (job.kind === 'err') return report(terminal, job.error, flags.json);
-  const analysis = analyzeProgram(program);
-  const role = analysis.roles.find(({ name }) => name === flags.role);
-  if (flags.role !== undefined && role === undefined) {
-    const candidates = analysis.roles.map(({ name }) => name);
-    const named = { kind: 'role', name: flags.role, candidates };
-    return report(
-      terminal,
-      unusable(commandMessages.report('CF0006', undefined, named)),
-      flags.json,
-    );
-  }
-  const interrupt = watchInterrupts(terminal, null, 'what is known so far');
-  const solver = createSolver();
-  const saturated = await saturate(program, {
-    rules: job.value.rules,
-    limits: job.value.limits,
-    solver,
-    // No workload is needed to say what is legal; it would only order the proposals.
-    rate: () => 1,
-    signal: interrupt.signal,
-  });
-  const dependencies = await establishDependencies(program, solver, interrupt.signal);
-  const about = { program, declared: howDeclared(dependencies) };
-  const answers = await answerQuestions(about, questionsOf(analysis), solver, interrupt.signal);
-  const betweenInputs = await confirmStateMachines(about, solver, interrupt.signal);
-  await solver.dispose();
+  if (loaded.kind === 'err') return fail(loadFailure(loaded.error));
+  const { program, spans, warnings } = loaded.value;
+  showDiagnostics(terminal.err, warnings, source);
+  const roleNames = program.roles.filter(({ external }) => !external).map(({ name }) => name);
+  const roleName = optional(flags.role, (name) => oneOf('role', name, roleNames));
+  if (roleName.kind === 'err') return fail(inputError(...roleName.error));
+
+  const interrupt = watchInterrupts(terminal, null, 'reporting the results so far');
+  const analysis = await analyzeWithRules(program, provedRules, interrupt.signal);
   interrupt.dispose();
-  const { rules, stop, cutOff } = saturated.report;
-  const legality = { legal: legalIn(saturated), declined: saturated.declined };
-  const shown = { dependencies: dependencies.map(withoutObligations), answers, betweenInputs };
-  if (flags.json) {
-    const document = {
-      schema: 'compart/analysis@1',
-      ...analysis,
-      ...shown,
-      applied: rules,
-      ...legality,
-      search: { stop, cutOff },
-    };
-    terminal.out.write(`${JSON.stringify(document, null, 2)}\n`);
-  } else {
-    const proved = { ...shown, ...legality, stop };
-    const placed = placeClauses(source, loaded.value.spans);
-    const names = { columnsOf: columnsIn(program), placed };
-    terminal.out.write(
-      role === undefined
-        ? analyzeReport(analysis, proved, names, terminal.out)
-        : analyzeRoleReport(role, analysis, proved, names, terminal.out),
-    );
-  }
+
+  const { out } = terminal;
+  const names = { columnsOf: columnsIn(program), locate: clauseLocator(source, spans) };
+  const role = analysis.roles.find(({ name }) => name === roleName.value);
+  if (flags.json) out.write(`${JSON.stringify(analysis, null, 2)}\n`);
+  else if (role !== undefined) out.write(roleDetails(role, analysis, names, out));
+  else out.write(analyzeReport(analysis, { file, names, verbose: flags.verbose }, out));
   return interrupt.status() ?? EXIT.yes;
-}
-
-/** Rules that change the program before it is cut, then those that cut it, by role. */
-function legalIn({ normalized, applications }: Saturated): readonly LegalRewrite[] {
-  const places = [
-    ...normalized.steps.map(({ rule, at }) => ({ rule: rule.name, at })),
-    ...[...applications.values()].map(({ rule, match }) => ({
-      rule: rule.name,
-      at: match.site.role.name,
-    })),
-  ];
-  return [...groupBy(places, ({ rule, at }) => JSON.stringify([rule, at])).values()].flatMap(
-    (same) => same.slice(0, 1).map((place) => ({ ...place, ways: same.length })),
-  );
-}
-
-function withoutObligations({ obligations: _, ...each }: Established): DeclaredDependency {
-  return each;
 }
 
 function columnsIn(program: Program): Columns {

@@ -1,5 +1,9 @@
-/** `optimize check-history FILE`: is a recorded client history linearizable? Of any system, ours or another. */
+/**
+ * `optimize check-history FILE`: checks whether a recorded client history is linearizable. The
+ * history may come from any system.
+ */
 
+import { counted, grouped } from '../../base/counted.ts';
 import {
   type ClientOperation,
   operationsOf,
@@ -12,17 +16,16 @@ import {
 } from '../../verify/history/linearizability.ts';
 import type { Context } from '../context.ts';
 import { EXIT, type ExitStatus } from '../exit-status.ts';
-import { report, unusable } from '../failure.ts';
-import { readText } from '../files.ts';
-import { readInteger } from '../flags.ts';
-import { counted, grouped } from '../terminal/figures.ts';
+import { inputError, reportFailure } from '../failure.ts';
+import { readText } from '../input/files.ts';
+import { readInteger } from '../options/values.ts';
 
 export interface CheckHistoryFlags {
   readonly work: string;
   readonly json: boolean;
 }
 
-/** Operations before the one that fits nowhere that are printed. */
+/** The number of linearized operations shown before the one that cannot be linearized. */
 const orderedShown = 8;
 
 export async function checkHistoryCommand(
@@ -31,14 +34,16 @@ export async function checkHistoryCommand(
   flags: CheckHistoryFlags,
 ): Promise<ExitStatus> {
   const work = readInteger('--work', flags.work, 1, 1_000_000_000_000);
-  if (work.kind === 'err') return report(terminal, unusable(...work.error), flags.json);
+  if (work.kind === 'err') return reportFailure(terminal, inputError(...work.error), flags.json);
   const text = await readText(file);
-  if (text.kind === 'err') return report(terminal, text.error, flags.json);
+  if (text.kind === 'err') return reportFailure(terminal, text.error, flags.json);
   const parsed = parseHistoryLines(text.value.source.text);
-  if (parsed.kind === 'err') return report(terminal, unusable(...parsed.error), flags.json);
+  if (parsed.kind === 'err')
+    return reportFailure(terminal, inputError(...parsed.error), flags.json);
   const { events, lines } = parsed.value;
   const operations = operationsOf(events, lines);
-  if (operations.kind === 'err') return report(terminal, unusable(...operations.error), flags.json);
+  if (operations.kind === 'err')
+    return reportFailure(terminal, inputError(...operations.error), flags.json);
   const verdict = checkLinearizable(operations.value, { workMax: work.value });
   const view: View = { file, verdict, history: parsed.value, operations: operations.value };
   terminal.out.write(flags.json ? `${JSON.stringify(documentOf(view), null, 2)}\n` : textOf(view));
@@ -81,13 +86,13 @@ function textOf(view: View): string {
       return `${file}: unknown: key ${verdict.key} is not decided within ${grouped(verdict.workMax)} steps (--work)\n`;
     case 'violated': {
       const { ordered, stuck, key } = verdict;
-      const left = ordered.length - Math.min(ordered.length, orderedShown);
+      const omitted = ordered.length - Math.min(ordered.length, orderedShown);
       const lines = [
-        `${file}: violated: key ${JSON.stringify(key)} has no order of its operations that explains the answers`,
+        `${file}: violated: no order of the operations on key ${JSON.stringify(key)} explains the results`,
         '',
-        `  the longest order found${left === 0 ? '' : `, without its first ${left}`}`,
+        `  longest linearizable prefix${omitted === 0 ? '' : `, without its first ${omitted} operations`}`,
         ...ordered.slice(-orderedShown).map((each) => `    ${operationText(view, each)}`),
-        '  after it this fits nowhere',
+        '  operation that cannot follow it',
         `    ${operationText(view, stuck)}`,
       ];
       return `${lines.join('\n')}\n`;
@@ -98,7 +103,7 @@ function textOf(view: View): string {
 function operationText({ history }: View, each: ClientOperation): string {
   const { process, f, value, expected } = each;
   const { line, answerLine } = linesOf(history, each);
-  const does =
+  const action =
     f === 'read'
       ? `reads ${JSON.stringify(value)}`
       : f === 'write'
@@ -106,7 +111,7 @@ function operationText({ history }: View, each: ClientOperation): string {
         : `sets ${JSON.stringify(expected ?? null)} to ${JSON.stringify(value)}`;
   const where =
     answerLine === null ? `line ${line}, never answered` : `lines ${line}, ${answerLine}`;
-  return `process ${process} ${does} (${where})`;
+  return `process ${process} ${action} (${where})`;
 }
 
 function linesOf(

@@ -1,5 +1,6 @@
-/** `optimize check PROGRAM...`: everything that is wrong with each, at once. */
+/** `optimize check PROGRAM...`: reports all errors and warnings in each program. */
 
+import { counted } from '../../base/counted.ts';
 import { type Diagnostic, hasErrors, inSourceOrder } from '../../base/diagnostic.ts';
 import { type DiagnosticJson, diagnosticsJson } from '../../base/diagnostic-json.ts';
 import type { Source } from '../../base/source.ts';
@@ -8,19 +9,17 @@ import { createSolver } from '../../smt/solver.ts';
 import { type Checked as LoadedProgram, loadProgram } from '../../syntax/load.ts';
 import type { Context } from '../context.ts';
 import { EXIT, type ExitStatus } from '../exit-status.ts';
-import { report, showDiagnostics, unusable } from '../failure.ts';
-import { readProgramText } from '../files.ts';
-import { readSettings } from '../flags.ts';
-import { counted } from '../terminal/figures.ts';
-import { wrapped } from '../terminal/layout.ts';
-import { noteShipped } from './optimize.ts';
+import { inputError, reportFailure, showDiagnostics } from '../failure.ts';
+import { noteShipped, readProgramText } from '../input/files.ts';
+import { readSettings } from '../options/values.ts';
+import { wrap } from '../terminal/layout.ts';
 
 export interface CheckFlags {
   readonly set: readonly string[];
   readonly json: boolean;
 }
 
-interface Checked {
+interface CheckedFile {
   readonly file: string;
   readonly ok: boolean;
   readonly diagnostics: readonly DiagnosticJson[];
@@ -32,9 +31,9 @@ export async function checkCommand(
   flags: CheckFlags,
 ): Promise<ExitStatus> {
   const set = readSettings(flags.set);
-  if (set.kind === 'err') return report(terminal, unusable(...set.error), flags.json);
-  const checked: Checked[] = [];
-  const note = (source: Source, diagnostics: readonly Diagnostic[]): void => {
+  if (set.kind === 'err') return reportFailure(terminal, inputError(...set.error), flags.json);
+  const checked: CheckedFile[] = [];
+  const record = (source: Source, diagnostics: readonly Diagnostic[]): void => {
     showDiagnostics(terminal.err, diagnostics, source);
     const ok = !hasErrors(diagnostics);
     checked.push({ file: source.name, ok, diagnostics: diagnosticsJson(diagnostics, source) });
@@ -50,9 +49,9 @@ export async function checkCommand(
     if (text.value.isShipped) noteShipped(terminal, file);
     const { source } = text.value;
     const loaded = loadProgram(source, { set: set.value });
-    const laws = loaded.kind === 'ok' ? await brokenLaws(loaded.value) : [];
+    const laws = loaded.kind === 'ok' ? await checkLattices(loaded.value) : [];
     const found = loaded.kind === 'ok' ? [...loaded.value.warnings, ...laws] : loaded.error;
-    note(source, inSourceOrder(found));
+    record(source, inSourceOrder(found));
     if (loaded.kind === 'err' || hasErrors(laws) || flags.json) continue;
     const { roles, channels } = loaded.value.program;
     const clauses = roles.reduce((sum, role) => sum + role.clauses.length, 0);
@@ -65,7 +64,7 @@ export async function checkCommand(
     ];
     const { out } = terminal;
     const line = `${source.name}: ${sizes.join(', ')}: ${end}`;
-    out.write(`${wrapped(line, out.columns, 2).join('\n')}\n`);
+    out.write(`${wrap(line, out.columns, 2).join('\n')}\n`);
   }
   if (flags.json) {
     terminal.out.write(
@@ -75,8 +74,8 @@ export async function checkCommand(
   return checked.every((each) => each.ok) ? EXIT.yes : EXIT.input;
 }
 
-/** What the solver has to say; it isn't started for a program that declares no lattices. */
-async function brokenLaws({ program, spans }: LoadedProgram): Promise<readonly Diagnostic[]> {
+/** Checks the laws of declared lattices. The solver starts only if there are any. */
+async function checkLattices({ program, spans }: LoadedProgram): Promise<readonly Diagnostic[]> {
   if (program.lattices.length === 0) return [];
   const solver = createSolver();
   return checkLaws(program, solver, spans.node).finally(() => solver.dispose());

@@ -1,7 +1,8 @@
-/** `optimize emit PLAN --target T`: artefacts of a plan, to stdout or into a folder. */
+/** `optimize emit PLAN --target T`: writes a plan as a program, as JSON or as a diagram. */
 
 import { join } from 'node:path';
 import { match } from 'ts-pattern';
+import type { LoadedPlan } from '../../api/load.ts';
 import { diagramOf } from '../../emit/diagram.ts';
 import { printDot } from '../../emit/dot.ts';
 import { printMermaid } from '../../emit/mermaid.ts';
@@ -10,11 +11,11 @@ import { writePlan } from '../../plan/codec.ts';
 import { makeFolder } from '../../runtime/make-folder.ts';
 import type { Context } from '../context.ts';
 import { EXIT, type ExitStatus } from '../exit-status.ts';
-import { report, unusable } from '../failure.ts';
-import { unwritable, writeWhole } from '../files.ts';
-import { unknownName } from '../flags.ts';
+import { inputError, reportFailure } from '../failure.ts';
+import { writeAtomically, writeFailure } from '../input/files.ts';
+import { readPlanOnly } from '../input/read-plan.ts';
 import { commandMessages } from '../messages.ts';
-import { type LoadedPlan, readPlanOnly } from '../read-plan.ts';
+import { unknownName } from '../options/values.ts';
 
 export interface EmitFlags {
   readonly target: string;
@@ -24,10 +25,10 @@ export interface EmitFlags {
 const targets = ['ir', 'json', 'dot', 'mermaid', 'svg'] as const;
 type Target = (typeof targets)[number];
 
-/** Part of the contract, and not of this version. */
-const laterTargets = ['kubernetes', 'compose', 'dfir', 'hydroscope'];
+/** Targets whose names are reserved but which are not implemented yet. */
+const plannedTargets = ['kubernetes', 'compose', 'dfir', 'hydroscope'];
 
-const endings: Readonly<Record<Target, string>> = {
+const extensions: Readonly<Record<Target, string>> = {
   ir: 'plan.ir',
   json: 'plan.json',
   dot: 'plan.dot',
@@ -42,10 +43,10 @@ export async function emitCommand(
 ): Promise<ExitStatus> {
   const target = targets.find((each) => each === flags.target);
   if (target === undefined)
-    return report(terminal, unusable(...unknownTarget(flags.target)), false);
+    return reportFailure(terminal, inputError(...unknownTarget(flags.target)), false);
   const plan = await readPlanOnly(file, 'emit');
-  if (plan.kind === 'err') return report(terminal, plan.error, false);
-  const text = await textOf(target, plan.value);
+  if (plan.kind === 'err') return reportFailure(terminal, plan.error, false);
+  const text = await render(target, plan.value);
   if (flags.out === undefined) {
     terminal.out.write(text);
     return EXIT.yes;
@@ -53,16 +54,16 @@ export async function emitCommand(
   try {
     makeFolder(flags.out);
   } catch (thrown) {
-    return report(terminal, unwritable(flags.out, thrown), false);
+    return reportFailure(terminal, writeFailure(flags.out, thrown), false);
   }
-  const path = join(flags.out, `${plan.value.document.program.name}.${endings[target]}`);
-  const written = writeWhole(path, text);
-  if (written.kind === 'err') return report(terminal, written.error, false);
+  const path = join(flags.out, `${plan.value.document.program.name}.${extensions[target]}`);
+  const written = writeAtomically(path, text);
+  if (written.kind === 'err') return reportFailure(terminal, written.error, false);
   terminal.out.write(`${path}\n`);
   return EXIT.yes;
 }
 
-async function textOf(
+async function render(
   target: Target,
   { document, original, program }: LoadedPlan,
 ): Promise<string> {
@@ -77,7 +78,7 @@ async function textOf(
 }
 
 function unknownTarget(name: string): readonly ReturnType<typeof commandMessages.report>[] {
-  if (laterTargets.includes(name)) {
+  if (plannedTargets.includes(name)) {
     return [commandMessages.report('CF0014', undefined, { kind: 'the target', target: name })];
   }
   const unknown = unknownName('target', name, targets);

@@ -1,20 +1,20 @@
-/** `optimize PROGRAM`: the main job. */
+/** `optimize PROGRAM`: the main job. Optimizes a program, saves the run and prints the plan. */
 
 import { resolve } from 'node:path';
 import { writePlan } from '../../plan/codec.ts';
 import type { Context } from '../context.ts';
 import { EXIT, type ExitStatus } from '../exit-status.ts';
-import { report } from '../failure.ts';
-import { readProgramText, shippedFolder, writable, writeWhole } from '../files.ts';
-import { type Finished, type JobFlags, readJob, runJob } from '../job.ts';
+import { reportFailure } from '../failure.ts';
+import { checkWritable, noteShipped, readProgramText, writeAtomically } from '../input/files.ts';
+import { saveRun } from '../input/saved-runs.ts';
+import { type JobResult, runJob } from '../optimizer-job.ts';
+import { type JobFlags, readJob } from '../options/optimizer.ts';
 import { optimizeReport, planName } from '../report/optimize-report.ts';
-import { saveRun } from '../run-directory.ts';
-import { wrapped } from '../terminal/layout.ts';
-import type { Terminal } from '../terminal/terminal.ts';
 
 export interface OptimizeFlags extends JobFlags {
   readonly out?: string;
   readonly save: boolean;
+  readonly verbose: boolean;
   readonly json: boolean;
 }
 
@@ -25,35 +25,30 @@ export async function optimizeCommand(
 ): Promise<ExitStatus> {
   const { terminal } = context;
   const job = await readJob(flags);
-  if (job.kind === 'err') return report(terminal, job.error, flags.json);
+  if (job.kind === 'err') return reportFailure(terminal, job.error, flags.json);
   const text = await readProgramText(file, 'optimize');
-  if (text.kind === 'err') return report(terminal, text.error, flags.json);
+  if (text.kind === 'err') return reportFailure(terminal, text.error, flags.json);
   if (text.value.isShipped) noteShipped(terminal, file);
   if (flags.out !== undefined) {
-    const room = writable(flags.out);
-    if (room.kind === 'err') return report(terminal, room.error, flags.json);
+    const writable = checkWritable(flags.out);
+    if (writable.kind === 'err') return reportFailure(terminal, writable.error, flags.json);
   }
   const finished = await runJob(context, text.value.source, job.value);
-  if (finished.kind === 'err') return report(terminal, finished.error, flags.json);
-  return deliver(context, file, flags, finished.value);
+  if (finished.kind === 'err') return reportFailure(terminal, finished.error, flags.json);
+  return writeResults(context, file, flags, finished.value);
 }
 
-export function noteShipped({ err }: Terminal, file: string): void {
-  const text = `${file} is not in the working directory; taking the shipped ${shippedFolder}/${file}`;
-  err.write(`${wrapped(text, err.columns, 2).join('\n')}\n`);
-}
-
-/** Writes and prints what came out; the files first, so that what is printed is true. */
-function deliver(
+/** Writes the files first and prints the report last, so that it names only files that exist. */
+function writeResults(
   { terminal, argv }: Context,
   file: string,
   flags: OptimizeFlags,
-  { optimized, document, interrupted }: Finished,
+  { optimized, document, interrupted }: JobResult,
 ): ExitStatus {
   const written =
-    flags.out === undefined ? null : writeWhole(resolve(flags.out), writePlan(document));
-  // What a long search found is printed and saved all the same.
-  if (written?.kind === 'err') report(terminal, written.error, false);
+    flags.out === undefined ? null : writeAtomically(resolve(flags.out), writePlan(document));
+  // The result of a long search is still saved and printed if `--out` fails.
+  if (written?.kind === 'err') reportFailure(terminal, written.error, false);
   const answer = interrupted ?? (optimized.reached ? EXIT.yes : EXIT.no);
   const status = written?.kind === 'err' ? written.error.status : answer;
   const name = planName(document);
@@ -65,18 +60,19 @@ function deliver(
   else {
     const view = {
       file,
-      isDefaultCap: flags.machines === undefined,
+      isDefaultLimit: flags.machines === undefined,
       reached: optimized.reached,
       saved: saved?.kind === 'ok' ? saved.value : null,
-      repeat: repeatLine(argv),
+      commandLine: shellCommand(argv),
+      verbose: flags.verbose,
     };
     terminal.out.write(optimizeReport(document, view, terminal.out));
   }
   return status;
 }
 
-/** The command line, as a shell takes it. */
-function repeatLine(argv: readonly string[]): string {
+/** Quotes the command line for a POSIX shell. */
+function shellCommand(argv: readonly string[]): string {
   const words = argv.map((word) =>
     /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`,
   );

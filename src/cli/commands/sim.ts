@@ -1,39 +1,35 @@
-/** `optimize sim PLAN|PROGRAM`: one deterministic run in a simulated world. */
+/** `optimize sim PLAN|PROGRAM`: simulates one deterministic run and checks it. */
 
-import { inTurns } from '../../base/turns.ts';
+import { type Simulation, type SimulationVerdict, simulateAndCheck } from '../../api/simulate.ts';
+import { ok } from '../../base/result.ts';
 import { describeFault } from '../../exec/fault.ts';
-import type { ExternalFunctions } from '../../exec/functions.ts';
 import { printValue } from '../../exec/value.ts';
 import type { Program } from '../../ir/program.ts';
 import { describeBrokenDependency } from '../../sim/dependency-monitor.ts';
+import {
+  defaultFaultRates,
+  type FaultName,
+  type FaultRates,
+  faultNames,
+  harshFaultRates,
+  parseFaults,
+} from '../../sim/faults.ts';
 import type { ClientEvent } from '../../sim/history.ts';
-import {
-  defaultSimulationLimits,
-  defaultSimulationOptions,
-  type SimulationResult,
-  simulateInTurns,
-} from '../../sim/simulate.ts';
 import { printTraceEvent, type TraceEvent } from '../../sim/trace.ts';
-import { withFewerKeys } from '../../sim/workload.ts';
-import {
-  checkLinearizable,
-  defaultLinearizabilityLimits,
-  type LinearizabilityVerdict,
-} from '../../verify/history/linearizability.ts';
-import { observedOperations } from '../../verify/random/observed-history.ts';
 import type { Context } from '../context.ts';
 import { EXIT, type ExitStatus } from '../exit-status.ts';
-import { report, unusable } from '../failure.ts';
+import { inputError, reportFailure } from '../failure.ts';
+import { readRunnable } from '../input/read-program.ts';
 import {
-  readFaults,
-  readFunctions,
+  optional,
+  type Parsed,
+  readFunctionsFlag,
   readInteger,
   readNumbers,
-  readRates,
   readSettings,
-} from '../flags.ts';
-import { simulationReport } from '../report/simulation-report.ts';
-import { readRunnable } from '../runnable.ts';
+  unknownName,
+} from '../options/values.ts';
+import { simulationReport } from '../report/sim-report.ts';
 import { watchInterrupts } from '../terminal/interrupt.ts';
 
 export interface SimFlags {
@@ -51,14 +47,11 @@ export interface SimFlags {
   readonly json: boolean;
 }
 
-/** Far more than any of the shipped protocols takes for a command. */
-const ticksPerCommand = 50;
-
-/** The last events of a run that are printed of themselves, where it went wrong. */
+/** The number of events shown before a violation. */
 const eventsShown = 40;
 
-/** The last events of a run that are printed when they are asked for. */
-const eventsAsked = 10_000;
+/** The number of events that `--events` keeps from the end of the run. */
+const eventsMax = 10_000;
 
 export async function simCommand(
   context: Context,
@@ -69,78 +62,62 @@ export async function simCommand(
   const seed = readInteger('--seed', flags.seed, 0);
   const faults = readFaults(flags.faults);
   const commands = readInteger('--commands', flags.commands, 1, 100_000);
-  const clients =
-    flags.clients === undefined ? null : readInteger('--clients', flags.clients, 1, 10_000);
-  const keys = flags.keys === undefined ? null : readInteger('--keys', flags.keys, 1, 1_000_000);
+  const clients = optional(flags.clients, (text) => readInteger('--clients', text, 1, 10_000));
+  const keys = optional(flags.keys, (text) => readInteger('--keys', text, 1, 1_000_000));
   const rates = readRates(flags.rates);
   const only = readNumbers('--only', flags.only);
   const set = readSettings(flags.set);
-  const functions = await readFunctions(flags.functions);
+  const functions = await readFunctionsFlag(flags.functions);
   if (
     seed.kind === 'err' ||
     faults.kind === 'err' ||
     commands.kind === 'err' ||
-    clients?.kind === 'err' ||
-    keys?.kind === 'err' ||
+    clients.kind === 'err' ||
+    keys.kind === 'err' ||
     rates.kind === 'err' ||
     only.kind === 'err' ||
     set.kind === 'err' ||
     functions.kind === 'err'
   ) {
     const all = [seed, faults, commands, clients, keys, rates, only, set, functions];
-    const wrong = all.flatMap((each) => (each?.kind === 'err' ? each.error : []));
-    return report(terminal, unusable(...wrong), flags.json);
+    const errors = all.flatMap((each) => (each.kind === 'err' ? each.error : []));
+    return reportFailure(terminal, inputError(...errors), flags.json);
   }
-  const interrupt = watchInterrupts(terminal, null, 'the run so far');
+  const interrupt = watchInterrupts(terminal, null, 'reporting the run so far');
   const given = { set: set.value, functions: functions.value };
   const read = await readRunnable(context, file, given);
   if (read.kind === 'err') {
     interrupt.dispose();
-    return report(terminal, read.error, flags.json);
+    return reportFailure(terminal, read.error, flags.json);
   }
   const program = read.value;
-  const few = keys === null ? program : withFewerKeys(program, keys.value);
-  const run = simulateInTurns(few, {
-    ...defaultSimulationOptions,
-    limits: {
-      ...defaultSimulationLimits,
-      ticksMax: Math.max(defaultSimulationLimits.ticksMax, ticksPerCommand * commands.value),
-      traceMax: flags.events ? eventsAsked : defaultSimulationLimits.traceMax,
-    },
+  const result = await simulateAndCheck(program, {
+    limits: flags.events ? { traceMax: eventsMax } : {},
     seed: seed.value,
     faults: faults.value,
     commands: commands.value,
-    clients: clients === null ? null : clients.value,
+    clients: clients.value,
+    keys: keys.value,
     rates: rates.value,
     keptFaults: only.value,
     functions: functions.value,
+    signal: interrupt.signal,
   });
-  const result = await inTurns(run, interrupt.signal);
   interrupt.dispose();
-  const status = show(context, {
-    file,
-    flags,
-    program,
-    result,
-    functions: functions.value,
-    faults: faults.value,
-  });
-  return interrupt.status() ?? status;
+  printRun(context, { file, flags, program, result, faults: faults.value });
+  return interrupt.status() ?? statuses[result.verdict];
 }
 
 interface Run {
   readonly file: string;
   readonly flags: SimFlags;
   readonly program: Program;
-  readonly result: SimulationResult;
-  readonly functions: ExternalFunctions;
+  readonly result: Simulation;
   readonly faults: readonly string[];
 }
 
-function show({ terminal }: Context, { file, flags, program, result, faults }: Run): ExitStatus {
-  const linearizable = linearizability(program, result);
-  const verdict = verdictOf(result, faults, linearizable);
-  const history = result.history.map((event) => historyLine(program, event));
+function printRun({ terminal }: Context, { file, flags, program, result, faults }: Run): void {
+  const { verdict, linearizable } = result;
   if (flags.json) {
     const { seed, stop, figures, invariants, unanswered, fault } = result;
     const brokenDependencies = result.brokenDependencies.map(describeBrokenDependency);
@@ -168,17 +145,13 @@ function show({ terminal }: Context, { file, flags, program, result, faults }: R
     const trace = leading.slice(-eventsShown).map(print);
     const events = flags.events ? result.lastEvents.map(print) : [];
     const { workload } = program;
-    const shown = flags.history ? history : [];
-    const told = { trace, events, history: shown };
-    const view = { file, result, faults, verdict, workload, linearizable, ...told };
+    const history = flags.history ? result.history.map((each) => historyLine(program, each)) : [];
+    const view = { file, result, faults, workload, trace, events, history };
     terminal.out.write(simulationReport(view, terminal.out));
     if (result.fault !== null)
       terminal.err.write(`the run failed: ${describeFault(result.fault)}\n`);
   }
-  return statuses[verdict];
 }
-
-type SimulationVerdict = 'ok' | 'unanswered' | 'unfinished' | 'stalls' | 'violated' | 'failed';
 
 const statuses: Readonly<Record<SimulationVerdict, ExitStatus>> = {
   ok: EXIT.yes,
@@ -189,35 +162,23 @@ const statuses: Readonly<Record<SimulationVerdict, ExitStatus>> = {
   failed: EXIT.no,
 };
 
-/** Commands without an answer are no violation under faults, where a protocol may have to wait for ever. */
-function verdictOf(
-  result: SimulationResult,
-  faults: readonly string[],
-  linearizable: LinearizabilityVerdict | null,
-): SimulationVerdict {
-  if (result.fault !== null) return 'failed';
-  const isBroken = result.invariants.some((each) => each.verdict === 'violated');
-  const isUntrue = result.brokenDependencies.length > 0;
-  if (isBroken || isUntrue || linearizable?.kind === 'violated') return 'violated';
-  if (result.unanswered.length === 0) return 'ok';
-  // A run that was ended has shown nothing about those that still wait.
-  if (result.stop === 'ticks' || result.stop === 'interrupted') return 'unfinished';
-  return faults.length === 0 ? 'stalls' : 'unanswered';
-}
-
-/** Null where the program doesn't say what its registers are. */
-function linearizability(
-  program: Program,
-  { history }: SimulationResult,
-): LinearizabilityVerdict | null {
-  if (program.history === null) return null;
-  const operations = observedOperations(history, program.history);
-  return checkLinearizable(operations, defaultLinearizabilityLimits);
-}
-
 function historyLine(program: Program, event: ClientEvent): string {
   const columns = program.channels.find((each) => each.name === event.channel)?.columns ?? [];
   const fact = event.fact.map((value, at) => printValue(value, columns[at]?.type)).join(', ');
-  const does = event.kind === 'send' ? `sends to ${event.to}` : 'receives';
-  return `${(event.at / 1000).toFixed(3).padStart(10)} ms  client:${event.client} ${does} ${event.channel}(${fact})`;
+  const action = event.kind === 'send' ? `sends to ${event.to}` : 'receives';
+  return `${(event.at / 1000).toFixed(3).padStart(10)} ms  client:${event.client} ${action} ${event.channel}(${fact})`;
+}
+
+function readFaults(text: string): Parsed<readonly FaultName[]> {
+  const faults = parseFaults(text);
+  if (faults.kind === 'ok') return faults;
+  return unknownName('fault', faults.error, [...faultNames, 'all', 'none']);
+}
+
+const rateNames = { usual: defaultFaultRates, harsh: harshFaultRates } as const;
+
+function readRates(text: string): Parsed<FaultRates> {
+  const named = new Map<string, FaultRates>(Object.entries(rateNames));
+  const rates = named.get(text);
+  return rates === undefined ? unknownName('rates', text, [...named.keys()]) : ok(rates);
 }

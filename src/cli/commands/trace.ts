@@ -1,23 +1,24 @@
-/** `optimize trace PROGRAM|PLAN`: how the plan came about, and what was declined. */
+/** `optimize trace PROGRAM|PLAN`: shows the rewrites that led to a plan, and the rejected ones. */
 
-import { printProgram } from '../../ir/print.ts';
+import { printProgram } from '../../ir/print/program.ts';
 import type { PlanDocument } from '../../plan/document.ts';
 import type { Context } from '../context.ts';
 import { EXIT, type ExitStatus } from '../exit-status.ts';
-import { report, unusable } from '../failure.ts';
-import { ruleNames, unknownName } from '../flags.ts';
+import { inputError, reportFailure } from '../failure.ts';
+import { obtainPlan, type PlanFlags } from '../input/obtain-plan.ts';
 import { commandMessages } from '../messages.ts';
-import { type MakingFlags, planFor } from '../plan-for.ts';
-import { placedDocument } from '../report/clause-places.ts';
+import { ruleNames } from '../options/optimizer.ts';
+import { unknownName } from '../options/values.ts';
+import { withClauseLocations } from '../report/clause-locations.ts';
 import {
-  declinedReport,
+  rejectedReport,
   stepReport,
   traceReport,
   whyNotReport,
   whyReport,
 } from '../report/trace-report.ts';
 
-export interface TraceFlags extends MakingFlags {
+export interface TraceFlags extends PlanFlags {
   readonly declined: boolean;
   readonly step?: string;
   readonly why?: string;
@@ -31,21 +32,22 @@ export async function traceCommand(
   flags: TraceFlags,
 ): Promise<ExitStatus> {
   const { terminal } = context;
-  // Before the plan of a program is searched for, which takes a while.
-  const noRule = unknownRule(flags);
-  if (noRule !== null) return report(terminal, unusable(...noRule), flags.json);
-  const found = await planFor(context, file, flags);
-  if (found.kind === 'err') return report(terminal, found.error, flags.json);
+  // Check the rule name before optimizing a program, which takes a while.
+  const ruleErrors = unknownRule(flags);
+  if (ruleErrors !== null) return reportFailure(terminal, inputError(...ruleErrors), flags.json);
+  const found = await obtainPlan(context, file, flags);
+  if (found.kind === 'err') return reportFailure(terminal, found.error, flags.json);
   const { plan, interrupted } = found.value;
   const { document } = plan;
-  const wrong = checkFlags(document, flags);
-  if (wrong !== null) return report(terminal, unusable(...wrong), flags.json);
-  if (flags.json) terminal.out.write(`${JSON.stringify(selection(document, flags), null, 2)}\n`);
+  const errors = checkFlags(document, flags);
+  if (errors !== null) return reportFailure(terminal, inputError(...errors), flags.json);
+  if (flags.json)
+    terminal.out.write(`${JSON.stringify(traceDocument(document, flags), null, 2)}\n`);
   else
     terminal.out.write(
-      textOf(
+      traceText(
         {
-          document: placedDocument(document),
+          document: withClauseLocations(document),
           original: printProgram({ ...plan.original, lemmas: [] }),
         },
         flags,
@@ -57,20 +59,20 @@ export async function traceCommand(
 
 type View = Parameters<typeof traceReport>[0];
 
-function textOf(view: View, flags: TraceFlags, { terminal }: Context): string {
+function traceText(view: View, flags: TraceFlags, { terminal }: Context): string {
   const { document } = view;
   const { out } = terminal;
   if (flags.step !== undefined) return stepReport(view, Number(flags.step) - 1, out);
   if (flags.why !== undefined) return whyReport(document, flags.why, out);
   if (flags.whyNot !== undefined) {
-    const { rule, role } = placeOf(flags.whyNot);
+    const { rule, role } = parseRuleAtRole(flags.whyNot);
     return whyNotReport(document, rule, role, out);
   }
-  return flags.declined ? declinedReport(document.declined, out) : traceReport(view, out);
+  return flags.declined ? rejectedReport(document.declined, out) : traceReport(view, out);
 }
 
-/** `RULE@ROLE`, or a rule anywhere. */
-function placeOf(text: string): { readonly rule: string; readonly role: string | null } {
+/** Parses `RULE@ROLE` or `RULE`. A null role matches every role. */
+function parseRuleAtRole(text: string): { readonly rule: string; readonly role: string | null } {
   const at = text.indexOf('@');
   return at < 0
     ? { rule: text, role: null }
@@ -81,7 +83,7 @@ type Problems = readonly ReturnType<typeof commandMessages.report>[] | null;
 
 function unknownRule({ whyNot }: TraceFlags): Problems {
   if (whyNot === undefined) return null;
-  const { rule } = placeOf(whyNot);
+  const { rule } = parseRuleAtRole(whyNot);
   const names = ruleNames();
   if (names.some((name) => name === rule || name.startsWith(`${rule}/`))) return null;
   const unknown = unknownName('rule', rule, names);
@@ -93,7 +95,7 @@ function checkFlags(document: PlanDocument, flags: TraceFlags): Problems {
   if (flags.step !== undefined) {
     const number = Number(flags.step);
     if (!Number.isInteger(number) || number < 1 || number > steps) {
-      return [commandMessages.report('CF0012', undefined, { steps, asked: flags.step })];
+      return [commandMessages.report('CF0012', undefined, { steps, step: flags.step })];
     }
   }
   if (flags.why !== undefined)
@@ -102,7 +104,7 @@ function checkFlags(document: PlanDocument, flags: TraceFlags): Problems {
       document.plan.roles.map((each) => each.name),
     );
   if (flags.whyNot === undefined) return null;
-  const { role } = placeOf(flags.whyNot);
+  const { role } = parseRuleAtRole(flags.whyNot);
   const roles = [...document.original.roles, ...document.plan.roles].map((each) => each.name);
   return role === null ? null : unknownRole(role, [...new Set(roles)]);
 }
@@ -112,8 +114,8 @@ function unknownRole(name: string, candidates: readonly string[]): Problems {
   return [commandMessages.report('CF0006', undefined, { kind: 'role', name, candidates })];
 }
 
-/** The same selection of the document as the text shows. */
-function selection(document: PlanDocument, flags: TraceFlags): object {
+/** Selects the parts of the plan document that the text report would show. */
+function traceDocument(document: PlanDocument, flags: TraceFlags): object {
   const schema = 'compart/trace@1';
   const all = document.trace.map((step, at) => ({ step: at + 1, ...step }));
   if (flags.step !== undefined)
@@ -127,11 +129,11 @@ function selection(document: PlanDocument, flags: TraceFlags): object {
     };
   }
   if (flags.whyNot !== undefined) {
-    const { rule, role } = placeOf(flags.whyNot);
-    const isAsked = (each: { readonly rule: string; readonly at: string }): boolean =>
+    const { rule, role } = parseRuleAtRole(flags.whyNot);
+    const matches = (each: { readonly rule: string; readonly at: string }): boolean =>
       (each.rule === rule || each.rule.startsWith(`${rule}/`)) &&
       (role === null || each.at === role);
-    return { schema, trace: all.filter(isAsked), declined: document.declined.filter(isAsked) };
+    return { schema, trace: all.filter(matches), declined: document.declined.filter(matches) };
   }
   return flags.declined
     ? { schema, declined: document.declined }

@@ -1,4 +1,4 @@
-/** Throughput against latency as one SVG: a panel for each mode, in it a curve for each side, from few clients to many. */
+/** Plots latency against throughput as an SVG, with one panel per mode and one curve per side. */
 
 import * as Plot from '@observablehq/plot';
 import { parseHTML } from 'linkedom';
@@ -17,10 +17,10 @@ const width = 760;
 const panelHeight = 380;
 const titleHeight = 44;
 
-/** Two that are told apart without colour vision as well; the labels at their ends say which is which. */
+/** A colour-blind-safe pair. The curves are also labelled. */
 const colours = { original: '#b35806', optimized: '#2166ac' } as const;
 
-/** Curves go through the points of the sweep, in order of their clients. */
+/** Each curve connects the points of the sweep in order of client count. */
 export function benchPlot(program: string, results: readonly ModeResult[]): string {
   const panels = results.map((result, at) => panelOf(program, result, at * panelStep));
   const height = results.length * panelStep;
@@ -50,7 +50,7 @@ function panelOf(program: string, result: ModeResult, top: number): string {
     marginBottom: 45,
     grid: true,
     style: { fontSize: '12px' },
-    x: { label: 'commands a second', zero: true, nice: true },
+    x: { label: 'commands per second', zero: true, nice: true },
     y: { label: 'latency, ms', type: 'log', nice: true, tickFormat: (ms: number) => `${ms}` },
     color: { domain: [...sides], range: sides.map((side) => colours[side]) },
     marks: [
@@ -72,7 +72,7 @@ function panelOf(program: string, result: ModeResult, top: number): string {
         fontSize: 10,
         fill: 'side',
       }),
-      // One above and one below, since curves may end in one place.
+      // One label goes above and one below, because the curves may end at the same point.
       ...ends.map((end) =>
         Plot.text([end], {
           x: 'throughput',

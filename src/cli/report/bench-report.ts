@@ -1,9 +1,13 @@
-/** What `bench` says to people: both sides in a table for each mode, what was predicted, and what the figures can't show. */
+/**
+ * The text report of `bench`: predicted and measured figures of both sides, and measurement
+ * warnings.
+ */
 
+import { grouped } from '../../base/counted.ts';
 import type { ModeResult, SideResult } from '../../measure/mode-result.ts';
 import { sides } from '../../measure/sides.ts';
-import { grouped, milliseconds, rate } from '../terminal/figures.ts';
-import { fitted, labelled, table } from '../terminal/layout.ts';
+import { milliseconds, rate } from '../terminal/figures.ts';
+import { fitTable, labelled, table } from '../terminal/layout.ts';
 import type { Stream } from '../terminal/terminal.ts';
 
 export function benchReport(result: ModeResult, stream: Stream): string {
@@ -29,7 +33,7 @@ function titleOf({ perSecond, mode, batching, clients, paceUs, share }: ModeResu
         : `${percent(share)} of a core each`;
   return [mode, what, `batching ${batching}`, loadOf(clients, perSecond)]
     .filter(Boolean)
-    .join(' · ');
+    .join(', ');
 }
 
 function loadOf({ original, optimized }: ModeResult['clients'], perSecond: number | null): string {
@@ -47,10 +51,10 @@ function sideTable({ original, optimized, ratio, messages }: ModeResult): readon
     ['', 'original', 'optimized', ''],
     pair('machines', ({ machines }) => `${machines}`),
     pair('predicted', ({ predicted }) => rate(predicted.throughput), times(ratio.predicted)),
-    ['  most messages', ...sides.map((side) => messages[side].toFixed(2)), times(messages.ratio)],
+    ['  peak messages', ...sides.map((side) => messages[side].toFixed(2)), times(messages.ratio)],
     pair('measured', ({ throughput }) => rate(throughput.median), times(ratio.throughput)),
     pair(
-      '  least to most',
+      '  range',
       ({ throughput }) => `${rate(throughput.min)} to ${rate(throughput.max)}`,
       `${times(ratio.pairs.min)} to ${times(ratio.pairs.max)}`,
     ),
@@ -63,50 +67,43 @@ function sideTable({ original, optimized, ratio, messages }: ModeResult): readon
   return table(rows, ['left', 'right', 'right', 'right']);
 }
 
-/** The roles of each side, each by its busiest process. */
+/** Shows the busiest process of each role on each side. */
 function nodeTable(result: ModeResult, columns: number): readonly string[] {
   const rows = sides.flatMap((side) => {
     const nodes = result[side].nodes;
     const roles = [...new Set(nodes.map(({ role }) => role))];
     return roles.map((role) => {
-      const its = nodes.filter((node) => node.role === role);
-      const busiest = its.reduce((a, b) => (b.cpuMsPerCommand > a.cpuMsPerCommand ? b : a));
-      const messages = Math.max(...its.map(({ messagesPerCommand }) => messagesPerCommand));
+      const processes = nodes.filter((node) => node.role === role);
+      const busiest = processes.reduce((a, b) => (b.cpuMsPerCommand > a.cpuMsPerCommand ? b : a));
+      const messages = Math.max(...processes.map(({ messagesPerCommand }) => messagesPerCommand));
       return [
         `  ${side}`,
         role,
-        `×${its.length}`,
+        `${processes.length}`,
         `${(busiest.cpuMsPerCommand * 1000).toFixed(0)} µs`,
         percent(busiest.utilization),
         messages.toFixed(2),
       ];
     });
   });
-  const header = [
-    '',
-    'busiest of',
-    'processes',
-    'CPU a command',
-    'of a core',
-    'messages a command',
-  ];
+  const header = ['', 'role', 'processes', 'CPU/command', 'core usage', 'messages/command'];
   const right = 'right' as const;
   const align = ['left', 'left', right, right, right, right] as const;
-  return fitted([header, ...rows], columns, { align: [...align], least: 4 }).lines;
+  return fitTable([header, ...rows], columns, { align: [...align], minColumns: 4 }).lines;
 }
 
 function historyLines(result: ModeResult): readonly string[] {
   return sides.map((side) => {
     const { commands, lost, duplicated, verdict, object, problem } = result[side].history;
-    const what = object === 'key-value' ? 'as a key-value store' : 'each command by itself';
-    const counts = `${grouped(commands)} commands answered, ${lost} lost, ${duplicated} doubled`;
+    const what = object === 'key-value' ? 'as a key-value store' : 'each command on its own';
+    const counts = `${grouped(commands)} commands answered, ${lost} lost, ${duplicated} duplicated`;
     const why = problem === null ? '' : `: ${problem}`;
     return `  history   ${side}: ${counts}; ${verdict} (${what})${why}`;
   });
 }
 
 function times(ratio: number): string {
-  return `${ratio.toFixed(2)}×`;
+  return `${ratio.toFixed(2)}x`;
 }
 
 function percent(share: number): string {

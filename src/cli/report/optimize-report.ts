@@ -1,94 +1,86 @@
-/** What `optimize` prints: the plan beside the original, the prediction, the proof, the front. */
+/**
+ * The text report of `optimize`: the predicted gain, the roles of the plan, and the evidence for
+ * its rewrites. `--verbose` adds the generated clauses, the theorems and search statistics.
+ */
 
 import stringWidth from 'string-width';
 import { defined } from '../../base/assert.ts';
-import { groupBy, sha256 } from '../../base/order.ts';
-import type {
-  BrokenDependency,
-  FrontierPoint,
-  PlanDocument,
-  Prediction,
-} from '../../plan/document.ts';
-import {
-  counted,
-  dollars,
-  grouped,
-  milliseconds,
-  percent,
-  rate,
-  ratio,
-  signed,
-} from '../terminal/figures.ts';
-import { fitted, labelled, wrapped } from '../terminal/layout.ts';
+import { groupBy } from '../../base/collections.ts';
+import { counted, grouped } from '../../base/counted.ts';
+import { sha256 } from '../../base/digest.ts';
+import { changedRole, type RoleChange, roleChanges } from '../../plan/changes.ts';
+import type { FrontierPoint, PlanDocument, PlanRole } from '../../plan/document.ts';
+import { dollars, milliseconds, percent, rate } from '../terminal/figures.ts';
+import { fitTable, labelled, table, wrap } from '../terminal/layout.ts';
 import type { Stream } from '../terminal/terminal.ts';
-import { planDiff, sizeOf } from './plan-diff.ts';
-import { proofSummary } from './proof-summary.ts';
+import {
+  field,
+  labelWidth,
+  limitLines,
+  nameList,
+  reportStream,
+  tally,
+  textOf,
+  violatedDependencyText,
+} from './common.ts';
+import { countEvidence, evidenceTexts } from './evidence.ts';
+import { markOf, planDiff, sizeOf } from './plan-diff.ts';
 
 export interface ReportContext {
   readonly file: string;
-  /** The cap on machines is the default one. */
-  readonly isDefaultCap: boolean;
+  /** True if the user did not set the machine limit. */
+  readonly isDefaultLimit: boolean;
+  /** False if no plan meets the target within the machine limit. */
   readonly reached: boolean;
-  /** The folder of the run; null when it wasn't saved. */
+  /** The folder of the saved run, or null if it was not saved. */
   readonly saved: string | null;
-  readonly repeat: string;
+  readonly commandLine: string;
+  readonly verbose: boolean;
 }
+
+/**
+ * The maximum number of lines for the roles, or for the reasons why nothing changed, without
+ * `--verbose`.
+ */
+const bodyLinesMax = 14;
 
 export function optimizeReport(
   document: PlanDocument,
   context: ReportContext,
-  stream: Stream,
+  output: Stream,
 ): string {
+  const stream = reportStream(output);
   const { columns, style } = stream;
-  const body =
-    document.trace.length === 0
-      ? unchanged(document, context, columns)
-      : planDiff(document, stream);
-  const lines = [
-    headline(document, context, stream),
-    '',
-    ...body,
-    ...(body.length === 0 ? [] : ['']),
-    ...predictionTable(document, columns - 2).map((line) => `  ${line}`),
-    ...wrapped(
-      `predicted by the cost model \`${document.cost.model}\`; nothing here was measured`,
-      columns - 2,
-    ).map((line) => style.faint(`  ${line}`)),
-    '',
-    ...proofSummary(document, columns),
-    ...brokenLines(document, stream),
-    ...labelled('  search', searchText(document), columns),
-    ...runnerUpLines(document, columns),
-    ...frontLines(document, context, columns),
-    '',
-    ...closing(context, columns),
+  const { verbose } = context;
+  const limit = (lines: readonly string[], max: number, indent?: number): readonly string[] =>
+    verbose ? lines : limitLines(lines, max, indent);
+  const isChanged = document.trace.length > 0;
+  const body = isChanged ? roleTable(document, stream) : whyUnchanged(document, context, columns);
+  const caveat = `All figures are predictions of the cost model \`${document.cost.model}\`, not measurements.`;
+  const sections = [
+    wrap(headline(document, context, stream), columns, 2),
+    limit(body, bodyLinesMax, 4),
+    verbose && isChanged ? planDiff(document, stream) : [],
+    [
+      ...predictionTable(document, verbose, columns - 2),
+      ...wrap(caveat, columns - 2).map(style.faint),
+    ].map((line) => `  ${line}`),
+    [
+      ...limit(field('UNSAFE', violatedDependencies(document), columns), 4).map(style.error),
+      ...field('Rewrites', [rewritesText(document, verbose)], columns),
+      ...field('Proof', proofTexts(document, verbose), columns),
+      ...(verbose ? searchLines(document, columns) : []),
+      ...machineLines(document, context, columns),
+      ...closingLines(context, columns),
+    ],
   ];
-  return `${lines.join('\n')}\n`;
+  return sections
+    .filter((lines) => lines.length > 0)
+    .map(textOf)
+    .join('\n');
 }
 
-/** What the program declares and its own workload breaks: proofs assume it. */
-function brokenLines(
-  { brokenDependencies = [], trace }: PlanDocument,
-  { columns, style }: Stream,
-): readonly string[] {
-  if (brokenDependencies.length === 0) return [];
-  const verdict =
-    trace.length === 0
-      ? 'what was declined or proved may rest on it'
-      : 'the proofs of this plan may rest on it: do not deploy it before the declaration is true';
-  return [
-    ...brokenDependencies.flatMap((broken, at) =>
-      labelled(at === 0 ? '  UNTRUE' : '', brokenText(broken), columns),
-    ),
-    ...labelled('', verdict, columns),
-  ].map((line) => style.error(line));
-}
-
-export function brokenText({ relation, dependency, node, facts }: BrokenDependency): string {
-  return `\`${dependency}\` of ${relation} is declared and does not hold: in one tick ${node} has ${facts.join(' and ')}`;
-}
-
-/** Six digits that name a plan: those of the hash of its program. */
+/** Names a plan by the first six hex digits of the hash of its rewritten program. */
 export function planName({ ir }: PlanDocument): string {
   return sha256(ir).slice(0, 6);
 }
@@ -96,213 +88,298 @@ export function planName({ ir }: PlanDocument): string {
 function headline(
   document: PlanDocument,
   { file, reached }: ReportContext,
-  { style, columns }: Stream,
+  { style }: Stream,
 ): string {
-  const legend = style.faint('(+ new  ~ changed  - removed  = kept)');
-  const { target, machinesMax } = document.cost;
+  const { original, plan, cost, search } = document;
   if (!reached) {
-    const cap = machinesMax === undefined ? '' : ` with ${counted(machinesMax, 'machine')}`;
-    const asked =
-      target === undefined ? `no plan gets by${cap}` : `no plan reaches ${rate(target)}${cap}`;
-    return `${file}: ${style.error(asked)}; below is the original`;
+    const { target, machinesMax } = cost;
+    const within = machinesMax === undefined ? '' : ` on ${counted(machinesMax, 'machine')}`;
+    const goal = target === undefined ? 'fits' : `reaches ${rate(target)}`;
+    return `${file}: ${style.error(`no plan ${goal}${within}`)}; the original is shown below`;
   }
-  if (document.trace.length === 0) {
-    const { stop } = document.search;
-    const early = isEarly(document) ? `, but the search was cut short (${stop})` : '';
-    return `${file}: ${style.strong('no cheaper plan')} was found${early}`;
-  }
-  const made = `${file} → plan ${style.strong(planName(document))}`;
-  const whole = `${made}   ${legend}`;
-  return stringWidth(whole) <= columns ? whole : made;
+  const early = search.stop === 'saturated' ? '' : `; the search stopped early (${search.stop})`;
+  if (document.trace.length === 0)
+    return `${file}: ${style.strong('no better plan')} was found${early}`;
+  const machines = `${counted(plan.machines, 'machine')} (was ${original.machines})`;
+  return `${file}: ${style.strong(gainText(document))} on ${machines}${early}`;
 }
 
-/** Whatever ended the search before it was done, the plan may not be the best there is. */
-function isEarly({ search }: PlanDocument): boolean {
-  return search.stop !== 'saturated';
+/** States the predicted value of the objective. For `machines`, that is the throughput. */
+function gainText({ original, plan, cost }: PlanDocument): string {
+  const [before, after] = [original.predicted, plan.predicted];
+  const factor = (from = 0, to = 0): string =>
+    `${(from === to ? 1 : to / from).toFixed(2)}x predicted`;
+  if (cost.objective === 'latency') return `${factor(before.latencyMs, after.latencyMs)} latency`;
+  if (cost.objective === 'dollars')
+    return `${factor(before.dollarsPerHour, after.dollarsPerHour)} cost`;
+  return `${factor(before.throughput, after.throughput)} throughput`;
 }
 
-/** Why the original is the answer: what was tried on its bottleneck first, then on the rest. */
-function unchanged(
-  document: PlanDocument,
+/** The minimum number of columns that are worth giving to a role's list of channels. */
+const channelColumnsMin = 20;
+
+function roleTable(document: PlanDocument, { style, columns }: Stream): readonly string[] {
+  const roles = roleChanges(document).map((change) => ({
+    name: `${markOf(change, style)} ${changedRole(change).name}`,
+    size: sizeOf(changedRole(change)),
+    ...describeRole(change, document),
+  }));
+  const head = ['  role', 'processes', 'what it does', ''] as const;
+  const widest = (texts: readonly string[]): number =>
+    Math.max(...texts.map((text) => stringWidth(text)));
+  const [indent, gap] = [2, 2];
+  const room =
+    columns -
+    indent -
+    widest([head[0], ...roles.map(({ name }) => name)]) -
+    head[1].length -
+    2 * gap;
+  const roomBeside = room - gap - widest(roles.map(({ origin }) => origin));
+  // A role's origin goes below its channels if there is no room beside them.
+  const rows = roles.flatMap(({ name, size, verb, channels, origin }) =>
+    roomBeside >= channelColumnsMin
+      ? [[name, size, fitNames(verb, channels, roomBeside), origin]]
+      : [
+          [name, size, fitNames(verb, channels, room), ''],
+          ...(origin === '' ? [] : wrap(origin, room).map((line) => ['', '', line, ''])),
+        ],
+  );
+  return table([head, ...rows], [], gap).map((line) => ' '.repeat(indent) + line);
+}
+
+/** Follows `verb` with as many names as fit the width, and at least one. */
+function fitNames(verb: string, names: readonly string[], columns: number): string {
+  for (let count = names.length; ; count--) {
+    const shown = count < names.length ? [...names.slice(0, count), '...'] : names;
+    const text = `${verb} ${shown.join(', ')}`.trimEnd();
+    if (text.length <= columns || count <= 1) return text;
+  }
+}
+
+/** Describes a role by the channels of the original protocol that it uses, and by its origin. */
+function describeRole(
+  change: RoleChange,
+  { plan }: PlanDocument,
+): { readonly verb: string; readonly channels: readonly string[]; readonly origin: string } {
+  if (change.kind === 'kept') return { verb: 'unchanged', channels: [], origin: '' };
+  if (change.kind === 'removed') return { verb: 'removed', channels: [], origin: '' };
+  const { role } = change;
+  const own = plan.channels.filter(({ introduced }) => !introduced);
+  const sent = own.filter(({ name }) =>
+    role.clauses.some((clause) => clause.startsWith(`${name}@`)),
+  );
+  const received = own.filter(({ to }) => to === role.name);
+  const origin = [
+    ...(change.kind === 'new' ? [`split from ${role.origin}`] : []),
+    ...partitioning(
+      role,
+      received.map(({ route }) => route),
+    ),
+  ];
+  return {
+    verb: sent.length > 0 ? 'sends' : received.length > 0 ? 'receives' : 'internal messages',
+    channels: (sent.length > 0 ? sent : received).map(({ name }) => name),
+    origin: origin.join(', '),
+  };
+}
+
+/**
+ * Prefers the key columns in `routes`, because the others only route generated control messages.
+ */
+function partitioning({ partitionKey }: PlanRole, routes: readonly string[]): readonly string[] {
+  if (partitionKey.length === 0) return [];
+  const routed = partitionKey.filter((key) =>
+    routes.some((route) => route.split(/\W+/).includes(key)),
+  );
+  return [`partitioned by ${(routed.length > 0 ? routed : partitionKey).join(', ')}`];
+}
+
+/** Lists the rejected rewrites of an unchanged program, starting with those of its bottleneck. */
+function whyUnchanged(
+  { declined, original, search }: PlanDocument,
   { reached }: ReportContext,
   columns: number,
 ): readonly string[] {
-  const { declined, original } = document;
-  const { bottleneck } = original.predicted;
-  const first = declined.filter((each) => each.at === bottleneck);
-  const ordered = [...first, ...declined.filter((each) => each.at !== bottleneck)];
-  const seen = new Set<string>();
-  const once = ordered.filter(({ rule, at, condition }) => {
-    const key = `${rule} ${at} ${condition}`;
-    return seen.has(key) ? false : seen.add(key);
-  });
-  const reasons = [...groupBy(once, ({ at, reason }) => `${at} ${reason}`).values()];
-  if (!reached) return [];
-  if (reasons.length === 0 && isEarly(document)) return [];
-  if (reasons.length === 0) {
-    return labelled(
-      '  why',
-      'no rewrite makes a part that is cheaper under this cost model and cap',
-      columns,
-    );
+  if (!reached || (declined.length === 0 && search.stop !== 'saturated')) return [];
+  if (declined.length === 0) {
+    return labelled('', 'No rewrite helps under this cost model and machine limit.', columns, 2);
   }
+  const { bottleneck } = original.predicted;
+  const ordered = [
+    ...declined.filter(({ at }) => at === bottleneck),
+    ...declined.filter(({ at }) => at !== bottleneck),
+  ];
+  const distinct = [
+    ...groupBy(ordered, ({ rule, at, condition }) => `${rule} ${at} ${condition}`).values(),
+  ].flatMap((same) => same.slice(0, 1));
+  const reasons = [...groupBy(distinct, ({ at, reason }) => `${at} ${reason}`).values()];
   return [
-    '  why the original stays as it is',
-    ...reasons.slice(0, 8).flatMap((same) => labelled('', reasonText(same), columns, 4)),
+    '  Rejected rewrites:',
+    ...reasons.flatMap((same) =>
+      wrap(reasonText(same), columns - 4, 2).map((line) => `    ${line}`),
+    ),
   ];
 }
 
-/** `partition/co-hashing, partition/partial on store: keyed-inputs, redirectable: .. (not-applicable)` */
+/** Merges rejections that share a role and a reason. */
 function reasonText(same: PlanDocument['declined']): string {
-  const all = (of: 'rule' | 'condition' | 'verdict'): string =>
-    [...new Set(same.map((each) => each[of]))].join(', ');
-  const { at, reason } = defined(same[0], 'a group has members');
+  const all = (key: 'rule' | 'condition' | 'verdict'): string =>
+    [...new Set(same.map((each) => each[key]))].join(', ');
+  const { at, reason } = defined(same[0], 'a group is not empty');
   return `${all('rule')} on ${at}: ${all('condition')}: ${reason} (${all('verdict')})`;
 }
 
-function predictionTable({ original, plan }: PlanDocument, columns: number): readonly string[] {
-  const now = original.predicted;
-  const then = plan.predicted;
-  const perMachine = (throughput: number, machines: number): number =>
-    machines === 0 ? 0 : throughput / machines;
-  const before = perMachine(now.throughput, original.machines);
-  const after = perMachine(then.throughput, plan.machines);
-  const rows = [
-    ['', 'now', 'plan', 'change', ''],
-    [
-      'throughput',
-      rate(now.throughput),
-      rate(then.throughput),
-      ratio(now.throughput, then.throughput),
-      bottleneckText(now, then),
-    ],
-    ...(now.latencyMs === undefined || then.latencyMs === undefined
-      ? []
-      : [
-          [
-            'latency',
-            milliseconds(now.latencyMs),
-            milliseconds(then.latencyMs),
-            percent(now.latencyMs, then.latencyMs),
-            'one command, unloaded',
-          ],
-        ]),
-    [
-      'machines',
-      `${original.machines}`,
-      `${plan.machines}`,
-      signed(plan.machines - original.machines),
-      '',
-    ],
-    ...(now.dollarsPerHour === undefined || then.dollarsPerHour === undefined
-      ? []
-      : [
-          [
-            'dollars',
-            dollars(now.dollarsPerHour),
-            dollars(then.dollarsPerHour),
-            percent(now.dollarsPerHour, then.dollarsPerHour),
-            '',
-          ],
-        ]),
-    ['per machine', rate(before), rate(after), percent(before, after), ''],
-  ];
-  const { lines, shown } = fitted(rows, columns, {
-    align: ['left', 'right', 'right', 'right', 'left'],
-    least: 4,
-  });
-  return shown === 5 ? lines : [...lines, ...wrapped(bottleneckText(now, then), columns)];
-}
-
-function bottleneckText(now: Prediction, then: Prediction): string {
-  return now.bottleneck === then.bottleneck
-    ? `bottleneck: ${now.bottleneck}`
-    : `bottleneck: ${now.bottleneck} → ${then.bottleneck}`;
-}
-
-export function searchText({ search }: PlanDocument): string {
-  const { stop, iterations, enodes, eclasses, optimal, cutOff } = search;
-  const cut = Object.entries(cutOff).map(([bound, times]) => `${times} × ${bound}`);
-  const end = stop === 'saturated' ? 'saturated' : `stopped: ${stop}`;
-  return [
-    end,
-    counted(iterations, 'iteration'),
-    `${grouped(enodes)} e-nodes`,
-    `${grouped(eclasses)} e-classes`,
-    optimal ? 'the plan is the best of the searched space' : 'the plan is the best that was found',
-    ...(cut.length === 0 ? [] : [`left out by bounds: ${cut.join(', ')}`]),
-  ].join(' · ');
-}
-
-/** The plan that came second, and why it didn't win. */
-function runnerUpLines({ runnerUp }: PlanDocument, columns: number): readonly string[] {
-  if (runnerUp === undefined) return [];
-  const { machines, predicted, roles, lost } = runnerUp;
-  const most = 12;
-  const more = roles.length > most ? `, and ${roles.length - most} more` : '';
-  const sizes = roles.slice(0, most).map((role) => `${role.name} ${sizeOf(role)}`);
-  const text = `${rate(predicted.throughput)} @ ${machines}: ${lost} (${sizes.join(', ')}${more})`;
-  return labelled('  second', text, columns);
-}
-
-function frontLines(
-  document: PlanDocument,
-  context: ReportContext,
+function predictionTable(
+  { original, plan }: PlanDocument,
+  verbose: boolean,
   columns: number,
 ): readonly string[] {
-  const { frontier, plan, original, cost } = document;
-  if (frontier.length === 0) return [];
-  const chosen = (point: FrontierPoint): string =>
-    point.machines === plan.machines && point.throughput === plan.predicted.throughput ? ' *' : '';
-  const text = (point: FrontierPoint): string =>
-    `${rate(point.throughput)} @ ${point.machines}${chosen(point)}`;
-  const isShown = context.isDefaultCap && cost.machinesMax !== undefined;
-  const cap = cost.machinesMax ?? Number.POSITIVE_INFINITY;
-  const within = frontier.filter((point) => point.machines <= cap);
-  const beyond = frontier.filter((point) => point.machines > cap);
-  const standard = `the cap is ${cost.machinesMax} machines, three times the original's ${original.machines}; --machines N sets another`;
+  const [before, after] = [original.predicted, plan.predicted];
+  const row = (
+    label: string,
+    format: (value: number) => string,
+    [from, to]: readonly (number | undefined)[],
+    note = '',
+  ): readonly (readonly string[])[] =>
+    from === undefined || to === undefined
+      ? []
+      : [[label, format(from), format(to), ...(verbose ? [percent(from, to)] : []), note]];
+  const perMachine = [original, plan].map(({ predicted, machines }) =>
+    machines === 0 ? 0 : predicted.throughput / machines,
+  );
+  const bottleneck = `bottleneck: ${[...new Set([before.bottleneck, after.bottleneck])].join(' -> ')}`;
+  const head = ['', 'original', 'plan', ...(verbose ? ['change'] : [])];
+  const rows = [
+    [...head, ''],
+    ...row('throughput', rate, [before.throughput, after.throughput], bottleneck),
+    ...row('latency', milliseconds, [before.latencyMs, after.latencyMs], 'one command, no load'),
+    ...row('cost', dollars, [before.dollarsPerHour, after.dollarsPerHour]),
+    ...(verbose ? row('machines', grouped, [original.machines, plan.machines]) : []),
+    ...(verbose ? row('per machine', rate, perMachine) : []),
+  ];
+  const align = head.map((_, at) => (at === 0 ? 'left' : 'right'));
+  const { lines, shown } = fitTable(rows, columns, {
+    align: [...align, 'left'],
+    minColumns: head.length,
+  });
+  return shown > head.length ? lines : [...lines, ...wrap(bottleneck, columns)];
+}
+
+/** Warns of declared dependencies that the program's own workload violates. Proofs assume them. */
+function violatedDependencies({ brokenDependencies = [], trace }: PlanDocument): readonly string[] {
+  if (brokenDependencies.length === 0) return [];
+  const advice =
+    trace.length === 0
+      ? 'Side conditions may have been decided from a false declaration:'
+      : 'Do not deploy this plan. Its side conditions may rest on a false declaration:';
+  return [advice, ...brokenDependencies.map(violatedDependencyText)];
+}
+
+function rewritesText({ trace, declined }: PlanDocument, verbose: boolean): string {
+  const verdicts = tally(declined.map(({ verdict }) => verdict));
+  const details = verbose && declined.length > 0 ? `: ${verdicts}` : '';
+  const hint = declined.length === 0 ? '' : ' (`trace --declined` says why)';
+  return `${trace.length} applied, ${declined.length} rejected${details}${hint}`;
+}
+
+function proofTexts({ trace }: PlanDocument, verbose: boolean): readonly string[] {
+  const obligations = trace.flatMap((step) => step.obligations);
+  const summary = evidenceTexts(countEvidence(obligations));
+  if (!verbose) return summary;
+  const solvers = new Set(obligations.flatMap(({ solver }) => solver ?? []));
+  const unproved = [...groupBy(trace, ({ rule }) => rule)].flatMap(([rule, steps]) =>
+    steps
+      .flatMap((step) => step.obligations)
+      .flatMap(({ kind, lemma, claim }) => {
+        if (kind === 'argued') return `${rule}, proved on paper: ${claim}`;
+        return kind === 'run' ? `${rule}, tested by simulation: ${lemma}` : [];
+      }),
+  );
+  return [...summary, ...[...solvers].map((solver) => `solver: ${solver}`), ...new Set(unproved)];
+}
+
+function searchLines(document: PlanDocument, columns: number): readonly string[] {
+  const { stop, iterations, enodes, eclasses, optimal, cutOff } = document.search;
+  const size = `${counted(iterations, 'iteration')}, ${grouped(enodes)} e-nodes, ${grouped(eclasses)} e-classes`;
+  const bounds = Object.entries(cutOff).map(([bound, times]) => `${times} x ${bound}`);
+  const search = [
+    `${stop === 'saturated' ? stop : `stopped (${stop})`}: ${size}`,
+    `plan ${planName(document)} is the best ${optimal ? 'in the searched space' : 'that was found'}`,
+    ...(bounds.length === 0 ? [] : [`cut off by bounds: ${bounds.join(', ')}`]),
+  ];
   return [
-    ...frontRow('  front', within.map(text), columns),
-    ...frontRow('  beyond', beyond.map(text), columns),
-    ...(isShown ? labelled('', standard, columns) : []),
+    ...field('Search', search, columns),
+    ...field('Runner-up', runnerUpTexts(document), columns),
   ];
 }
 
-/** As wide as a blank, and no blank. */
-const joiner = '\u{e000}';
-
-/** Points in a row; of many, those at the start and the end. */
-function frontRow(label: string, points: readonly string[], columns: number): readonly string[] {
-  if (points.length === 0) return [];
-  const most = 12;
-  const shown =
-    points.length <= most
-      ? points
-      : [...points.slice(0, most / 2), '…', ...points.slice(points.length - most / 2)];
-  // Points are kept in one piece when the line is broken.
-  const text = shown.map((point) => point.replaceAll(' ', joiner)).join(', ');
-  return labelled(label, text, columns).map((line) => line.replaceAll(joiner, ' '));
+function runnerUpTexts({ runnerUp }: PlanDocument): readonly string[] {
+  if (runnerUp === undefined) return [];
+  const { machines, predicted, roles, lost } = runnerUp;
+  const sizes = nameList(
+    roles.map((role) => `${role.name} ${sizeOf(role)}`),
+    12,
+  );
+  return [`${rate(predicted.throughput)} on ${machines}: ${lost} (${sizes})`];
 }
 
-function closing({ saved, repeat }: ReportContext, columns: number): readonly string[] {
+/** Shows the machine limit if it is the default, and the Pareto front on either side of it. */
+function machineLines(
+  { frontier, plan, original, cost }: PlanDocument,
+  { isDefaultLimit, verbose }: ReportContext,
+  columns: number,
+): readonly string[] {
+  const limit = cost.machinesMax ?? Number.POSITIVE_INFINITY;
+  const pointText = ({ machines, throughput }: FrontierPoint): string => {
+    const isPlan = machines === plan.machines && throughput === plan.predicted.throughput;
+    return `${rate(throughput)} on ${machines}${isPlan ? ' (plan)' : ''}`;
+  };
+  const pointsMax = verbose ? 12 : 4;
+  const points = (isIncluded: (point: FrontierPoint) => boolean, max: number): readonly string[] =>
+    frontText(frontier.filter(isIncluded).map(pointText), max);
+  const isLimitShown = isDefaultLimit && cost.machinesMax !== undefined;
+  const limitText = `limit ${limit}, three times the original ${original.machines}; set another with --machines N`;
   return [
-    ...(saved === null
-      ? []
-      : [
-          ...labelled(
-            'saved',
-            `${saved}/ (plan.json, plan.ir, source.ir, trace.jsonl, egraph.json, proofs/, run.json)`,
-            columns,
-            7,
-          ),
-        ]),
-    `repeat ${repeat}`,
-    ...(saved === null
-      ? []
-      : [
-          'next   optimize trace latest',
-          '       optimize verify latest',
-          '       optimize emit latest --target svg --out diagrams',
-        ]),
+    ...field('Machines', isLimitShown ? [limitText] : [], columns),
+    ...field(
+      'Pareto front',
+      points(({ machines }) => machines <= limit, pointsMax),
+      columns,
+    ),
+    ...field(
+      'Over limit',
+      points(({ machines }) => machines > limit, pointsMax),
+      columns,
+    ),
+  ].map((line) => line.replaceAll(joiner, ' '));
+}
+
+/** A private-use character that stands for a space at which a line must not break. */
+const joiner = '\u{e000}';
+
+/** Joins points of the Pareto front, omitting the middle if there are more than `max`. */
+function frontText(points: readonly string[], max: number): readonly string[] {
+  if (points.length === 0) return [];
+  const shown =
+    points.length <= max ? points : [...points.slice(0, max / 2), '...', ...points.slice(-max / 2)];
+  return [shown.map((point) => point.replaceAll(' ', joiner)).join(', ')];
+}
+
+function closingLines(
+  { saved, commandLine, verbose }: ReportContext,
+  columns: number,
+): readonly string[] {
+  // Not wrapped, so that it can be copied.
+  const repeat = verbose ? [`${'  Repeat'.padEnd(labelWidth)}${commandLine}`] : [];
+  if (saved === null) return repeat;
+  const files = verbose
+    ? ' (plan.json, plan.ir, source.ir, trace.jsonl, egraph.json, proofs/, run.json)'
+    : '';
+  const next = ['trace', 'verify', 'bench'].map((command) => `optimize ${command} latest`);
+  const diagram = verbose ? ['optimize emit latest --target svg --out diagrams'] : [];
+  return [
+    ...repeat,
+    ...field('Saved', [`${saved}/${files}`], columns),
+    ...field('Next', [next.join(' | '), ...diagram], columns),
   ];
 }

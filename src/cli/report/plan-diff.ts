@@ -1,20 +1,22 @@
-/** The plan beside its original, role by role: marks, sizes, keys, and the clauses that moved. */
+/**
+ * The detailed role-by-role comparison of `optimize --verbose`, including the clauses that moved.
+ */
 
-import { groupBy } from '../../base/order.ts';
+import { groupBy } from '../../base/collections.ts';
+import { counted } from '../../base/counted.ts';
 import { changeMarks, countChanges, type RoleChange, roleChanges } from '../../plan/changes.ts';
 import type { PlanDocument, PlanRole, TraceStep } from '../../plan/document.ts';
-import { counted } from '../terminal/figures.ts';
-import { clipped, fitted, wrapped } from '../terminal/layout.ts';
+import { fitTable, truncate, wrap } from '../terminal/layout.ts';
 import type { Stream, Style } from '../terminal/terminal.ts';
 
-/** Clauses of one role that are shown; `trace` and the plan have them all. */
+/** The maximum number of clauses shown per list. `trace` shows all of them. */
 const clausesShown = 6;
 
 export function planDiff(document: PlanDocument, stream: Stream): readonly string[] {
   const { style, columns } = stream;
   const changes = roleChanges(document);
   const heads = changes.map((change) => headOf(change, document));
-  const { lines: rows, shown } = fitted(heads, columns - 4, { least: 2 });
+  const { lines: rows, shown } = fitTable(heads, columns - 4, { minColumns: 2 });
   const lines = changes.flatMap((change, at) => [
     `  ${markOf(change, style)} ${rows[at] ?? ''}`,
     ...(heads[at] ?? [])
@@ -23,20 +25,15 @@ export function planDiff(document: PlanDocument, stream: Stream): readonly strin
       .map((text) => `      ${text}`),
     ...detailsOf(change, document, stream).map((line) => `      ${line}`),
   ]);
-  return [
-    ...lines,
-    '',
-    ...wrapped(totals(document, changes), columns - 2).map((line) => `  ${line}`),
-  ];
+  return [...lines, '', ...wrap(totals(document, changes), columns - 2).map((line) => `  ${line}`)];
 }
 
-/** `×3`; `×3·4` is 4 processes of each of 3 members. */
+/** Formats a process count: `3`, or `3 x 4` for 3 members with 4 partitions each. */
 export function sizeOf({ instances, of }: Pick<PlanRole, 'instances' | 'of'>): string {
-  if (instances === 1) return `×${of}`;
-  return of === 1 ? `×${instances}` : `×${of}·${instances}`;
+  return instances === 1 || of === 1 ? `${instances * of}` : `${of} x ${instances}`;
 }
 
-function markOf(change: RoleChange, style: Style): string {
+export function markOf(change: RoleChange, style: Style): string {
   const mark = changeMarks[change.kind];
   const paint = {
     new: style.added,
@@ -53,13 +50,13 @@ function headOf(change: RoleChange, document: PlanDocument): readonly string[] {
   const steps = stepsOf(role, document);
   const where =
     steps.length === 0 ? '' : `${steps.length === 1 ? 'step' : 'steps'} ${steps.join(', ')}`;
-  if (change.kind === 'kept') return [role.name, sizeOf(role), 'as it was', ''];
+  if (change.kind === 'kept') return [role.name, sizeOf(role), 'unchanged', ''];
   if (change.kind === 'new') {
-    return [role.name, sizeOf(role), `split off ${role.origin} by ${role.by}`, where];
+    return [role.name, sizeOf(role), `split from ${role.origin} by ${role.by}`, where];
   }
   const before = sizeOf(change.before);
   const after = sizeOf(role);
-  const size = before === after ? after : `${before} → ${after}`;
+  const size = before === after ? after : `${before} -> ${after}`;
   const by = role.by === 'original' ? 'keeps its address' : role.by;
   return [role.name, size, by, where];
 }
@@ -78,49 +75,55 @@ function detailsOf(
   ): readonly string[] => {
     const shown = clauses
       .slice(0, clausesShown)
-      .map((clause) => paint(clipped(clause, columns - 14)));
+      .map((clause) => paint(truncate(clause, columns - 14)));
     const rest = clauses.length - clausesShown;
     const lines =
       rest > 0 ? [...shown, style.faint(`… and ${counted(rest, 'more clause')}`)] : shown;
     return lines.map((line, at) => `${style.faint((at === 0 ? word : '').padEnd(6))}${line}`);
   };
-  const spread = role.instances > 1 && role.of > 1 ? sizeText(role) : '';
+  const partitions = role.instances > 1 && role.of > 1 ? sizeText(role) : '';
   const key =
     role.partitionKey.length > 0
-      ? list('key', [`${role.partitionKey.join(', ')}${spread}`], plainly)
+      ? list('key', [`${role.partitionKey.join(', ')}${partitions}`], unstyled)
       : [];
-  if (change.kind === 'new') return [...key, ...list('runs', role.clauses, plainly)];
+  if (change.kind === 'new') return [...key, ...list('runs', role.clauses, unstyled)];
   const { moved, rewritten, gone } = destinations(change, document);
   return [
     ...key,
-    ...list('gives', moved, style.removed),
+    ...list('moves', moved, style.removed),
     ...list('drops', gone, style.removed),
     ...list(
       'adds',
-      change.taken.filter((clause) => !rewritten.has(clause)),
+      change.addedClauses.filter((clause) => !rewritten.has(clause)),
       style.added,
     ),
     ...list('reads', [...rewritten], style.changed),
   ];
 }
 
-const plainly = (text: string): string => text;
+const unstyled = (text: string): string => text;
 
 interface Destinations {
-  /** `2 clauses to worker: p2a, out` */
+  /** One line per receiving role, such as `2 clauses to worker: p2a, out`. */
   readonly moved: readonly string[];
-  /** Clauses of the plan that stand for one of the original over another channel. */
+  /** Clauses of the plan that replace an original clause and read another channel. */
   readonly rewritten: ReadonlySet<string>;
-  /** Clauses that no role has any more. */
+  /** Clauses that no role runs any more. */
   readonly gone: readonly string[];
 }
 
 /**
- * Where the clauses went that a role no longer runs: to another role, word for word or with the same head over a forward
- * of what they read; or nowhere, when the role itself now reads something else in them.
+ * Classifies the clauses that a role no longer runs. A clause has moved if a sibling role has it
+ * verbatim, or has a new clause with the same head. It is rewritten if the role itself has a new
+ * clause with the same head.
  */
 function destinations(
-  { role, before, given, taken }: Extract<RoleChange, { readonly kind: 'changed' }>,
+  {
+    role,
+    before,
+    removedClauses: given,
+    addedClauses: taken,
+  }: Extract<RoleChange, { readonly kind: 'changed' }>,
   { plan, original }: PlanDocument,
 ): Destinations {
   const old = new Set(original.roles.flatMap((each) => each.clauses));
@@ -131,9 +134,9 @@ function destinations(
       each.clauses.some((now) => !old.has(now) && headOfClause(now) === headOfClause(clause)),
     )?.name;
   const owned = groupBy(given, ownerOf);
-  const left = owned.get(undefined) ?? [];
+  const unmoved = owned.get(undefined) ?? [];
   const rewritten = taken.filter((clause) =>
-    left.some((each) => headOfClause(each) === headOfClause(clause)),
+    unmoved.some((each) => headOfClause(each) === headOfClause(clause)),
   );
   const heads = new Set(rewritten.map(headOfClause));
   return {
@@ -143,11 +146,11 @@ function destinations(
         : [`${counted(clauses.length, 'clause')} to ${owner}: ${namesOf(clauses)}`],
     ),
     rewritten: new Set(rewritten),
-    gone: left.filter((clause) => !heads.has(headOfClause(clause))),
+    gone: unmoved.filter((clause) => !heads.has(headOfClause(clause))),
   };
 }
 
-/** What clauses derive and send, each name once. */
+/** Lists the distinct head relations of the clauses. */
 function namesOf(clauses: readonly string[]): string {
   const names = [...new Set(clauses.map(nameOfHead))];
   const shown = names.slice(0, namesShown).join(', ');
@@ -156,21 +159,21 @@ function namesOf(clauses: readonly string[]): string {
 
 const namesShown = 6;
 
-/** `done(c, id) :-`; a `persist` is its own head. */
+/** Extracts the head and operator, such as `done(c, id) :-`. A `persist` is returned whole. */
 function headOfClause(clause: string): string {
   return /^.*? :[-+~]/.exec(clause)?.[0] ?? clause;
 }
 
-/** `done` */
+/** Extracts the name of the head relation. */
 function nameOfHead(clause: string): string {
   return /^(?:persist )?(\w+)/.exec(clause)?.[1] ?? clause;
 }
 
 function sizeText({ instances, of }: PlanRole): string {
-  return `   (${of} members, ${instances} processes each)`;
+  return `   (${of} members, ${instances} partitions each)`;
 }
 
-/** Numbers of the steps that made a role or changed it. */
+/** Returns the 1-based numbers of the steps that created or changed a role. */
 export function stepsOf({ name }: PlanRole, { trace, program }: PlanDocument): readonly number[] {
   const has = (ir: string): boolean => new RegExp(`^role ${name}\\b`, 'm').test(ir);
   return trace.flatMap((step: TraceStep, at) => {
@@ -185,7 +188,7 @@ function totals({ original, plan }: PlanDocument, changes: readonly RoleChange[]
     `${counted(counts.new, 'role')} added`,
     `${counts.changed} changed`,
     `${counts.removed} removed`,
-    `${counts.kept} kept`,
+    `${counts.kept} unchanged`,
   ];
-  return `${parts.join(', ')} · machines ${original.machines} → ${plan.machines}`;
+  return `${parts.join(', ')}; machines ${original.machines} -> ${plan.machines}`;
 }

@@ -1,26 +1,30 @@
-/** What `trace` prints: the steps, each with its diff, its proofs and what it bought; and what was declined. */
+/**
+ * The text reports of `trace`: the steps of a plan with their diffs, proof obligations and
+ * predicted effects, and the rejected rewrites.
+ */
 
 import { FILE_HEADERS_ONLY, formatPatch, structuredPatch } from 'diff';
 import { provedRules, rules } from '../../../rules/index.ts';
-import { type DeclinedRewrite, isProof, type ProofRecord } from '../../base/search-record.ts';
+import { counted } from '../../base/counted.ts';
+import type { ProofRecord, RejectedRewrite } from '../../base/search-record.ts';
 import type { PlanDocument, TraceStep } from '../../plan/document.ts';
-import { counted, percent, rate } from '../terminal/figures.ts';
-import { fitted, labelled, wrapped } from '../terminal/layout.ts';
+import { percent, rate } from '../terminal/figures.ts';
+import { foldTable, labelled, wrap } from '../terminal/layout.ts';
 import type { Stream, Style } from '../terminal/terminal.ts';
+import { briefEvidence, countEvidence, evidenceOf } from './evidence.ts';
 import { stepsOf } from './plan-diff.ts';
-import { kindCounts } from './proof-summary.ts';
 
 export interface TraceView {
   readonly document: PlanDocument;
-  /** The original as the printer writes it, which the first step is compared with. */
+  /** The pretty-printed original program, against which the first step is diffed. */
   readonly original: string;
 }
 
-/** The table of steps, then the diff of each. */
+/** Formats a table of all steps, followed by the diff of each. */
 export function traceReport({ document, original }: TraceView, stream: Stream): string {
   const { trace } = document;
   if (trace.length === 0) {
-    return `${document.program.name}: the plan is the original; no rewrite was used\n  ${declinedCount(document)}\n`;
+    return `${document.program.name}: the plan equals the original; no rewrite was applied\n  ${rejectedCount(document)}\n`;
   }
   const rows = trace.map((step, at) => [
     `${at + 1}`,
@@ -28,14 +32,12 @@ export function traceReport({ document, original }: TraceView, stream: Stream): 
     step.at,
     throughput(step),
     `${step.after.machines}`,
-    proofText(step.obligations),
+    briefEvidence(countEvidence(step.obligations)),
   ]);
-  const head = ['', 'rewrite', 'at', 'predicted', 'machines', 'proof'];
+  const head = ['', 'rewrite', 'at', 'predicted', 'machines', 'obligations'];
   const lines = [
-    ...fitted([head, ...rows], stream.columns - 2, { align: ['right'], least: 3 }).lines.map(
-      (line) => `  ${line}`,
-    ),
-    ...wrapped(declinedCount(document), stream.columns - 2).map((line) => `  ${line}`),
+    ...foldTable(rows, stream.columns - 2, head).map((line) => `  ${line}`),
+    ...wrap(rejectedCount(document), stream.columns - 2).map((line) => `  ${line}`),
     ...trace.flatMap((_, at) => [
       '',
       ...stepHead(document, at, stream),
@@ -45,7 +47,7 @@ export function traceReport({ document, original }: TraceView, stream: Stream): 
   return `${lines.join('\n')}\n`;
 }
 
-/** One step with every obligation. */
+/** Formats one step with all its obligations. `at` is 0-based. */
 export function stepReport(view: TraceView, at: number, stream: Stream): string {
   const step = view.document.trace[at];
   if (step === undefined) return '';
@@ -55,7 +57,7 @@ export function stepReport(view: TraceView, at: number, stream: Stream): string 
     '',
     ...labelled(
       '  cost',
-      `${throughput(step)} · machines ${step.before.machines} → ${step.after.machines} (predicted)`,
+      `${throughput(step)} · machines ${step.before.machines} -> ${step.after.machines} (predicted)`,
       stream.columns,
     ),
     ...step.obligations.flatMap((proof, index) =>
@@ -65,16 +67,16 @@ export function stepReport(view: TraceView, at: number, stream: Stream): string 
   return `${lines.join('\n')}\n`;
 }
 
-/** Everything that was refused, by rule and place. */
-export function declinedReport(
-  declined: readonly DeclinedRewrite[],
+/** Formats rejected rewrites with the condition that failed. */
+export function rejectedReport(
+  declined: readonly RejectedRewrite[],
   { columns, style }: Stream,
 ): string {
-  if (declined.length === 0) return 'nothing was declined\n';
+  if (declined.length === 0) return 'no rewrite was rejected\n';
   const lines = declined.flatMap((each) => {
     const { rule, at, condition, reason, verdict, counterexample } = each;
     return [
-      ...wrapped(
+      ...wrap(
         `${verdictStyle(style, verdict)(verdict)}: ${style.strong(rule)} on ${style.strong(at)}`,
         columns,
         2,
@@ -82,14 +84,14 @@ export function declinedReport(
       ...labelled('  fails', condition, columns),
       ...labelled('  why', reason, columns),
       ...counterexample.flatMap((fact, index) =>
-        labelled(index === 0 ? '  shown by' : '', fact, columns, 12),
+        labelled(index === 0 ? '  example' : '', fact, columns, 12),
       ),
     ];
   });
   return `${lines.join('\n')}\n`;
 }
 
-/** Which steps made a role, and what each of them bought. */
+/** Explains which steps created or changed a role, and their predicted effects. */
 export function whyReport(document: PlanDocument, roleName: string, stream: Stream): string {
   const role = document.plan.roles.find((each) => each.name === roleName);
   if (role === undefined) return '';
@@ -98,22 +100,22 @@ export function whyReport(document: PlanDocument, roleName: string, stream: Stre
     role.utilization === undefined
       ? ''
       : `, busy ${Math.round(role.utilization * 100)}% of the time at the predicted throughput`;
-  const size = `${role.instances} × ${role.of} machines${use}`;
+  const size = `${counted(role.instances * role.of, 'machine')}${use}`;
   const head =
     steps.length === 0
-      ? `${roleName} is as in the original: ${size}`
+      ? `${roleName} is unchanged: ${size}`
       : roleName === role.origin
-        ? `${roleName} is what stays of the original role: ${size}`
-        : `${roleName} is part of ${role.origin}: ${size}`;
+        ? `${roleName} is what remains of the original role: ${size}`
+        : `${roleName} was split from ${role.origin}: ${size}`;
   const lines = [
-    ...wrapped(head, stream.columns, 2),
+    ...wrap(head, stream.columns, 2),
     ...steps.flatMap((number) => {
       const step = document.trace[number - 1];
       return step === undefined
         ? []
         : labelled(
             `  step ${number}`,
-            `${step.rule} on ${step.at}: ${step.summary}; ${throughput(step)}, machines ${step.before.machines} → ${step.after.machines}, ${proofText(step.obligations)}`,
+            `${step.rule} on ${step.at}: ${step.summary}; ${throughput(step)}, machines ${step.before.machines} -> ${step.after.machines}, ${briefEvidence(countEvidence(step.obligations))}`,
             stream.columns,
           );
     }),
@@ -122,8 +124,8 @@ export function whyReport(document: PlanDocument, roleName: string, stream: Stre
 }
 
 /**
- * Why a rewrite isn't in the plan. Used, refused, unknown and never considered are told apart: the last one
- * means that no part of the program had the shape that the rule looks for.
+ * Explains why a rule is or is not in the plan. It was used, was rejected, is opt-in, led to no
+ * better plan, or matched no component of the program.
  */
 export function whyNotReport(
   document: PlanDocument,
@@ -131,30 +133,30 @@ export function whyNotReport(
   role: string | null,
   stream: Stream,
 ): string {
-  const place = (at: string): boolean => role === null || at === role;
+  const isAtRole = (at: string): boolean => role === null || at === role;
   const isRule = (name: string): boolean => name === rule || name.startsWith(`${rule}/`);
   const used = document.trace.flatMap((step, at) =>
-    isRule(step.rule) && place(step.at) ? [at + 1] : [],
+    isRule(step.rule) && isAtRole(step.at) ? [at + 1] : [],
   );
-  const declined = document.declined.filter((each) => isRule(each.rule) && place(each.at));
+  const declined = document.declined.filter((each) => isRule(each.rule) && isAtRole(each.at));
   const where = role === null ? '' : ` on ${role}`;
   const usedText = used.length === 0 ? [] : [`${rule}${where} is used: step ${used.join(', ')}`];
   if (declined.length > 0) {
-    return `${usedText.map((line) => `${line}\n`).join('')}${declinedReport(declined, stream)}`;
+    return `${usedText.map((line) => `${line}\n`).join('')}${rejectedReport(declined, stream)}`;
   }
   if (used.length > 0) return `${usedText.join('\n')}\n`;
-  const isByName = rules.some((each) => each.name === rule && !provedRules.includes(each));
-  if (isByName) {
-    const text = `not refused: ${rule} is tried only by name, \`--rules all,${rule}\`; if it was, nothing${where} has the shape that it looks for`;
-    return `${wrapped(text, stream.columns).join('\n')}\n`;
+  const isOptIn = rules.some((each) => each.name === rule && !provedRules.includes(each));
+  if (isOptIn) {
+    const text = `${rule} was not rejected. It is an opt-in rule (\`--rules all,${rule}\`); if it was enabled, it matched nothing${where}.`;
+    return `${wrap(text, stream.columns).join('\n')}\n`;
   }
   const times = Object.entries(document.search.rules).filter(([name]) => isRule(name));
   const applied = times.reduce((sum, [, count]) => sum + count, 0);
   const text =
     applied > 0 && role === null
-      ? `${rule} was proved and applied ${counted(applied, 'time')} in the search, and no plan that uses it is cheaper under this cost model and cap`
-      : `not refused: ${rule}${where} isn't in the plan. Either no part has the shape that the rule looks for, or it was applied and no plan with it is cheaper (it was applied ${counted(applied, 'time')} in all)`;
-  return `${wrapped(text, stream.columns).join('\n')}\n`;
+      ? `${rule} was applied ${counted(applied, 'time')} during the search, but no plan that uses it is better under this cost model and machine limit.`
+      : `${rule}${where} was not rejected, but is not in the plan. Either it matched nothing, or it led to no better plan (it was applied ${counted(applied, 'time')} in total).`;
+  return `${wrap(text, stream.columns).join('\n')}\n`;
 }
 
 function stepHead(
@@ -166,27 +168,20 @@ function stepHead(
   if (step === undefined) return [];
   return [
     style.strong(`step ${at + 1}  ${step.rule}  on ${step.at}   ${throughput(step)}`),
-    ...wrapped(step.summary, columns - 2).map((line) => `  ${line}`),
+    ...wrap(step.summary, columns - 2).map((line) => `  ${line}`),
   ];
 }
 
 function throughput({ before, after }: TraceStep): string {
   if (before.throughput === after.throughput) return `${rate(after.throughput)} (=)`;
-  return `${rate(before.throughput)} → ${rate(after.throughput)} (${percent(before.throughput, after.throughput)})`;
-}
-
-function proofText(proofs: readonly ProofRecord[]): string {
-  const conditions = proofs.filter(isProof);
-  const proved = conditions.filter((each) => each.verdict === 'proved').length;
-  return `${proved}/${conditions.length} proved (${kindCounts(conditions)})`;
+  return `${rate(before.throughput)} -> ${rate(after.throughput)} (${percent(before.throughput, after.throughput)})`;
 }
 
 function obligationLines(proof: ProofRecord, label: string, columns: number): readonly string[] {
-  const { kind, verdict, lemma, claim, hypotheses, id, solver } = proof;
-  const by = solver === undefined ? '' : ` by ${solver}`;
-  const used = hypotheses.length === 0 ? '' : `; from: ${hypotheses.join('; ')}`;
-  const word =
-    kind === 'run' ? 'seen in runs' : kind === 'argued' ? 'argued' : `${verdict}, ${kind}${by}`;
+  const { kind, lemma, claim, hypotheses, id, solver } = proof;
+
+  const used = hypotheses.length === 0 ? '' : `; assuming: ${hypotheses.join('; ')}`;
+  const word = evidenceOf(proof, solver);
   const hash =
     kind === 'instance' || kind === 'bounded'
       ? ` [${id.replace('sha256:', '').slice(0, 12)}.smt2]`
@@ -194,7 +189,7 @@ function obligationLines(proof: ProofRecord, label: string, columns: number): re
   return labelled(label, `${lemma}: ${claim} (${word})${used}${hash}`, columns);
 }
 
-/** A unified diff of the program before and after a step. */
+/** Formats a unified diff of the program before and after a step. */
 function diffLines({ document, original }: TraceView, at: number, style: Style): readonly string[] {
   const { trace } = document;
   const before = at === 0 ? original : (trace[at - 1]?.ir ?? '');
@@ -208,7 +203,7 @@ function diffLines({ document, original }: TraceView, at: number, style: Style):
     undefined,
     { context: 2 },
   );
-  if (patch.hunks.length === 0) return ['  the program stays the same'];
+  if (patch.hunks.length === 0) return ['  the program is unchanged'];
   const paint = (line: string): string => {
     if (line.startsWith('+')) return style.added(line);
     if (line.startsWith('-')) return style.removed(line);
@@ -220,13 +215,13 @@ function diffLines({ document, original }: TraceView, at: number, style: Style):
     .map((line) => `  ${paint(line)}`.trimEnd());
 }
 
-function declinedCount({ declined }: PlanDocument): string {
-  const count = (verdict: DeclinedRewrite['verdict']): number =>
+function rejectedCount({ declined }: PlanDocument): string {
+  const count = (verdict: RejectedRewrite['verdict']): number =>
     declined.filter((each) => each.verdict === verdict).length;
-  return `declined: ${count('refuted')} refuted, ${count('unknown')} unknown, ${count('not-applicable')} not applicable (--declined shows them)`;
+  return `rejected: ${count('refuted')} refuted, ${count('unknown')} unknown, ${count('not-applicable')} not applicable (--declined lists them)`;
 }
 
-function verdictStyle(style: Style, verdict: DeclinedRewrite['verdict']): (text: string) => string {
+function verdictStyle(style: Style, verdict: RejectedRewrite['verdict']): (text: string) => string {
   if (verdict === 'refuted') return style.removed;
   return verdict === 'unknown' ? style.changed : style.faint;
 }

@@ -1,6 +1,6 @@
-/** Numbers as people read them. */
+/** Formats rates, times, prices and changes for reports. */
 
-/** Commands per second: `512 /s`, `83.0 k/s`, `1.20 M/s`. */
+/** Formats a rate, such as `512 /s`, `83.0 k/s` or `1.20 M/s`. */
 export function rate(perSecond: number): string {
   if (perSecond >= 1e6) return `${significant(perSecond / 1e6)} M/s`;
   if (perSecond >= 1e3) return `${significant(perSecond / 1e3)} k/s`;
@@ -15,14 +15,14 @@ export function dollars(perHour: number): string {
   return `$${perHour.toFixed(2)}/h`;
 }
 
-/** `3.9×`; `=` when nothing changed. */
+/** Formats a ratio such as `3.90x`, or `=` if nothing changed. */
 export function ratio(before: number, after: number): string {
   if (before === after) return '=';
   if (before === 0) return '';
-  return `${(after / before).toFixed(2)}×`;
+  return `${(after / before).toFixed(2)}x`;
 }
 
-/** `+21%` */
+/** Formats a relative change such as `+21%`, or `=` if it rounds to zero. */
 export function percent(before: number, after: number): string {
   if (before === after) return '=';
   if (before === 0) return '';
@@ -30,25 +30,11 @@ export function percent(before: number, after: number): string {
   return change > 0 ? `+${change}%` : change === 0 ? '=' : `${change}%`;
 }
 
-export function signed(change: number): string {
-  return change > 0 ? `+${change}` : change === 0 ? '=' : `${change}`;
-}
-
-/** `1 rule`, `2 rules`. */
-export function counted(count: number, noun: string, plural: string = `${noun}s`): string {
-  return `${grouped(count)} ${count === 1 ? noun : plural}`;
-}
-
-/** `4 812` */
-export function grouped(count: number): string {
-  return String(count).replace(/\B(?=(\d{3})+$)/g, ' ');
-}
-
 export function seconds(ms: number): string {
   return `${(ms / 1000).toFixed(ms < 9_950 ? 2 : 1)}s`;
 }
 
-/** Three digits that matter. */
+/** Rounds to three significant digits for values from 1 to 999. */
 function significant(value: number): string {
   if (value >= 100) return value.toFixed(0);
   return value >= 10 ? value.toFixed(1) : value.toFixed(2);

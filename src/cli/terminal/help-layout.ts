@@ -1,9 +1,9 @@
-/** The layout of help: commander's own while descriptions have room beside their terms, and below them where not. */
+/** Lays out help text. Descriptions go beside their terms, or below them in a narrow terminal. */
 
 import type { HelpConfiguration, Option } from 'commander';
-import { wrapped } from './layout.ts';
+import { wrap } from './layout.ts';
 
-/** Columns below which a description goes under its term. */
+/** The minimum number of columns that a description needs to go beside its term. */
 const besideMin = 40;
 
 export const helpLayout: HelpConfiguration = {
@@ -13,25 +13,26 @@ export const helpLayout: HelpConfiguration = {
     const room = columns - termWidth - 4;
     if (description === '') return `  ${term}`;
     const isBeside = room >= besideMin;
-    const lines = wrapped(description, isBeside ? room : columns - 6);
+    const lines = wrap(description, isBeside ? room : columns - 6);
     const indent = ' '.repeat(isBeside ? termWidth + 4 : 6);
     const below = lines.map((line) => `${indent}${line}`).join('\n');
     return isBeside ? `  ${term.padEnd(termWidth + 2)}${below.trimStart()}` : `  ${term}\n${below}`;
   },
-  boxWrap: filled,
+  boxWrap: reflow,
 };
 
-/** Paragraphs filled to a width; a line that begins with a blank is an example, and stays as it is. */
-export function filled(text: string, columns: number): string {
+/** Reflows paragraphs to a width. Indented lines are examples and are kept verbatim. */
+export function reflow(text: string, columns: number): string {
   const paragraphs: string[] = [];
   for (const line of text.split('\n')) {
     const last = paragraphs.at(-1);
-    const isApart = last === undefined || last === '' || line === '' || /^\s/.test(line + last);
-    if (isApart) paragraphs.push(line);
+    const startsParagraph =
+      last === undefined || last === '' || line === '' || /^\s/.test(line + last);
+    if (startsParagraph) paragraphs.push(line);
     else paragraphs[paragraphs.length - 1] = `${last} ${line}`;
   }
   return paragraphs
-    .flatMap((line) => (/^(\s|$)/.test(line) ? [line] : wrapped(line, columns)))
+    .flatMap((line) => (/^(\s|$)/.test(line) ? [line] : wrap(line, columns)))
     .join('\n');
 }
 

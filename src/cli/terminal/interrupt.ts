@@ -1,38 +1,38 @@
-/** Ctrl-C, SIGTERM and time limits as one abort signal that long phases look at. */
+/** Combines SIGINT, SIGTERM and a time limit into one abort signal. */
 
 import { EXIT, type ExitStatus } from '../exit-status.ts';
 import type { Terminal } from './terminal.ts';
 
 export interface Interrupt {
   readonly signal: AbortSignal;
-  /** The status to exit with after a signal of the system; null when there was none. */
+  /** The exit status for the signal that arrived, or null if none did. */
   readonly status: () => ExitStatus | null;
-  /** True once the time limit fired, and no signal before it. */
-  readonly isLate: () => boolean;
+  /** True if the time limit expired before any signal arrived. */
+  readonly isTimedOut: () => boolean;
   readonly dispose: () => void;
 }
 
-/** The first signal asks for `what` there is so far; the second one ends the process at once. */
+/** The first signal aborts the job and prints `notice`. A second signal exits immediately. */
 export function watchInterrupts(
   terminal: Terminal,
   limitMs: number | null,
-  what = 'finishing with the best plan so far',
+  notice = 'finishing with the best plan so far',
 ): Interrupt {
   const controller = new AbortController();
   let status: ExitStatus | null = null;
-  let late = false;
+  let timedOut = false;
   const onSignal = (name: NodeJS.Signals): void => {
-    const asked = name === 'SIGTERM' ? EXIT.terminated : EXIT.interrupted;
-    if (status !== null) process.exit(asked);
-    status = asked;
-    terminal.err.write(`interrupted: ${what} (again to quit at once)\n`);
+    const signalStatus = name === 'SIGTERM' ? EXIT.terminated : EXIT.interrupted;
+    if (status !== null) process.exit(signalStatus);
+    status = signalStatus;
+    terminal.err.write(`interrupted: ${notice} (again to quit at once)\n`);
     controller.abort();
   };
   const timer =
     limitMs === null
       ? null
       : setTimeout(() => {
-          late = !controller.signal.aborted;
+          timedOut = !controller.signal.aborted;
           controller.abort();
         }, limitMs);
   process.on('SIGINT', onSignal);
@@ -40,7 +40,7 @@ export function watchInterrupts(
   return {
     signal: controller.signal,
     status: () => status,
-    isLate: () => late,
+    isTimedOut: () => timedOut,
     dispose: () => {
       if (timer !== null) clearTimeout(timer);
       process.off('SIGINT', onSignal);

@@ -1,11 +1,11 @@
-/** Text laid out for a width: tables without borders, and paragraphs. */
+/** Lays out borderless tables and paragraphs for a given width in columns. */
 
 import Table from 'cli-table3';
 import stringWidth from 'string-width';
 
 export type Align = 'left' | 'right';
 
-const bare = {
+const noBorders = {
   top: '',
   'top-mid': '',
   'top-left': '',
@@ -22,60 +22,66 @@ const bare = {
   'right-mid': '',
 };
 
-/** Blanks between two columns, where there is room. */
+/** The spaces between two table columns when there is enough room. */
 const widestGap = 3;
 
-/** One string a line, without spaces at the end. */
+/** Formats a table as lines without trailing spaces. */
 export function table(
   rows: readonly (readonly string[])[],
   align: readonly Align[] = [],
   gap: number = widestGap,
 ): readonly string[] {
   if (rows.length === 0) return [];
-  const made = new Table({
-    chars: { ...bare, middle: ' '.repeat(gap) },
+  const grid = new Table({
+    chars: { ...noBorders, middle: ' '.repeat(gap) },
     style: { 'padding-left': 0, 'padding-right': 0, compact: true, head: [], border: [] },
     colAligns: [...align],
   });
-  made.push(...rows.map((row) => [...row]));
-  return made
+  grid.push(...rows.map((row) => [...row]));
+  return grid
     .toString()
     .split('\n')
     .map((line) => line.trimEnd());
 }
 
-/** A table that fits a width, if need be without its last columns; at least `least` of them are kept. */
-export function fitted(
+/**
+ * Fits a table to a width by dropping trailing columns, keeping at least `minColumns`, and then by
+ * narrowing the gaps. `shown` is the number of columns kept.
+ */
+export function fitTable(
   rows: readonly (readonly string[])[],
   columns: number,
-  { align = [], least = 1 }: { readonly align?: readonly Align[]; readonly least?: number } = {},
+  {
+    align = [],
+    minColumns = 1,
+  }: { readonly align?: readonly Align[]; readonly minColumns?: number } = {},
 ): { readonly lines: readonly string[]; readonly shown: number } {
-  const most = Math.max(0, ...rows.map((row) => row.length));
-  for (let shown = most; ; shown--) {
+  const columnCount = Math.max(0, ...rows.map((row) => row.length));
+  for (let shown = columnCount; ; shown--) {
     const kept = rows.map((row) => row.slice(0, shown));
     const fits = (lines: readonly string[]): boolean =>
       lines.every((line) => stringWidth(line) <= columns);
     const lines = table(kept, align.slice(0, shown));
     if (fits(lines)) return { lines, shown };
-    if (shown > least) continue;
+    if (shown > minColumns) continue;
     const closer = table(kept, align.slice(0, shown), 2);
     return { lines: fits(closer) ? closer : table(kept, align.slice(0, shown), 1), shown };
   }
 }
 
 /**
- * A table, or where it is wider than the width: as many columns as fit, and the other cells of each row as words
- * below them, with the head of their column. Nothing is left out.
+ * Fits a table to a width without losing cells. Cells that do not fit go below their row, prefixed
+ * with their column heading.
  */
-export function folded(
+export function foldTable(
   rows: readonly (readonly string[])[],
   columns: number,
   head: readonly string[] = [],
 ): readonly string[] {
   const titled = head.length === 0 ? rows : [head, ...rows];
-  const { lines, shown } = fitted(titled, columns);
-  const most = Math.max(0, ...titled.map((row) => row.length));
-  if (shown === most) return lines;
+  const { lines, shown } = fitTable(titled, columns);
+  const columnCount = Math.max(0, ...titled.map((row) => row.length));
+  if (shown === columnCount) return lines;
   const [first, ...rest] = head.length === 0 ? ['', ...lines] : lines;
   return [
     ...(head.length === 0 ? [] : [first ?? '']),
@@ -84,13 +90,13 @@ export function folded(
         .slice(shown)
         .map((cell, index) => `${head[shown + index] ?? ''} ${cell}`.trim());
       const below = cells.filter((_, index) => row[shown + index] !== '').join(', ');
-      return [rest[at] ?? '', ...wrapped(below, columns - 4).map((line) => `    ${line}`)];
+      return [rest[at] ?? '', ...wrap(below, columns - 4).map((line) => `    ${line}`)];
     }),
   ];
 }
 
-/** Words filled to a width; lines after the first are indented by `hanging` columns. */
-export function wrapped(text: string, columns: number, hanging: number = 0): readonly string[] {
+/** Wraps text at word boundaries. Lines after the first are indented by `hanging` columns. */
+export function wrap(text: string, columns: number, hanging: number = 0): readonly string[] {
   const lines: string[] = [];
   let line = '';
   for (const word of text.split(/\s+/)) {
@@ -106,19 +112,19 @@ export function wrapped(text: string, columns: number, hanging: number = 0): rea
   return all.map((each, at) => (at === 0 ? each : ' '.repeat(hanging) + each));
 }
 
-/** A label in a column of its own, and a text wrapped beside it. */
+/** Wraps text beside a label that is padded to `width` columns. */
 export function labelled(
   label: string,
   text: string,
   columns: number,
   width: number = 10,
 ): readonly string[] {
-  const [first = '', ...rest] = wrapped(text, columns - width);
+  const [first = '', ...rest] = wrap(text, columns - width);
   return [label.padEnd(width) + first, ...rest.map((line) => ' '.repeat(width) + line)];
 }
 
-/** Cut at a width, with a mark where something is missing. */
-export function clipped(text: string, columns: number): string {
+/** Truncates text to a width, ending it with an ellipsis. */
+export function truncate(text: string, columns: number): string {
   if (stringWidth(text) <= columns) return text;
   return `${text.slice(0, Math.max(1, columns - 1))}…`;
 }

@@ -1,11 +1,11 @@
-/** Where text goes and how it may look: the answer to stdout, everything else to stderr. */
+/** The output streams and their styles. Results go to stdout and everything else to stderr. */
 
 import pc from 'picocolors';
 import type { Palette } from '../../base/snippet.ts';
 import { EXIT } from '../exit-status.ts';
-import { problemOf } from '../problem.ts';
+import { describeSystemError } from '../system-error.ts';
 
-/** Colours by meaning. They never carry it alone: a mark or a word stands beside them. */
+/** Colours by meaning. Colour always accompanies a mark or a word and never replaces it. */
 export interface Style {
   readonly added: (text: string) => string;
   readonly changed: (text: string) => string;
@@ -19,17 +19,17 @@ export interface Style {
 export interface Stream {
   readonly write: (text: string) => void;
   readonly style: Style;
-  /** Columns to lay text out in; 100 where the width isn't known. */
+  /** The width for layout: that of the terminal, or 100. */
   readonly columns: number;
   readonly isTerminal: boolean;
-  /** Ticks, dots and arrows may be drawn as such. */
+  /** True if non-ASCII symbols can be displayed. */
   readonly unicode: boolean;
 }
 
 export interface Terminal {
   readonly out: Stream;
   readonly err: Stream;
-  /** Milliseconds since some point in time. */
+  /** A monotonic clock in milliseconds. */
   readonly clock: () => number;
 }
 
@@ -37,10 +37,10 @@ const DEFAULT_COLUMNS = 100;
 const COLUMNS_MIN = 40;
 
 export function processTerminal(): Terminal {
-  process.stdout.on('error', (error) => leave(error));
-  // Who can't be told how it goes still gets the answer.
+  process.stdout.on('error', (error) => exitOnWriteError(error));
+  // Ignore other errors on stderr, so that the result still reaches stdout.
   process.stderr.on('error', (error: NodeJS.ErrnoException) => {
-    if (error.code === 'EPIPE') leave(error);
+    if (error.code === 'EPIPE') exitOnWriteError(error);
   });
   return {
     out: streamOf(process.stdout),
@@ -85,7 +85,7 @@ function streamOf(stream: NodeJS.WriteStream): Stream {
   };
 }
 
-/** https://no-color.org: any value but the empty one turns colours off. */
+/** Any non-empty `NO_COLOR` disables colour (https://no-color.org). */
 function hasColor(isTerminal: boolean): boolean {
   const { NO_COLOR, FORCE_COLOR, TERM } = process.env;
   if (NO_COLOR !== undefined && NO_COLOR !== '') return false;
@@ -99,9 +99,9 @@ function isUtf8(): boolean {
   return locale === undefined || /utf-?8/i.test(locale);
 }
 
-/** A reader that has seen enough (`| head`) isn't an error; a full disk is one. */
-function leave(error: NodeJS.ErrnoException): void {
+/** Exits after a write error. A closed pipe, as with `| head`, is not a failure. */
+function exitOnWriteError(error: NodeJS.ErrnoException): void {
   if (error.code === 'EPIPE') process.exit(process.exitCode ?? EXIT.yes);
-  process.stderr.write(`error: stdout cannot be written: ${problemOf(error)}\n`);
+  process.stderr.write(`error: stdout cannot be written: ${describeSystemError(error)}\n`);
   process.exit(EXIT.environment);
 }

@@ -1,9 +1,9 @@
 /**
- * An independent check of proofs: replays every step with nothing but terms and the patterns of the
- * rules. It shares no code with the e-graph, its matcher or `explain`, and a proof that it accepts
- * holds whatever bugs those have.
+ * An independent proof checker. It replays every step using only terms and the patterns of the
+ * rules. It shares no logic with the e-graph, the matcher or `explain`, so a bug in those cannot
+ * make it accept a wrong proof.
  */
-import { canonicalJson } from '../../base/order.ts';
+import { canonicalJson } from '../../base/digest.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import type { ChildPattern, Pattern, PayloadPattern } from '../match/pattern.ts';
 import { printPattern } from '../match/pattern-text.ts';
@@ -13,28 +13,28 @@ import type { Proof, ProofStep, RuleStep, TermBinding } from './proof.ts';
 
 export type ProofChecks<P> = {
   readonly payloadKey?: PayloadKey<P>;
-  /** Whether a union that the host or an analysis made is one of its axioms; none is unless given. */
+  /** Accepts a union made by the caller or an analysis as an axiom. By default none is accepted. */
   readonly given?: (label: string, left: Term<P>, right: Term<P>) => boolean;
-  /** Replays, by rule, the conditions that rules have; the others' are assumed and reported so. */
-  readonly conditions?: ReadonlyMap<string, (substitution: Substituted<P>) => boolean>;
-  /** Checks, by rule, the steps of rules whose searcher or applier is the host's own. */
-  readonly own?: ReadonlyMap<string, (step: RuleStep<P>) => boolean>;
+  /** Checkers for rule conditions, by rule name. Other conditions are reported as assumed. */
+  readonly conditions?: ReadonlyMap<string, (substitution: TermSubstitution<P>) => boolean>;
+  /** Step checkers for rules with a custom searcher or applier, by rule name. */
+  readonly custom?: ReadonlyMap<string, (step: RuleStep<P>) => boolean>;
 };
 
-export type Substituted<P> = ReadonlyMap<string, TermBinding<P>>;
+export type TermSubstitution<P> = ReadonlyMap<string, TermBinding<P>>;
 
-/** What an accepted proof rests on besides the patterns of the rules. */
+/** The size of an accepted proof, and the assumptions that it depends on. */
 export type CheckedProof = {
-  /** Steps, those of shared sub-proofs once. */
+  /** The number of steps. A shared sub-proof counts once. */
   readonly steps: number;
-  /** Rules whose conditions were taken on trust, in order of first use. */
+  /** The rules whose conditions were not checked, in order of first use. */
   readonly assumed: readonly string[];
 };
 
 /** Why a proof is rejected. */
 export type ProofProblem = { readonly message: string };
 
-/** Accepts a proof only if each step of it and of its sub-proofs is right. */
+/** Checks every step of a proof and its sub-proofs. Returns the first problem if one is invalid. */
 export function checkProof<P>(
   proof: Proof<P>,
   rules: readonly Rule<P>[],
@@ -58,24 +58,27 @@ class Checker<P> {
     this.#terms = new TermIndex(this.#payloadKey);
   }
 
-  /** Depth first over the shared proofs: one that leads back to itself proves nothing. */
+  /** Traverses the sub-proofs depth first, and rejects circular proofs. */
   check(root: Proof<P>): Result<CheckedProof, ProofProblem> {
     const state = new Map<Proof<P>, 'open' | 'done'>();
-    const stack: { readonly proof: Proof<P>; readonly parts: readonly Proof<P>[]; next: number }[] =
-      [];
+    const stack: {
+      readonly proof: Proof<P>;
+      readonly subproofs: readonly Proof<P>[];
+      next: number;
+    }[] = [];
     const open = (proof: Proof<P>): string | undefined => {
       if (state.get(proof) === 'open') return 'the proof refers to itself';
       if (state.get(proof) === 'done') return undefined;
       state.set(proof, 'open');
-      stack.push({ proof, parts: partsOf(proof), next: 0 });
-      return this.#chain(proof);
+      stack.push({ proof, subproofs: subproofsOf(proof), next: 0 });
+      return this.#checkChain(proof);
     };
     let problem = open(root);
     for (let frame = stack.at(-1); frame !== undefined; frame = stack.at(-1)) {
       if (problem !== undefined) return err({ message: problem });
-      const part = frame.parts[frame.next++];
-      if (part !== undefined) {
-        problem = open(part);
+      const subproof = frame.subproofs[frame.next++];
+      if (subproof !== undefined) {
+        problem = open(subproof);
       } else {
         state.set(frame.proof, 'done');
         stack.pop();
@@ -84,15 +87,18 @@ class Checker<P> {
     return ok({ steps: this.#steps, assumed: [...this.#assumed] });
   }
 
-  /** The steps lead from one side to the other, and each is right given its sub-proofs. */
-  #chain(proof: Proof<P>): string | undefined {
+  /**
+   * Checks that the steps lead from `left` to `right`, assuming their sub-proofs. Like the methods
+   * below, it returns an error message, or `undefined` on success.
+   */
+  #checkChain(proof: Proof<P>): string | undefined {
     let current = proof.left;
     for (const step of proof.steps) {
       this.#steps++;
       if (!this.#terms.same(current, step.before)) {
         return `a step starts at ${this.#print(step.before)}, not at ${this.#print(current)}`;
       }
-      const problem = this.#step(step);
+      const problem = this.#checkStep(step);
       if (problem !== undefined) return problem;
       current = step.after;
     }
@@ -100,26 +106,30 @@ class Checker<P> {
     return `the steps end at ${this.#print(current)}, not at ${this.#print(proof.right)}`;
   }
 
-  #step(step: ProofStep<P>): string | undefined {
+  #checkStep(step: ProofStep<P>): string | undefined {
     switch (step.kind) {
       case 'congruence':
-        return this.#congruence(step.before, step.after, step.children);
+        return this.#checkCongruence(step.before, step.after, step.children);
       case 'given': {
         const sides =
           step.direction === 'forward' ? [step.before, step.after] : [step.after, step.before];
         const [left = step.before, right = step.after] = sides;
         if (this.#checks.given?.(step.label, left, right) === true) return undefined;
-        return `\`${step.label}\` is no axiom: ${this.#print(left)} = ${this.#print(right)}`;
+        return `\`${step.label}\` is not an axiom: ${this.#print(left)} = ${this.#print(right)}`;
       }
       case 'rule':
-        return this.#rule(step);
+        return this.#checkRule(step);
     }
   }
 
-  #congruence(before: Term<P>, after: Term<P>, children: readonly Proof<P>[]): string | undefined {
-    const alike = before.op === after.op && this.#key(before) === this.#key(after);
+  #checkCongruence(
+    before: Term<P>,
+    after: Term<P>,
+    children: readonly Proof<P>[],
+  ): string | undefined {
+    const isSameSymbol = before.op === after.op && this.#key(before) === this.#key(after);
     const count = before.children.length;
-    if (!alike || after.children.length !== count || children.length !== count) {
+    if (!isSameSymbol || after.children.length !== count || children.length !== count) {
       return `${this.#print(before)} and ${this.#print(after)} aren't congruent`;
     }
     for (const [position, child] of children.entries()) {
@@ -133,7 +143,7 @@ class Checker<P> {
     return undefined;
   }
 
-  #rule(step: RuleStep<P>): string | undefined {
+  #checkRule(step: RuleStep<P>): string | undefined {
     const rule = this.#rules.get(step.rule);
     if (rule === undefined) return `there is no rule \`${step.rule}\``;
     const [left, right] =
@@ -144,11 +154,11 @@ class Checker<P> {
       if (condition === undefined) this.#assumed.add(rule.name);
       else if (!condition(substitution)) return `the condition of \`${rule.name}\` doesn't hold`;
     }
-    if (rule.left.kind === 'search' || rule.right.kind === 'apply') return this.#own(step);
+    if (rule.left.kind === 'search' || rule.right.kind === 'apply') return this.#checkCustom(step);
     if (rule.left.kind === 'pattern' && rule.right.kind === 'pattern') {
       return (
-        this.#instance(rule.name, rule.left.pattern, substitution, left) ??
-        this.#instance(rule.name, rule.right.pattern, substitution, right)
+        this.#checkInstance(rule.name, rule.left.pattern, substitution, left) ??
+        this.#checkInstance(rule.name, rule.right.pattern, substitution, right)
       );
     }
     if (rule.left.kind === 'pattern' || rule.right.kind === 'pattern') {
@@ -161,28 +171,32 @@ class Checker<P> {
       const premise = step.premises[index];
       if (premise === undefined) return 'a premise is missing';
       const problem =
-        this.#instance(rule.name, variablePattern(atom.variable), substitution, premise.left) ??
-        this.#instance(rule.name, atom.pattern, substitution, premise.right);
+        this.#checkInstance(
+          rule.name,
+          variablePattern(atom.variable),
+          substitution,
+          premise.left,
+        ) ?? this.#checkInstance(rule.name, atom.pattern, substitution, premise.right);
       if (problem !== undefined) return problem;
     }
-    const made = rule.right.atoms[step.atom];
-    if (made === undefined) return `\`${rule.name}\` has no conclusion ${step.atom + 1}`;
+    const conclusion = rule.right.atoms[step.atom];
+    if (conclusion === undefined) return `\`${rule.name}\` has no conclusion ${step.atom + 1}`;
     return (
-      this.#instance(rule.name, variablePattern(made.variable), substitution, left) ??
-      this.#instance(rule.name, made.pattern, substitution, right)
+      this.#checkInstance(rule.name, variablePattern(conclusion.variable), substitution, left) ??
+      this.#checkInstance(rule.name, conclusion.pattern, substitution, right)
     );
   }
 
-  #own(step: RuleStep<P>): string | undefined {
-    const check = this.#checks.own?.get(step.rule);
-    if (check === undefined) return `nothing checks the steps of \`${step.rule}\``;
+  #checkCustom(step: RuleStep<P>): string | undefined {
+    const check = this.#checks.custom?.get(step.rule);
+    if (check === undefined) return `no checker was given for the steps of \`${step.rule}\``;
     return check(step) ? undefined : `a step of \`${step.rule}\` is wrong`;
   }
 
-  #instance(
+  #checkInstance(
     rule: string,
     pattern: Pattern<P>,
-    substitution: Substituted<P>,
+    substitution: TermSubstitution<P>,
     found: Term<P>,
   ): string | undefined {
     if (this.#isInstance(pattern, substitution, found)) return undefined;
@@ -190,7 +204,7 @@ class Checker<P> {
     return `${this.#print(found)} isn't ${text} of \`${rule}\` under its substitution`;
   }
 
-  #isInstance(pattern: Pattern<P>, substitution: Substituted<P>, found: Term<P>): boolean {
+  #isInstance(pattern: Pattern<P>, substitution: TermSubstitution<P>, found: Term<P>): boolean {
     if (pattern.kind === 'variable') {
       const bound = substitution.get(pattern.name);
       return bound?.kind === 'term' && this.#terms.same(bound.term, found);
@@ -206,10 +220,10 @@ class Checker<P> {
     return next === found.children.length;
   }
 
-  /** How many of the leading terms a child pattern stands for; `undefined` if it doesn't fit. */
+  /** The number of leading terms that a child pattern matches, or `undefined` on a mismatch. */
   #matchChild(
     pattern: ChildPattern<P>,
-    substitution: Substituted<P>,
+    substitution: TermSubstitution<P>,
     found: readonly Term<P>[],
   ): number | undefined {
     if (pattern.kind !== 'rest') {
@@ -227,7 +241,7 @@ class Checker<P> {
 
   #isPayload(
     pattern: PayloadPattern<P>,
-    substitution: Substituted<P>,
+    substitution: TermSubstitution<P>,
     { payload }: Term<P>,
   ): boolean {
     switch (pattern.kind) {
@@ -260,11 +274,11 @@ function variablePattern<P>(name: string): Pattern<P> {
   return { kind: 'variable', name };
 }
 
-function partsOf<P>(proof: Proof<P>): readonly Proof<P>[] {
-  const parts: Proof<P>[] = [];
+function subproofsOf<P>(proof: Proof<P>): readonly Proof<P>[] {
+  const subproofs: Proof<P>[] = [];
   for (const step of proof.steps) {
-    if (step.kind === 'congruence') parts.push(...step.children);
-    else if (step.kind === 'rule') parts.push(...step.premises);
+    if (step.kind === 'congruence') subproofs.push(...step.children);
+    else if (step.kind === 'rule') subproofs.push(...step.premises);
   }
-  return parts;
+  return subproofs;
 }

@@ -1,19 +1,25 @@
 /**
- * Finds what equates the terms of a class: the recorded unions, and each application of a rule whose result is
- * there already. Those are searched anew when somebody asks, so that a run needn't record them.
+ * Finds the candidate steps for short proofs within an e-class: the recorded unions, and every rule
+ * application whose result already exists. These applications are found by e-matching on demand, so
+ * saturation does not have to record them.
  */
 
 import type { EGraph } from '../egraph.ts';
 import { classId } from '../ids.ts';
-import { at } from '../ints.ts';
 import type { CompiledRule } from '../match/compiled-pattern.ts';
 import { RuleRunner } from '../match/rule-runner.ts';
-import type { UnionLog } from '../union-log.ts';
-import { ClassLinks } from './class-links.ts';
-import type { Link, ProofLinks, RuleUse } from './proof-links.ts';
+import { at } from '../typed-arrays.ts';
+import {
+  type Link,
+  type ProofLinks,
+  pairKey,
+  type RuleApplication,
+  type RuleLog,
+  reversed,
+} from './proof-links.ts';
 import type { ProofTerms } from './proof-terms.ts';
 
-/** Matches of one rule in one class. */
+/** The maximum number of matches per rule and e-class. */
 const matchesMax = 1000;
 
 export class LinkSearch<P> {
@@ -21,11 +27,11 @@ export class LinkSearch<P> {
   readonly #terms: ProofTerms<P>;
   readonly #links: ProofLinks<P>;
   readonly #runners: readonly (readonly [CompiledRule<P>, RuleRunner<P>])[];
-  /** By leader. */
+  /** The indices of the recorded unions, by leader. */
   readonly #unions = new Map<number, number[]>();
   readonly #found = new Map<number, ClassLinks<P>>();
 
-  constructor(egraph: EGraph<P>, log: UnionLog<P>, terms: ProofTerms<P>, links: ProofLinks<P>) {
+  constructor(egraph: EGraph<P>, log: RuleLog<P>, terms: ProofTerms<P>, links: ProofLinks<P>) {
     this.#egraph = egraph;
     this.#terms = terms;
     this.#links = links;
@@ -38,14 +44,14 @@ export class LinkSearch<P> {
     }
   }
 
-  /** The links of the class that has this leader; the same object each time. */
+  /** Returns the cached proof graph of a leader's e-class. */
   linksIn(leader: number): ClassLinks<P> {
     const known = this.#found.get(leader);
     if (known !== undefined) return known;
     const recorded = (this.#unions.get(leader) ?? []).map((union) => this.#links.ofUnion(union));
     const searched = this.#runners.flatMap(([rule, runner]) =>
       runner
-        .knownIn(classId(leader), matchesMax)
+        .existingInstancesIn(classId(leader), matchesMax)
         .flatMap((registers) => this.#linksOf(rule, registers, leader)),
     );
     const links = new ClassLinks(this.#terms, [...recorded, ...searched]);
@@ -54,7 +60,7 @@ export class LinkSearch<P> {
   }
 
   #linksOf(compiled: CompiledRule<P>, registers: Int32Array, leader: number): readonly Link<P>[] {
-    const use: RuleUse<P> = {
+    const use: RuleApplication<P> = {
       compiled,
       register: (slot) => at(registers, slot),
       match: undefined,
@@ -63,9 +69,54 @@ export class LinkSearch<P> {
       compiled.rule.left.kind === 'pattern' ? compiled.left?.atoms[0]?.pattern.slot : undefined;
     return (compiled.right ?? []).flatMap(({ root, pattern }) => {
       const left = use.register(matched ?? root);
-      // Another atom may speak of another class.
+      // An atom of a multi-pattern may belong to another e-class.
       if (this.#egraph.find(classId(left)) !== leader) return [];
       return [this.#links.ofRule(use, left, use.register(pattern.slot))];
     });
+  }
+}
+
+/** The proof graph of one e-class: its terms are the vertices, and links are the edges. */
+class ClassLinks<P> {
+  readonly #terms: ProofTerms<P>;
+  /** The rule links and given links, indexed by source term. */
+  readonly #links = new Map<number, Link<P>[]>();
+  /** Groups of mutually congruent terms, indexed by congruence key. */
+  readonly #groups = new Map<string, number[]>();
+
+  constructor(terms: ProofTerms<P>, links: readonly Link<P>[]) {
+    this.#terms = terms;
+    const direct = new Set<number>();
+    for (const link of links) {
+      this.add(link.from);
+      this.add(link.to);
+      if (link.kind === 'congruence' || link.from === link.to) continue;
+      // A link without premises has the least cost, so further links for the pair are useless.
+      if (direct.has(pairKey(link.from, link.to))) continue;
+      if (link.kind === 'given' || link.premises.length === 0) {
+        direct.add(pairKey(link.from, link.to));
+        direct.add(pairKey(link.to, link.from));
+      }
+      this.#links.get(link.from)?.push(link);
+      this.#links.get(link.to)?.push(reversed(link));
+    }
+  }
+
+  add(term: number): void {
+    if (this.#links.has(term)) return;
+    this.#links.set(term, []);
+    const key = this.#terms.congruenceKey(term);
+    const group = this.#groups.get(key);
+    if (group === undefined) this.#groups.set(key, [term]);
+    else group.push(term);
+  }
+
+  from(term: number): readonly Link<P>[] {
+    return this.#links.get(term) ?? [];
+  }
+
+  congruencesFrom(term: number): readonly Link<P>[] {
+    const group = this.#groups.get(this.#terms.congruenceKey(term)) ?? [];
+    return group.flatMap((to) => (to === term ? [] : [{ kind: 'congruence', from: term, to }]));
   }
 }

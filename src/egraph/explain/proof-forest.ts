@@ -1,21 +1,32 @@
 /**
- * The unions of a log as a forest over e-nodes. Each recorded union joined two classes, so between
- * two equal e-nodes there is one path, and it uses only unions that were made before the two became
- * equal: proofs built along paths never refer to themselves (Nieuwenhuis and Oliveras, "Proof-producing
- * congruence closure", RTA 2005).
+ * The proof forest (Nieuwenhuis and Oliveras, "Proof-Producing Congruence Closure", RTA 2005). Its
+ * vertices are e-nodes and its edges are the recorded unions. Each union merged two distinct
+ * e-classes, so exactly one path connects two equal e-nodes. That path uses no union made after the
+ * two became equal, so proofs along it are never circular.
  */
-import { at } from '../ints.ts';
 
-/** A union on a path, walked from the node named left in the log to the right one, or back. */
-export type PathEdge = { readonly union: number; readonly forward: boolean };
+import type { EGraph } from '../egraph.ts';
+import { at } from '../typed-arrays.ts';
+import {
+  type Link,
+  type Path,
+  type Paths,
+  type ProofLinks,
+  type RuleLog,
+  reversed,
+} from './proof-links.ts';
+import type { ProofTerms } from './proof-terms.ts';
 
-/** The part of a union log that makes the forest. */
-export type RecordedUnions = {
+/** A union on a path. `forward` means from the union's left node to its right node. */
+type PathEdge = { readonly union: number; readonly forward: boolean };
+
+/** The part of the union log that the forest needs. */
+type RecordedUnions = {
   readonly unionCount: number;
   readonly unionOf: (index: number) => readonly [left: number, right: number];
 };
 
-export class ProofForest {
+class ProofForest {
   readonly #lefts: Int32Array;
   readonly #parents: Int32Array;
   readonly #parentUnions: Int32Array;
@@ -42,7 +53,7 @@ export class ProofForest {
     this.#orient(nodeCount, starts, this.#incidence(starts, rights), rights);
   }
 
-  /** The unions from one node to another of its class, in order. */
+  /** The unions on the path between two equal nodes, in order. */
   path(from: number, to: number): readonly PathEdge[] {
     const up: PathEdge[] = [];
     const down: PathEdge[] = [];
@@ -62,16 +73,16 @@ export class ProofForest {
     return [...up, ...down.reverse()];
   }
 
-  /** The unions at each node, a node's side by side. */
+  /** Builds the adjacency lists: the unions at each node, starting at `starts[node]`. */
   #incidence(starts: Int32Array, rights: Int32Array): Int32Array {
     const unions = this.#lefts.length;
     const incident = new Int32Array(2 * unions);
     const next = starts.slice();
     for (let union = 0; union < unions; union++) {
       for (const node of [at(this.#lefts, union), at(rights, union)]) {
-        const place = at(next, node);
-        incident[place] = union;
-        next[node] = place + 1;
+        const offset = at(next, node);
+        incident[offset] = union;
+        next[node] = offset + 1;
       }
     }
     return incident;
@@ -85,8 +96,8 @@ export class ProofForest {
       this.#depths[root] = 0;
       stack.push(root);
       for (let node = stack.pop(); node !== undefined; node = stack.pop()) {
-        for (let place = at(starts, node); place < at(starts, node + 1); place++) {
-          const union = at(incident, place);
+        for (let offset = at(starts, node); offset < at(starts, node + 1); offset++) {
+          const union = at(incident, offset);
           const left = at(this.#lefts, union);
           const other = left === node ? at(rights, union) : left;
           if (at(this.#depths, other) >= 0) continue;
@@ -97,5 +108,37 @@ export class ProofForest {
         }
       }
     }
+  }
+}
+
+/**
+ * Translates paths in the proof forest into links. Consecutive congruence steps are collapsed into
+ * one.
+ */
+export class RecordedPaths<P> implements Paths<P> {
+  readonly #forest: ProofForest;
+  readonly #terms: ProofTerms<P>;
+  readonly #links: ProofLinks<P>;
+
+  constructor(egraph: EGraph<P>, log: RuleLog<P>, terms: ProofTerms<P>, links: ProofLinks<P>) {
+    this.#forest = new ProofForest(egraph.closure.store.nodeCount, log);
+    this.#terms = terms;
+    this.#links = links;
+  }
+
+  between(left: number, right: number): Path<P> {
+    const path: Link<P>[] = [];
+    let current = left;
+    const unions = this.#forest.path(this.#terms.nodeOf(left), this.#terms.nodeOf(right));
+    for (const { union, forward } of unions) {
+      const link = this.#links.ofUnion(union);
+      if (link.kind === 'congruence') continue;
+      const next = forward ? link : reversed(link);
+      if (next.from !== current) path.push({ kind: 'congruence', from: current, to: next.from });
+      path.push(next);
+      current = next.to;
+    }
+    if (current !== right) path.push({ kind: 'congruence', from: current, to: right });
+    return path;
   }
 }

@@ -1,23 +1,29 @@
-/** What equates two terms directly: a rule, a union of the host's, or congruence. */
+/**
+ * Links are single proof steps between numbered terms (see proof-terms.ts). A link is justified by
+ * a rule, by congruence, or by a given union: one made by the caller or an analysis.
+ */
 import { invariant } from '../../base/assert.ts';
+import type { UnionLog } from '../core/union-log.ts';
 import type { EGraph } from '../egraph.ts';
 import type { ApplicationId } from '../ids.ts';
+import { slotsOf } from '../match/child-slots.ts';
 import type {
   CompiledAtom,
   CompiledPattern,
   CompiledRule,
   RestVariable,
 } from '../match/compiled-pattern.ts';
-import { slotsOf } from '../match/places.ts';
 import type { Match } from '../rule.ts';
-import type { UnionLog } from '../union-log.ts';
 import type { TermBinding } from './proof.ts';
 import type { ProofTerms } from './proof-terms.ts';
 
-/** Two equal terms, by the numbers of `ProofTerms`. */
+/** The union log, with the types of the rules and matches that saturation stores in it. */
+export type RuleLog<P> = UnionLog<CompiledRule<P>, Match<P>>;
+
+/** Two equal terms, as `ProofTerms` numbers. */
 export type Pair = readonly [left: number, right: number];
 
-/** A number for two terms in this order: exact, as there are fewer than 2 ** 26 terms. */
+/** Packs an ordered pair into one number. This is exact for fewer than 2 ** 26 terms. */
 export function pairKey(left: number, right: number): number {
   return left * 2 ** 26 + right;
 }
@@ -38,24 +44,24 @@ export type Link<P> =
       readonly from: number;
       readonly to: number;
       readonly direction: Direction;
-      readonly use: RuleUse<P>;
+      readonly use: RuleApplication<P>;
       readonly premises: readonly Pair[];
       readonly atom: number;
     };
 
-/** Links that each start where the one before ended. */
+/** A chain of links, each starting where the previous one ends. */
 export type Path<P> = readonly Link<P>[];
 
-/** Ways from one term of a class to another. */
+/** Finds a path between two terms of one e-class. */
 export type Paths<P> = {
   readonly between: (left: number, right: number) => Path<P>;
 };
 
-/** A rule and what its registers hold. */
-export type RuleUse<P> = {
+/** A rule application: the rule and the contents of its registers. */
+export type RuleApplication<P> = {
   readonly compiled: CompiledRule<P>;
   readonly register: (slot: number) => number;
-  /** Of a searcher of the host's own. */
+  /** The match, if the rule has a custom searcher. */
   readonly match: Match<P> | undefined;
 };
 
@@ -65,19 +71,20 @@ export function reversed<P>(link: Link<P>): Link<P> {
   return { ...link, ...ends, direction: link.direction === 'forward' ? 'backward' : 'forward' };
 }
 
+/** Decodes unions and rule applications into links and substitutions. */
 export class ProofLinks<P> {
   readonly #egraph: EGraph<P>;
-  readonly #log: UnionLog<P>;
+  readonly #log: RuleLog<P>;
   readonly #terms: ProofTerms<P>;
   readonly #ofUnions = new Map<number, Link<P>>();
 
-  constructor(egraph: EGraph<P>, log: UnionLog<P>, terms: ProofTerms<P>) {
+  constructor(egraph: EGraph<P>, log: RuleLog<P>, terms: ProofTerms<P>) {
     this.#egraph = egraph;
     this.#log = log;
     this.#terms = terms;
   }
 
-  /** What a recorded union rests on, from its left e-node or its match's term on. */
+  /** The link of a recorded union. It starts at the union's left e-node or at the matched term. */
   ofUnion(index: number): Link<P> {
     const known = this.#ofUnions.get(index);
     if (known !== undefined) return known;
@@ -99,7 +106,7 @@ export class ProofLinks<P> {
     }
   }
 
-  recorded(application: ApplicationId): RuleUse<P> {
+  recorded(application: ApplicationId): RuleApplication<P> {
     return {
       compiled: this.#log.ruleOf(application),
       register: (slot) => this.#log.register(application, slot),
@@ -107,23 +114,23 @@ export class ProofLinks<P> {
     };
   }
 
-  /** The union of `left` and `right` by a rule: from the term that it matched to the one that it made. */
-  ofRule(use: RuleUse<P>, left: number, right: number): Link<P> {
+  /** The link for a rule's union of `left` and `right`, from the matched to the created term. */
+  ofRule(use: RuleApplication<P>, left: number, right: number): Link<P> {
     const { rule, left: pattern, right: atoms } = use.compiled;
     const single = rule.left.kind === 'pattern' ? pattern?.atoms[0]?.pattern : undefined;
     const isMatched = single !== undefined && use.register(single.slot) === left;
     const atom =
       atoms?.findIndex(
-        ({ root, pattern: made }) =>
-          use.register(made.slot) === right &&
+        ({ root, pattern: result }) =>
+          use.register(result.slot) === right &&
           (single !== undefined || use.register(root) === left),
       ) ?? -1;
-    const made = atoms?.[atom]?.pattern;
+    const result = atoms?.[atom]?.pattern;
     const premises = single === undefined ? (pattern?.atoms ?? []) : [];
     return {
       kind: 'rule',
       from: isMatched ? this.#instance(use, single) : left,
-      to: made === undefined ? right : this.#instance(use, made),
+      to: result === undefined ? right : this.#instance(use, result),
       direction: 'forward',
       use,
       premises: [
@@ -134,13 +141,13 @@ export class ProofLinks<P> {
     };
   }
 
-  /** The variable of an atom equals its pattern. */
-  #premise(use: RuleUse<P>, { root, pattern }: CompiledAtom): Pair {
+  /** The premise that an atom's variable equals its pattern. */
+  #premise(use: RuleApplication<P>, { root, pattern }: CompiledAtom): Pair {
     return [use.register(root), this.#instance(use, pattern)];
   }
 
-  /** What a pattern stands for. */
-  #instance(use: RuleUse<P>, pattern: CompiledPattern): number {
+  /** The term obtained by instantiating a pattern. */
+  #instance(use: RuleApplication<P>, pattern: CompiledPattern): number {
     const node = use.register(pattern.slot);
     if (pattern.kind === 'variable') return node;
     const children = pattern.children.flatMap((child) =>
@@ -149,14 +156,14 @@ export class ProofLinks<P> {
     return this.#terms.instance(node, children);
   }
 
-  /** The children that a rest variable stands for, as its e-node was first given them. */
-  #rest(use: RuleUse<P>, rest: RestVariable): readonly number[] {
+  /** The children bound to a rest variable, as they were first given to their e-node. */
+  #rest(use: RuleApplication<P>, rest: RestVariable): readonly number[] {
     const { starts, originals } = this.#egraph.closure.store;
     const [from, to] = slotsOf(rest, starts, use.register);
     return Array.from(originals.subarray(from, to));
   }
 
-  substitution(use: RuleUse<P>): ReadonlyMap<string, TermBinding<P>> {
+  substitution(use: RuleApplication<P>): ReadonlyMap<string, TermBinding<P>> {
     const bindings = new Map<string, TermBinding<P>>();
     const termOf = (number: number) => this.#terms.termOf(number);
     for (const [name, variable] of use.compiled.left?.layout.variables ?? []) {
@@ -173,10 +180,11 @@ export class ProofLinks<P> {
           : { kind: 'payload', value: this.#payload(register) },
       );
     }
-    for (const [name, own] of use.match?.substitution.entries() ?? []) {
-      if (own.kind === 'payload') bindings.set(name, own);
-      else if (own.kind === 'class') bindings.set(name, { kind: 'term', term: termOf(own.id) });
-      else bindings.set(name, { kind: 'terms', terms: own.ids.map(termOf) });
+    for (const [name, binding] of use.match?.substitution.entries() ?? []) {
+      if (binding.kind === 'payload') bindings.set(name, binding);
+      else if (binding.kind === 'class')
+        bindings.set(name, { kind: 'term', term: termOf(binding.id) });
+      else bindings.set(name, { kind: 'terms', terms: binding.ids.map(termOf) });
     }
     return bindings;
   }

@@ -1,12 +1,13 @@
 /**
- * The terms that proofs speak of, as numbers. Each e-node stands for the term that it was when it was added,
- * by its own number; an instance of a rule's side may be another term, which some e-node was found for.
+ * Numbers the terms that occur in proofs. The id of an e-node stands for the term that it
+ * represented when it was added. Higher numbers stand for other terms of the same e-node, which
+ * arise when a pattern is instantiated with equal but different children.
  */
 import { defined } from '../../base/assert.ts';
 import type { EGraph } from '../egraph.ts';
 import { nodeId } from '../ids.ts';
-import { at } from '../ints.ts';
 import { type Term, term } from '../term.ts';
+import { at } from '../typed-arrays.ts';
 
 type Instance = { readonly node: number; readonly children: readonly number[] };
 
@@ -23,10 +24,13 @@ export class ProofTerms<P> {
     this.#nodeCount = egraph.closure.store.nodeCount;
   }
 
-  /** The operator and payload of an e-node over other terms, each equal to the child in its place. */
+  /**
+   * Numbers the term with an e-node's symbol and the given children, which must be pairwise equal
+   * to the e-node's own.
+   */
   instance(node: number, children: readonly number[]): number {
-    const own = this.childrenOf(node);
-    if (children.every((child, position) => child === own[position])) return node;
+    const originals = this.childrenOf(node);
+    if (children.every((child, position) => child === originals[position])) return node;
     const key = `${node} ${children.join(' ')}`;
     const known = this.#numbers.get(key);
     if (known !== undefined) return known;
@@ -36,17 +40,17 @@ export class ProofTerms<P> {
     return number;
   }
 
-  /** The e-node that was found for the term. */
+  /** The e-node that represents the term. */
   nodeOf(number: number): number {
     return this.#instances[number - this.#nodeCount]?.node ?? number;
   }
 
-  /** The leader of the class that the term is in. */
+  /** The leader of the term's e-class. */
   classOf(number: number): number {
     return this.#egraph.find(nodeId(this.nodeOf(number)));
   }
 
-  /** Equal for terms with the same operator and payload and equal children. */
+  /** A key that is equal exactly for congruent terms. */
   congruenceKey(number: number): string {
     const known = this.#keys.get(number);
     if (known !== undefined) return known;
@@ -71,14 +75,14 @@ export class ProofTerms<P> {
     if (known !== undefined) return known;
     const stack: number[] = [root];
     for (let number = stack.at(-1); number !== undefined; number = stack.at(-1)) {
-      const parts = this.childrenOf(number);
+      const childNumbers = this.childrenOf(number);
       const children: Term<P>[] = [];
-      for (const part of parts) {
-        const made = this.#terms.get(part);
-        if (made === undefined) stack.push(part);
-        else children.push(made);
+      for (const child of childNumbers) {
+        const built = this.#terms.get(child);
+        if (built === undefined) stack.push(child);
+        else children.push(built);
       }
-      if (children.length < parts.length) continue;
+      if (children.length < childNumbers.length) continue;
       stack.pop();
       if (!this.#terms.has(number)) this.#terms.set(number, this.#build(number, children));
     }

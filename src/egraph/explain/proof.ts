@@ -1,26 +1,25 @@
 /**
- * Proofs of equality, as plain data without e-graph: what `explain` makes and `checkProof` checks.
- * Parts are shared objects (a proof is a graph without cycles), since written out as a tree it can be
- * exponentially larger.
+ * Equality proofs as plain data, produced by `explain` and checked by `checkProof`. Sub-proofs are
+ * shared, so a proof is a DAG. As a tree it can be exponentially larger.
  */
 import type { Term } from '../term.ts';
 
-/** A chain of steps: the first starts at `left`, each continues where the one before ended. */
+/** A chain of steps from `left` to `right`, each starting where the previous one ends. */
 export type Proof<P> = {
   readonly left: Term<P>;
   readonly right: Term<P>;
-  /** None when the two sides are the same term. */
+  /** Empty if both sides are the same term. */
   readonly steps: readonly ProofStep<P>[];
 };
 
 export type ProofStep<P> = RuleStep<P> | CongruenceStep<P> | GivenStep<P>;
 
 /**
- * A rule used from left to right (`forward`: `before` is its left side) or from right to left.
- * For a rule whose left side is one pattern, the left side of the step is that pattern under the
- * substitution and `premises` is empty. For a multi-pattern, premise i proves that its i-th variable
- * equals its i-th pattern, and the step equates the variable of right-hand atom `atom` with that
- * atom's pattern.
+ * A rule application. In the `forward` direction, `before` is the rule's left side.
+ *
+ * For a single pattern, each side is the rule's pattern under the substitution, and `premises` is
+ * empty. For a multi-pattern, premise i proves that the i-th variable equals the i-th pattern. The
+ * step then equates the variable and the pattern of the right-hand atom at index `atom`.
  */
 export type RuleStep<P> = {
   readonly kind: 'rule';
@@ -33,7 +32,9 @@ export type RuleStep<P> = {
   readonly atom: number;
 };
 
-/** Same operator, same payload, children equal one by one. */
+/**
+ * Equates two terms with the same operator and payload, given a proof for each pair of children.
+ */
 export type CongruenceStep<P> = {
   readonly kind: 'congruence';
   readonly before: Term<P>;
@@ -41,7 +42,7 @@ export type CongruenceStep<P> = {
   readonly children: readonly Proof<P>[];
 };
 
-/** A union that the host, or the `modify` of the analysis named by the label, made by itself. */
+/** A union made directly by the caller, or by the `modify` of the analysis named by `label`. */
 export type GivenStep<P> = {
   readonly kind: 'given';
   readonly label: string;
@@ -56,18 +57,19 @@ export type TermBinding<P> =
   | { readonly kind: 'terms'; readonly terms: readonly Term<P>[] };
 
 /**
- * How many rules and given unions a proof uses when it is written out, as a chain of whole terms that each
- * differ by one of them. A shared part counts each time, so the number can be astronomic.
+ * The number of rule steps and given steps in the flattened proof, in which consecutive terms
+ * differ by one such step. A shared sub-proof counts at every use, so the result can be exponential
+ * in the size of the proof.
  */
 export function proofLength<P>(root: Proof<P>): number {
   const lengths = new Map<Proof<P>, number>();
   const stack: Proof<P>[] = [root];
   for (let proof = stack.at(-1); proof !== undefined; proof = stack.at(-1)) {
-    const parts = proof.steps.flatMap((step) => {
+    const subproofs = proof.steps.flatMap((step) => {
       if (step.kind === 'congruence') return step.children;
       return step.kind === 'rule' ? step.premises : [];
     });
-    const missing = parts.filter((part) => !lengths.has(part));
+    const missing = subproofs.filter((subproof) => !lengths.has(subproof));
     if (missing.length > 0) {
       stack.push(...missing);
       continue;
@@ -75,7 +77,7 @@ export function proofLength<P>(root: Proof<P>): number {
     const own = proof.steps.filter((step) => step.kind !== 'congruence').length;
     lengths.set(
       proof,
-      parts.reduce((sum, part) => sum + (lengths.get(part) ?? 0), own),
+      subproofs.reduce((sum, subproof) => sum + (lengths.get(subproof) ?? 0), own),
     );
     stack.pop();
   }

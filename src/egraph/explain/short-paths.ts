@@ -1,30 +1,32 @@
 /**
- * Shortens proofs greedily, as Flatt et al. do ("Small Proofs from Congruence Closure", FMCAD 2022). A path
- * costs the rules and given unions in it, and a congruence or premise what the path for each of its pairs
- * costs. Between two terms the recorded path goes first, and another replaces it only if it costs less. What
- * rests on a pair costs at least as much as the pair does, so that no path can come to rest on itself, though
- * it may use equalities that were found later than the one it explains.
+ * Greedy proof shortening (Flatt et al., "Small Proofs from Congruence Closure", FMCAD 2022).
+ *
+ * A path costs 1 per rule link or given link, plus the costs of the paths for all premises and
+ * congruent children. Each pair of terms starts with its path in the proof forest, which is
+ * replaced only by a strictly cheaper one. A path that depends on a pair costs at least as much as
+ * that pair. Proofs therefore stay acyclic, even if they use equalities found later than the one
+ * explained.
  */
 import TinyQueue from 'tinyqueue';
 import type { LinkSearch } from './link-search.ts';
 import { type Link, type Pair, type Path, type Paths, pairKey, reversed } from './proof-links.ts';
 import type { ProofTerms } from './proof-terms.ts';
 
-/** Each round looks at all pairs of the proof again, with the costs that the round before led to. */
+/** The maximum number of passes over the proof. Each uses the costs of the previous pass. */
 const roundsMax = 8;
 
-/** Links and costs to look at for one question; what was found by then counts. */
+/** The maximum number of links examined per query. The best proof so far is then returned. */
 const workMax = 1_000_000;
 
-type Reached<P> = { readonly cost: number; readonly link: Link<P> };
+type QueueEntry<P> = { readonly cost: number; readonly link: Link<P> };
 
 export class ShortPaths<P> implements Paths<P> {
   readonly #terms: ProofTerms<P>;
   readonly #recorded: Paths<P>;
   readonly #search: LinkSearch<P>;
-  /** From the lower number to the higher. */
+  /** The best path for each pair, from the lower term number to the higher. */
   readonly #paths = new Map<number, Path<P>>();
-  /** Upper bounds: what is below a pair may have become cheaper since. */
+  /** Upper bounds on the cost of each pair. Its sub-proofs may have become cheaper since. */
   readonly #costs = new Map<number, number>();
   #work = 0;
 
@@ -44,7 +46,7 @@ export class ShortPaths<P> implements Paths<P> {
     return path;
   }
 
-  /** Looks for shorter paths between two terms and between all that those rest on. */
+  /** Shortens the path between two terms and the paths of all its sub-proofs. */
   shorten(left: number, right: number): void {
     this.#work = 0;
     let last = Number.POSITIVE_INFINITY;
@@ -57,20 +59,23 @@ export class ShortPaths<P> implements Paths<P> {
     }
   }
 
-  /** Goes through the pairs of the proof, those first that others rest on. */
+  /** Shortens the pairs of a proof in post-order. */
   #shortenAll(root: Pair): void {
     const seen = new Set<number>();
-    const stack: { readonly pair: Pair; readonly parts: Pair[] }[] = [];
+    const stack: { readonly pair: Pair; readonly premises: Pair[] }[] = [];
     const open = (pair: Pair): void => {
       if (seen.has(keyOf(pair)) || this.#cost(pair) <= 1) return;
       seen.add(keyOf(pair));
-      stack.push({ pair, parts: this.between(...pair).flatMap((link) => this.#partsOf(link)) });
+      stack.push({
+        pair,
+        premises: this.between(...pair).flatMap((link) => this.#premisesOf(link)),
+      });
     };
     open(root);
     for (let next = stack.at(-1); next !== undefined; next = stack.at(-1)) {
-      const part = next.parts.pop();
-      if (part !== undefined) {
-        open(part);
+      const premise = next.premises.pop();
+      if (premise !== undefined) {
+        open(premise);
         continue;
       }
       stack.pop();
@@ -79,7 +84,7 @@ export class ShortPaths<P> implements Paths<P> {
     }
   }
 
-  /** Dijkstra's algorithm over the terms of the class. */
+  /** Shortens one path by Dijkstra's algorithm over the terms of the e-class. */
   #shortenOne([left, right]: Pair): void {
     const links = this.#search.linksIn(this.#terms.classOf(left));
     links.add(left);
@@ -89,30 +94,30 @@ export class ShortPaths<P> implements Paths<P> {
       [right, this.#cost([left, right])],
     ]);
     const lastLinks = new Map<number, Link<P>>();
-    const queue = new TinyQueue<Reached<P>>([], (a, b) => a.cost - b.cost);
-    const leave = (cost: number, ways: readonly Link<P>[]): void => {
-      for (const link of ways) {
-        const most = Math.min(
+    const queue = new TinyQueue<QueueEntry<P>>([], (a, b) => a.cost - b.cost);
+    const relax = (cost: number, outgoing: readonly Link<P>[]): void => {
+      for (const link of outgoing) {
+        const cutoff = Math.min(
           costs.get(link.to) ?? Number.POSITIVE_INFINITY,
           costs.get(right) ?? 0,
         );
-        if (cost >= most) continue;
+        if (cost >= cutoff) continue;
         this.#work++;
-        const total = cost + this.#costOf(link, most - cost);
-        if (total >= most) continue;
+        const total = cost + this.#costOf(link, cutoff - cost);
+        if (total >= cutoff) continue;
         costs.set(link.to, total);
         lastLinks.set(link.to, link);
         queue.push({ cost: total, link });
       }
     };
-    leave(0, [...links.from(left), ...links.congruencesFrom(left)]);
+    relax(0, [...links.from(left), ...links.congruencesFrom(left)]);
     for (let next = queue.pop(); next !== undefined; next = queue.pop()) {
       const { cost, link } = next;
       if (link.to === right || this.#work >= workMax) break;
       if (lastLinks.get(link.to) !== link) continue;
-      leave(cost, links.from(link.to));
-      // Two congruences in a row are one.
-      if (link.kind !== 'congruence') leave(cost, links.congruencesFrom(link.to));
+      relax(cost, links.from(link.to));
+      // Two consecutive congruence steps collapse into one.
+      if (link.kind !== 'congruence') relax(cost, links.congruencesFrom(link.to));
     }
     const path: Link<P>[] = [];
     for (let link = lastLinks.get(right); link !== undefined; link = lastLinks.get(link.from)) {
@@ -124,8 +129,8 @@ export class ShortPaths<P> implements Paths<P> {
     this.#costs.set(pairKey(low, high), costs.get(right) ?? 0);
   }
 
-  /** The pairs whose equality a link rests on. */
-  #partsOf(link: Link<P>): readonly Pair[] {
+  /** The pairs of distinct terms whose equality a link depends on. */
+  #premisesOf(link: Link<P>): readonly Pair[] {
     if (link.kind === 'given') return [];
     if (link.kind === 'rule') return link.premises.filter(([left, right]) => left !== right);
     const targets = this.#terms.childrenOf(link.to);
@@ -135,11 +140,11 @@ export class ShortPaths<P> implements Paths<P> {
       .filter(([left, right]) => left !== right);
   }
 
-  /** The cost of a link, or some number from `most` on if it isn't less. */
-  #costOf(link: Link<P>, most: number): number {
+  /** The cost of a link. Stops early, with a result >= `cutoff`, once that is reached. */
+  #costOf(link: Link<P>, cutoff: number): number {
     let cost = link.kind === 'congruence' ? 0 : 1;
-    for (const pair of this.#partsOf(link)) {
-      if (cost >= most) return cost;
+    for (const pair of this.#premisesOf(link)) {
+      if (cost >= cutoff) return cost;
       cost += this.#cost(pair);
     }
     return cost;
@@ -156,21 +161,21 @@ export class ShortPaths<P> implements Paths<P> {
       }
       const path = this.between(...pair);
       this.#work += path.length;
-      const parts = path.flatMap((link) => this.#partsOf(link));
-      const missing = parts.filter((part) => !this.#costs.has(keyOf(part)));
-      for (const part of missing) stack.push(part);
+      const premises = path.flatMap((link) => this.#premisesOf(link));
+      const missing = premises.filter((premise) => !this.#costs.has(keyOf(premise)));
+      for (const premise of missing) stack.push(premise);
       if (missing.length > 0) continue;
       const own = path.filter((link) => link.kind !== 'congruence').length;
       this.#costs.set(
         keyOf(pair),
-        parts.reduce((sum, part) => sum + (this.#costs.get(keyOf(part)) ?? 0), own),
+        premises.reduce((sum, premise) => sum + (this.#costs.get(keyOf(premise)) ?? 0), own),
       );
     }
     return 0;
   }
 }
 
-/** The same for both orders. */
+/** The key of an unordered pair. */
 function keyOf([left, right]: Pair): number {
   return left < right ? pairKey(left, right) : pairKey(right, left);
 }

@@ -1,31 +1,37 @@
 /**
- * The best trees of a class under any order of costs, bottom up. A bottleneck is a bound here: nodes above it have no tree, and
- * the caller looks for the least bound at which what is left is cheap enough.
+ * Bottom-up extraction of the k best trees under any total order of costs.
  *
- * A class may be reachable from itself. Iterating from "nothing known" reaches the best trees in as many rounds as the tallest of
- * them has levels (Bellman and Ford).
+ * E-classes may form cycles. As in the Bellman-Ford algorithm, iterating from empty lists converges
+ * in as many rounds as the tallest result has levels. To minimize a bottleneck, the caller rejects
+ * all nodes above a bound and searches for the least feasible bound.
  */
 import { at, invariant } from '../../base/assert.ts';
 import { type Comparator, compareArrays } from '../../base/order.ts';
 
-/** Classes named by `K`, with nodes `N`. */
+/** A graph of e-classes with keys of type `K` and nodes of type `N`. */
 export type TreeSpace<K, N> = {
   readonly root: K;
   readonly classes: readonly { readonly id: K; readonly nodes: readonly N[] }[];
-  /** False promises that children stand before their parents, which saves a round. */
+  /** False promises that children are listed before their parents, so that one round suffices. */
   readonly cyclic: boolean;
 };
 
-/** Trees `T` as the caller makes and prices them. A tree must be worse than its children, and no worse with better ones. */
+/**
+ * Builds and compares trees of type `T`. A tree must be worse than each of its children, and must
+ * not get worse when a child gets better.
+ */
 export type TreeCosts<K, N, T> = {
   readonly childrenOf: (node: N) => readonly K[];
-  /** Null for a node that mustn't be chosen. */
+  /** Builds a tree from a node and its children. Returns null to reject it. */
   readonly treeOf: (node: N, children: readonly T[], id: K) => T | null;
-  /** The better first; trees that compare equal count as one. */
+  /** Orders better trees first. Trees that compare equal count as one. */
   readonly compare: Comparator<T>;
 };
 
-/** At most `width` trees of the root, the best first; none if it has no finite one. A node costs `width` to the power of its children. */
+/**
+ * Returns up to `width` trees of the root, best first, or none if it has no finite tree. A node
+ * with n children takes up to `width ** n` calls of `treeOf` per round.
+ */
 export function bestTrees<K, N, T>(
   { root, classes, cyclic }: TreeSpace<K, N>,
   costs: TreeCosts<K, N, T>,
@@ -54,8 +60,8 @@ export function bestTrees<K, N, T>(
 
 function insert<T>(found: T[], tree: T | null, compare: Comparator<T>, width: number): void {
   if (tree === null) return;
-  const place = found.findIndex((each) => compare(tree, each) <= 0);
-  if (place < 0) found.push(tree);
-  else if (compare(tree, at(found, place)) < 0) found.splice(place, 0, tree);
+  const index = found.findIndex((each) => compare(tree, each) <= 0);
+  if (index < 0) found.push(tree);
+  else if (compare(tree, at(found, index)) < 0) found.splice(index, 0, tree);
   if (found.length > width) found.pop();
 }

@@ -1,6 +1,6 @@
 /**
- * Random terms out of an e-graph, for judging that all of them are right: one e-node per class, drawn
- * from those that still let every needed class have a finite term.
+ * Random extraction, for testing that all terms of an e-class are equivalent. It draws one e-node
+ * per e-class, among those that leave every e-class a finite term.
  */
 import { invariant } from '../../base/assert.ts';
 import { componentsByNode } from '../../base/graph.ts';
@@ -9,7 +9,7 @@ import type { EGraph } from '../egraph.ts';
 import type { ClassId, NodeId } from '../ids.ts';
 import { type Extraction, extraction } from './extraction.ts';
 
-/** Draws one choice for `root` and what it needs; `undefined` if it has no finite term. */
+/** Draws one random extraction for `root`. Returns `undefined` if it has no finite term. */
 export function extractRandom<P>(
   egraph: EGraph<P>,
   root: ClassId,
@@ -18,23 +18,25 @@ export function extractRandom<P>(
   return new RandomExtractor(egraph).draw([root], prng);
 }
 
-type Option = {
+type Candidate = {
   readonly id: NodeId;
   readonly owner: ClassId;
   readonly children: readonly ClassId[];
-  /** The distinct children that are in the owner's component: those that could close a cycle. */
-  readonly inside: readonly ClassId[];
+  /**
+   * The distinct children in the owner's strongly connected component, which could close a cycle.
+   */
+  readonly cyclicChildren: readonly ClassId[];
 };
 
-/** Draws many times from one unchanged e-graph. */
+/** Draws repeatedly from one rebuilt e-graph, which must not change in the meantime. */
 export class RandomExtractor<P> {
   readonly #egraph: EGraph<P>;
-  /** By class, the e-nodes whose children all have finite terms. */
-  readonly #options: ReadonlyMap<ClassId, readonly Option[]>;
-  /** By class, the classes that it reaches and that reach it, itself included. */
+  /** For each e-class, the e-nodes whose children all have finite terms. */
+  readonly #candidates: ReadonlyMap<ClassId, readonly Candidate[]>;
+  /** For each e-class, its strongly connected component. */
   readonly #components: ReadonlyMap<ClassId, readonly ClassId[]>;
-  /** By class, the e-nodes of its component that have it as a child. */
-  readonly #users: ReadonlyMap<ClassId, readonly Option[]>;
+  /** For each e-class, its parents within that component. */
+  readonly #parents: ReadonlyMap<ClassId, readonly Candidate[]>;
 
   constructor(egraph: EGraph<P>) {
     invariant(egraph.isRebuilt, 'extraction needs a rebuilt e-graph');
@@ -43,89 +45,89 @@ export class RandomExtractor<P> {
     this.#components = componentsByNode([...finite.keys()], (id) =>
       (finite.get(id) ?? []).flatMap((node) => egraph.childrenOf(node)),
     );
-    const optionOf = (owner: ClassId, id: NodeId): Option => {
+    const candidateOf = (owner: ClassId, id: NodeId): Candidate => {
       const children = egraph.childrenOf(id);
-      const near = new Set(this.#components.get(owner));
+      const component = new Set(this.#components.get(owner));
       return {
         id,
         owner,
         children,
-        inside: [...new Set(children)].filter((child) => near.has(child)),
+        cyclicChildren: [...new Set(children)].filter((child) => component.has(child)),
       };
     };
-    this.#options = new Map(
-      [...finite].map(([owner, nodes]) => [owner, nodes.map((id) => optionOf(owner, id))]),
+    this.#candidates = new Map(
+      [...finite].map(([owner, nodes]) => [owner, nodes.map((id) => candidateOf(owner, id))]),
     );
-    this.#users = usersOf([...this.#options.values()].flat());
+    this.#parents = parentsOf([...this.#candidates.values()].flat());
   }
 
   /**
-   * One consistent choice for all roots. Every choice without cycles can be drawn; at each class the
-   * e-nodes that keep a finite term possible are equally likely. `undefined` if a root has no finite
-   * term.
+   * Draws one extraction for all roots. Every acyclic choice can be drawn, and within an e-class
+   * all feasible e-nodes are equally likely. Returns `undefined` if a root has no finite term.
    */
   draw(roots: readonly ClassId[], prng: Prng): Extraction<P> | undefined {
     const choice = new Map<ClassId, NodeId>();
-    const chosen = new Map<ClassId, Option>();
+    const chosen = new Map<ClassId, Candidate>();
     const stack = roots.map((root) => this.#egraph.find(root)).reverse();
-    if (stack.some((root) => !this.#options.has(root))) return undefined;
+    if (stack.some((root) => !this.#candidates.has(root))) return undefined;
     for (let id = stack.pop(); id !== undefined; id = stack.pop()) {
       if (chosen.has(id)) continue;
-      const option = this.#pick(id, chosen, prng);
-      chosen.set(id, option);
-      choice.set(id, option.id);
-      stack.push(...option.children.toReversed());
+      const candidate = this.#pick(id, chosen, prng);
+      chosen.set(id, candidate);
+      choice.set(id, candidate.id);
+      stack.push(...candidate.children.toReversed());
     }
     return extraction(this.#egraph, choice);
   }
 
-  #pick(id: ClassId, chosen: Map<ClassId, Option>, prng: Prng): Option {
-    for (const option of prng.shuffle(this.#options.get(id) ?? [])) {
-      chosen.set(id, option);
-      if (this.#staysFinite(id, chosen)) return option;
+  #pick(id: ClassId, chosen: Map<ClassId, Candidate>, prng: Prng): Candidate {
+    for (const candidate of prng.shuffle(this.#candidates.get(id) ?? [])) {
+      chosen.set(id, candidate);
+      if (this.#staysFinite(id, chosen)) return candidate;
     }
     chosen.delete(id);
-    invariant(false, 'the choices made so far left a finite term possible');
+    invariant(false, 'the earlier choices leave a finite term');
   }
 
   /**
-   * Whether each class of the component still has a finite term under the choices made so far: counts
-   * down, for each allowed e-node, the children inside the component that have none yet.
+   * Tests whether every e-class of the component still has a finite term under the choices so far.
+   * For each allowed e-node, it counts down the children in the component that have no term yet.
    */
-  #staysFinite(id: ClassId, chosen: ReadonlyMap<ClassId, Option>): boolean {
+  #staysFinite(id: ClassId, chosen: ReadonlyMap<ClassId, Candidate>): boolean {
     const component = this.#components.get(id) ?? [id];
-    const allowed = (option: Option): boolean => (chosen.get(option.owner) ?? option) === option;
-    const missing = new Map<Option, number>();
+    const allowed = (candidate: Candidate): boolean =>
+      (chosen.get(candidate.owner) ?? candidate) === candidate;
+    const missing = new Map<Candidate, number>();
     const finite = new Set<ClassId>();
     for (const member of component) {
-      const options = (this.#options.get(member) ?? []).filter(allowed);
-      if (options.some((option) => option.inside.length === 0)) finite.add(member);
+      const candidates = (this.#candidates.get(member) ?? []).filter(allowed);
+      if (candidates.some((candidate) => candidate.cyclicChildren.length === 0)) finite.add(member);
     }
-    // Grows while it is walked.
+    // `finite` grows during the loop.
     for (const member of finite) {
-      for (const user of (this.#users.get(member) ?? []).filter(allowed)) {
-        const left = (missing.get(user) ?? user.inside.length) - 1;
-        missing.set(user, left);
-        if (left === 0) finite.add(user.owner);
+      for (const parent of (this.#parents.get(member) ?? []).filter(allowed)) {
+        const left = (missing.get(parent) ?? parent.cyclicChildren.length) - 1;
+        missing.set(parent, left);
+        if (left === 0) finite.add(parent.owner);
       }
     }
     return finite.size === component.length;
   }
 }
 
-function usersOf(options: readonly Option[]): ReadonlyMap<ClassId, readonly Option[]> {
-  const users = new Map<ClassId, Option[]>();
-  for (const option of options) {
-    for (const child of option.inside) {
-      const list = users.get(child);
-      if (list === undefined) users.set(child, [option]);
-      else list.push(option);
+function parentsOf(candidates: readonly Candidate[]): ReadonlyMap<ClassId, readonly Candidate[]> {
+  const parents = new Map<ClassId, Candidate[]>();
+  for (const candidate of candidates) {
+    for (const child of candidate.cyclicChildren) {
+      const list = parents.get(child);
+      if (list === undefined) parents.set(child, [candidate]);
+      else list.push(candidate);
     }
   }
-  return users;
+  return parents;
 }
 
-/** The e-nodes that belong to some finite term, by class. */
+/** For each e-class, the e-nodes that occur in some finite term. */
 function finiteNodes<P>(egraph: EGraph<P>): ReadonlyMap<ClassId, readonly NodeId[]> {
   const finite = new Set<ClassId>();
   const hasFinite = (node: NodeId): boolean =>

@@ -1,7 +1,7 @@
 /**
- * Extraction by tree cost: the cheapest term of each class when every occurrence of a part is paid
- * for. Exact for monotone cost functions; shared parts are charged again at each use, so it is only a
- * bound for costs of graphs.
+ * Extraction by tree cost, in which every occurrence of a subterm is paid for, as in egg's
+ * `Extractor`. It is exact for monotone cost functions. For additive costs, the tree cost is an
+ * upper bound on the DAG cost.
  */
 import { invariant } from '../../base/assert.ts';
 import { compareArrays, compareNumbers, compareStrings, inOrder } from '../../base/order.ts';
@@ -10,31 +10,32 @@ import type { ClassId, NodeId } from '../ids.ts';
 import { type Extraction, extraction } from './extraction.ts';
 
 /**
- * The cost of an e-node from the costs of its children's classes, in order. Must be monotone and at
- * least each child's cost, so that the cheapest term is finite; infinity forbids an e-node.
+ * Computes the cost of an e-node from the costs of its children. It must be monotone and at least
+ * the cost of each child, so that the cheapest term is finite. Infinity forbids the e-node.
  */
 export type CostFunction<P> = (node: ENode<P>, childCosts: readonly number[]) => number;
 
 export type TreeExtraction<P> = Extraction<P> & {
-  /** Infinite where the class has no finite term that is allowed. */
+  /** The cost of an e-class's best term, or infinity if it has no allowed finite term. */
   readonly costOf: (id: ClassId) => number;
 };
 
-/** The number of e-nodes in the term, counted as a tree. */
+/** The default cost function: the number of nodes in the tree. */
 export function termSize<P>(_: ENode<P>, childCosts: readonly number[]): number {
   return childCosts.reduce((sum, cost) => sum + cost, 1);
 }
 
 /**
- * Chooses for every class. Equal costs are broken by the terms themselves (operator, payload, then
- * children), never by numbers, so that equal graphs give equal terms however they were built.
+ * Extracts the cheapest term of every e-class of a rebuilt e-graph. Ties are broken by operator,
+ * payload and children, never by id, so the result does not depend on insertion order. Throws if a
+ * cost is NaN or less than a child's.
  */
 export function extractTree<P>(
   egraph: EGraph<P>,
   costFunction: CostFunction<P> = termSize,
 ): TreeExtraction<P> {
   const nodes = readNodes(egraph);
-  const costs = cheapest(nodes, costFunction);
+  const costs = leastCosts(nodes, costFunction);
   const choice = breakTies(egraph, nodes, costs, costFunction);
   return {
     ...extraction(egraph, choice),
@@ -42,7 +43,7 @@ export function extractTree<P>(
   };
 }
 
-/** An e-node read out once: reading from the e-graph again in every round would dominate. */
+/** A decoded e-node. Decoding it again in every round would dominate the running time. */
 type Candidate<P> = { readonly id: NodeId; readonly owner: ClassId; readonly node: ENode<P> };
 
 function readNodes<P>(egraph: EGraph<P>): readonly Candidate<P>[] {
@@ -52,28 +53,28 @@ function readNodes<P>(egraph: EGraph<P>): readonly Candidate<P>[] {
     .flatMap((owner) => egraph.nodesOf(owner).map((id) => ({ id, owner, node: egraph.node(id) })));
 }
 
-/** Bellman and Ford's iteration with a work list: an e-node is looked at when a child got cheaper. */
-function cheapest<P>(
+/** Computes the least cost of each e-class by Bellman-Ford iteration with a worklist. */
+function leastCosts<P>(
   nodes: readonly Candidate<P>[],
   costFunction: CostFunction<P>,
 ): ReadonlyMap<ClassId, number> {
-  const users = new Map<ClassId, Candidate<P>[]>();
+  const parents = new Map<ClassId, Candidate<P>[]>();
   for (const candidate of nodes) {
     for (const child of new Set(candidate.node.children)) {
-      const list = users.get(child);
-      if (list === undefined) users.set(child, [candidate]);
+      const list = parents.get(child);
+      if (list === undefined) parents.set(child, [candidate]);
       else list.push(candidate);
     }
   }
   const costs = new Map<ClassId, number>();
-  const waiting = new Set(nodes);
-  for (const candidate of waiting) {
-    waiting.delete(candidate);
+  const worklist = new Set(nodes);
+  for (const candidate of worklist) {
+    worklist.delete(candidate);
     const cost = costOf(candidate, costs, costFunction);
     if (cost >= (costs.get(candidate.owner) ?? Number.POSITIVE_INFINITY)) continue;
     costs.set(candidate.owner, cost);
-    // A set visits what is added during the loop, and in the order of addition.
-    for (const user of users.get(candidate.owner) ?? []) waiting.add(user);
+    // Iterating over a `Set` also visits the elements added during the loop, in order.
+    for (const parent of parents.get(candidate.owner) ?? []) worklist.add(parent);
   }
   return costs;
 }
@@ -98,7 +99,7 @@ function costOf<P>(
 }
 
 type Tied = { readonly id: NodeId; readonly owner: ClassId; readonly key: TieKey };
-/** What orders e-nodes of equal cost: the children by the rank of the terms chosen for them. */
+/** The sort key for e-nodes of equal cost. Children are compared by the rank of their terms. */
 type TieKey = { readonly op: string; readonly payload: string; readonly ranks: readonly number[] };
 
 const compareKeys = inOrder<TieKey>(
@@ -108,8 +109,8 @@ const compareKeys = inOrder<TieKey>(
 );
 
 /**
- * Ranks classes by their chosen terms, cheapest first. Children cost no more than their e-node, and
- * less unless the e-node is free; free e-nodes are chosen in rounds, once their children are.
+ * Chooses an e-node per e-class, and ranks the e-classes by their terms, cheapest first. A child
+ * can cost as much as its parent, so each cost level takes several rounds, children first.
  */
 function breakTies<P>(
   egraph: EGraph<P>,
@@ -142,7 +143,7 @@ function breakTies<P>(
   return choice;
 }
 
-/** The first e-node of each class by key, in order of the keys. */
+/** The candidate with the least key in each e-class, sorted by key. */
 function bestOfEach<P>(
   egraph: EGraph<P>,
   candidates: readonly Candidate<P>[],

@@ -1,17 +1,17 @@
-/** A choice of one e-node per e-class, from which terms are read. */
+/** The result type of all extractors: one chosen e-node per e-class, from which terms are built. */
 import { defined, invariant } from '../../base/assert.ts';
 import type { EGraph } from '../egraph.ts';
 import type { ClassId, NodeId } from '../ids.ts';
 import { type Term, term } from '../term.ts';
 
 export type Extraction<P> = {
-  /** The chosen e-node, or `undefined` where the class has no finite term (or wasn't needed). */
+  /** The chosen e-node, or `undefined` if the e-class has no finite term or was not needed. */
   readonly nodeOf: (id: ClassId) => NodeId | undefined;
-  /** The term of a class; equal classes give one shared object. Throws where `nodeOf` has none. */
+  /** The term of an e-class, with shared subterms. Throws if no e-node was chosen for it. */
   readonly termOf: (id: ClassId) => Term<P>;
 };
 
-/** Makes an extraction of a choice without cycles, by canonical class. */
+/** Wraps an acyclic choice of e-nodes, keyed by leader. */
 export function extraction<P>(
   egraph: EGraph<P>,
   choice: ReadonlyMap<ClassId, NodeId>,
@@ -23,7 +23,7 @@ export function extraction<P>(
   };
 }
 
-/** Iterative, since chosen terms can be deeper than the stack. */
+/** Builds a term iteratively, because it can be deeper than the call stack. */
 function buildTerm<P>(
   egraph: EGraph<P>,
   choice: ReadonlyMap<ClassId, NodeId>,
@@ -33,12 +33,12 @@ function buildTerm<P>(
   const open = new Set<ClassId>();
   const stack: ClassId[] = [root];
   for (let id = stack.at(-1); id !== undefined; id = stack.at(-1)) {
-    const chosen = egraph.node(defined(choice.get(id), 'the class was chosen a node'));
+    const chosen = egraph.node(defined(choice.get(id), 'an e-node was chosen for the e-class'));
     const children = chosen.children.map((child) => egraph.find(child));
     const missing = children.filter((child) => !terms.has(child));
     if (missing.length === 0 || terms.has(id)) {
-      const parts = children.map((child) => defined(terms.get(child), 'children come first'));
-      if (!terms.has(id)) terms.set(id, term(chosen.op, parts, chosen.payload));
+      const subterms = children.map((child) => defined(terms.get(child), 'children come first'));
+      if (!terms.has(id)) terms.set(id, term(chosen.op, subterms, chosen.payload));
       stack.pop();
       continue;
     }

@@ -1,13 +1,15 @@
 /**
- * Patterns with constants and variables resolved to numbers, the same for all e-graphs. A match is a
- * row of registers: the root
- * class, each variable, and the e-node that each node of the pattern matched; the right-hand side
- * continues the same row with the e-nodes it made, so that one row tells a whole rule application.
+ * Compiles patterns by assigning registers to their variables and nodes. The result is independent
+ * of any e-graph.
+ *
+ * A match is a row of registers that holds the root e-class, each variable, and the e-node matched
+ * by each pattern node. The right side appends the e-nodes that it creates, so one row describes a
+ * whole rule application. Fields named `slot` are register numbers.
  */
 import { defined, invariant } from '../../base/assert.ts';
 import type { Rule } from '../rule.ts';
+import { groupsOf, type SlotRef, shifted } from './child-slots.ts';
 import type { Atom, NodePattern, PayloadPattern } from './pattern.ts';
-import { groupsOf, type Place, shifted } from './places.ts';
 
 export type CompiledPattern = CompiledVariable | CompiledNode;
 
@@ -15,114 +17,122 @@ export type CompiledVariable = { readonly kind: 'variable'; readonly slot: numbe
 
 export type CompiledNode = {
   readonly kind: 'node';
-  /** Holds the e-node. */
+  /** The register that holds the e-node. */
   readonly slot: number;
-  /** Position of the operator among the rule's constants. */
+  /** The index of the operator among the rule's constants. */
   readonly op: number;
   readonly payload: CompiledPayload;
   readonly children: readonly CompiledChild[];
-  /** On a left side: for each group of children between two rests, the register of its first slot. */
+  /**
+   * On a left side, one register per floating group (children between two rest variables). It holds
+   * the group's first child slot.
+   */
   readonly floats: readonly number[];
 };
 
 export type CompiledChild = CompiledPattern | RestVariable;
 
 export type CompiledPayload =
-  /** Position of the symbol among the rule's constants. */
+  /** The index of the symbol among the rule's constants. */
   | { readonly kind: 'symbol'; readonly symbol: number }
   | { readonly kind: 'variable'; readonly slot: number }
   | { readonly kind: 'any' };
 
-/** What a pattern names outright: an operator, or an operator with its payload or without one. */
+/** An operator or a symbol that a pattern names literally. */
 export type Constant<P> =
   | { readonly kind: 'operator'; readonly op: string }
   | { readonly kind: 'symbol'; readonly op: string; readonly payload: P | undefined };
 
-/** `root` holds the class that equals the pattern. */
+/** `root` is the register of the e-class that matches the pattern. */
 export type CompiledAtom = { readonly root: number; readonly pattern: CompiledPattern };
 
-/** A list variable is kept as the slots that it was bound to, up to `to`. */
-export type RestVariable = { readonly kind: 'rest'; readonly from: Place; readonly to: Place };
+/** A rest variable, represented by the half-open range of child slots that it is bound to. */
+export type RestVariable = { readonly kind: 'rest'; readonly from: SlotRef; readonly to: SlotRef };
 
 export type LayoutVariable =
   | { readonly kind: 'class'; readonly slot: number }
   | { readonly kind: 'payload'; readonly slot: number }
   | RestVariable;
 
-/** Where the variables of a rule stand. */
+/** The locations of a rule's variables. */
 export type Layout = {
   readonly variables: ReadonlyMap<string, LayoutVariable>;
-  /** Registers of a match. */
+  /** The number of registers in a match. */
   readonly width: number;
 };
 
 export type CompiledLeft = { readonly atoms: readonly CompiledAtom[]; readonly layout: Layout };
 
-/** What explanations need to know of a rule; `left` is absent for searchers of the host's own. */
+/** A rule with its compiled sides. `left` is `undefined` for a custom searcher. */
 export type CompiledRule<P> = {
   readonly rule: Rule<P>;
   readonly left: CompiledLeft | undefined;
-  /** Absent for appliers of the host's own. */
+  /** `undefined` for a custom applier. */
   readonly right: readonly CompiledAtom[] | undefined;
 };
 
-/** The root of a rule whose left side is a single pattern: no variable can have this name. */
+/** The root variable of a single-pattern rule. The parser accepts no empty variable name. */
 const anonymousRoot = '';
 
-/** Resolves a left-hand side, adding to `constants`; the first atom's root is register 0. */
+/** Compiles a left side and appends to `constants`. The first atom's root gets register 0. */
 export function compileLeft<P>(
   constants: Constant<P>[],
   ruleName: string,
   atoms: readonly Atom<P>[],
 ): CompiledLeft {
   invariant(atoms.length > 0, `rule \`${ruleName}\` has a pattern to search`);
-  const resolver = new Resolver(constants, ruleName, new Map(), 0);
+  const compiler = new PatternCompiler(constants, ruleName, new Map(), 0);
   const compiled = atoms.map((item) => ({
-    root: resolver.bindClass(item.variable),
-    pattern: resolver.compile(item.pattern, 'binds'),
+    root: compiler.bindClass(item.variable),
+    pattern: compiler.compile(item.pattern, 'binds'),
   }));
-  return { atoms: compiled, layout: { variables: resolver.variables, width: resolver.width } };
+  return { atoms: compiled, layout: { variables: compiler.variables, width: compiler.width } };
 }
 
-/** Resolves a right-hand side, whose variables the left side binds. */
+/** Compiles a right side. Throws if it uses a variable that the left side does not bind. */
 export function compileRight<P>(
   constants: Constant<P>[],
   ruleName: string,
   atoms: readonly Atom<P>[],
   layout: Layout,
 ): readonly CompiledAtom[] {
-  const resolver = new Resolver(constants, ruleName, new Map(layout.variables), layout.width);
+  const compiler = new PatternCompiler(
+    constants,
+    ruleName,
+    new Map(layout.variables),
+    layout.width,
+  );
   return atoms.map((item) => ({
-    root: resolver.classSlot(item.variable, 'uses'),
-    pattern: resolver.compile(item.pattern, 'uses'),
+    root: compiler.classSlot(item.variable, 'uses'),
+    pattern: compiler.compile(item.pattern, 'uses'),
   }));
 }
 
-/** A single pattern as the one atom of an anonymous root. */
+/** Wraps a single pattern as a multi-pattern with an anonymous root. */
 export function singleAtom<P>(pattern: Atom<P>['pattern']): readonly Atom<P>[] {
   return [{ variable: anonymousRoot, pattern }];
 }
 
-/** Where each rest of a node stands: from the group before it to the one behind. */
-export function restPlaces(
+/** The slot range of each rest variable of a node: the gap between two adjacent groups. */
+export function restRanges(
   slot: number,
   children: readonly { readonly kind: string }[],
   floats: readonly number[],
 ): RestVariable[] {
   const groups = groupsOf(slot, children, floats);
-  return groups.slice(1).map(({ place: to }, index): RestVariable => {
-    const before = defined(groups[index], 'a group stands before each rest');
-    return { kind: 'rest', from: shifted(before.place, before.children.length), to };
+  return groups.slice(1).map(({ start: to }, index): RestVariable => {
+    const before = defined(groups[index], 'a group precedes each rest variable');
+    return { kind: 'rest', from: shifted(before.start, before.children.length), to };
   });
 }
 
-/** Whether a pattern has no variables: it matches one e-node at most. */
+/** Tests whether a pattern has no variables or wildcards, and so matches at most one e-node. */
 export function isGround(pattern: CompiledPattern): boolean {
   if (pattern.kind === 'variable' || pattern.payload.kind !== 'symbol') return false;
   return pattern.children.every((child) => child.kind !== 'rest' && isGround(child));
 }
 
-/** The node of which `child` is a child, somewhere below `pattern`. */
+/** Finds the parent of `child` within `pattern`. */
 export function parentOf(pattern: CompiledPattern, child: CompiledNode): CompiledNode | undefined {
   if (pattern.kind === 'variable') return undefined;
   if (pattern.children.includes(child)) return pattern;
@@ -138,10 +148,10 @@ function isSameConstant<P>(left: Constant<P>, right: Constant<P>): boolean {
   return left.kind === 'operator' || right.kind === 'operator' || left.payload === right.payload;
 }
 
-/** Whether a side may introduce variables or only use what is bound. */
+/** A left side binds variables; a right side only uses them. */
 type Mode = 'binds' | 'uses';
 
-class Resolver<P> {
+class PatternCompiler<P> {
   readonly variables: Map<string, LayoutVariable>;
   width: number;
   readonly #constants: Constant<P>[];
@@ -166,10 +176,10 @@ class Resolver<P> {
   classSlot(name: string, mode: Mode): number {
     const found = this.variables.get(name);
     if (found !== undefined) {
-      invariant(found.kind === 'class', this.#misuse(name, found.kind, 'a class'));
+      invariant(found.kind === 'class', this.#kindConflictMessage(name, found.kind, 'a class'));
       return found.slot;
     }
-    invariant(mode === 'binds', this.#free(name));
+    invariant(mode === 'binds', this.#unboundMessage(name));
     const slot = this.width++;
     this.variables.set(name, { kind: 'class', slot });
     return slot;
@@ -189,12 +199,12 @@ class Resolver<P> {
     const rests = pattern.children.filter((child) => child.kind === 'rest').length;
     const floatCount = mode === 'binds' ? Math.max(0, rests - 1) : 0;
     const floats = Array.from({ length: floatCount }, () => this.width++);
-    const places = restPlaces(slot, pattern.children, floats);
+    const ranges = restRanges(slot, pattern.children, floats);
     const children = pattern.children.map((child): CompiledChild => {
       if (child.kind !== 'rest') return this.compile(child, mode);
-      return this.#restVariable(child.name, mode, places.shift());
+      return this.#restVariable(child.name, mode, ranges.shift());
     });
-    // The nodes that a right side makes are numbered children first, as they are made.
+    // On a right side, registers are assigned in post-order, the order of instantiation.
     const own = mode === 'binds' ? slot : this.width++;
     return { kind: 'node', slot: own, op, payload, children, floats };
   }
@@ -212,7 +222,10 @@ class Resolver<P> {
           symbol: this.#constant({ kind: 'symbol', op, payload: payload.value }),
         };
       case 'any':
-        invariant(mode === 'binds', `rule \`${this.#ruleName}\` makes no node of any payload`);
+        invariant(
+          mode === 'binds',
+          `rule \`${this.#ruleName}\`: the right side cannot have a wildcard payload`,
+        );
         return { kind: 'any' };
       case 'variable':
         return { kind: 'variable', slot: this.#payloadSlot(payload.name, mode) };
@@ -227,31 +240,31 @@ class Resolver<P> {
   #payloadSlot(name: string, mode: Mode): number {
     const found = this.variables.get(name);
     if (found !== undefined) {
-      invariant(found.kind === 'payload', this.#misuse(name, found.kind, 'a payload'));
+      invariant(found.kind === 'payload', this.#kindConflictMessage(name, found.kind, 'a payload'));
       return found.slot;
     }
-    invariant(mode === 'binds', this.#free(name));
+    invariant(mode === 'binds', this.#unboundMessage(name));
     const slot = this.width++;
     this.variables.set(name, { kind: 'payload', slot });
     return slot;
   }
 
-  #restVariable(name: string, mode: Mode, place: RestVariable | undefined): RestVariable {
+  #restVariable(name: string, mode: Mode, range: RestVariable | undefined): RestVariable {
     const found = this.variables.get(name);
     if (found !== undefined) {
-      invariant(found.kind === 'rest', this.#misuse(name, found.kind, 'a rest'));
+      invariant(found.kind === 'rest', this.#kindConflictMessage(name, found.kind, 'a rest'));
       return found;
     }
-    invariant(mode === 'binds' && place !== undefined, this.#free(name));
-    this.variables.set(name, place);
-    return place;
+    invariant(mode === 'binds' && range !== undefined, this.#unboundMessage(name));
+    this.variables.set(name, range);
+    return range;
   }
 
-  #misuse(name: string, is: string, wanted: string): string {
+  #kindConflictMessage(name: string, is: string, wanted: string): string {
     return `rule \`${this.#ruleName}\`: \`?${name}\` is a ${is} in one place and ${wanted} in another`;
   }
 
-  #free(name: string): string {
+  #unboundMessage(name: string): string {
     return `rule \`${this.#ruleName}\`: the left side doesn't bind \`?${name}\``;
   }
 }

@@ -1,7 +1,8 @@
 /**
- * Generic join (Ngo, Ré and Rudra, "Skew strikes back", 2013): one variable after the other gets the values that all its
- * relations have, at a cost by the smallest of them. Up to a logarithm that takes no longer than the most matches that relations
- * of these sizes can have, whatever the query. Tries are sorted columns, as in leapfrog triejoin (Veldhuizen, ICDT 2014).
+ * Generic join (Ngo, Ré and Rudra, "Skew Strikes Back", SIGMOD Record 2013). It binds one variable
+ * at a time to the values common to all its relations, in time proportional to the smallest. This
+ * is worst-case optimal up to a logarithmic factor. Tries are represented as sorted columns, as in
+ * leapfrog triejoin (Veldhuizen, ICDT 2014).
  */
 import { at } from '../../base/assert.ts';
 import { by, inOrder, sorted } from '../../base/order.ts';
@@ -15,15 +16,19 @@ import {
 } from './relational-query.ts';
 import type { SearchInput } from './search-code.ts';
 
-/** The rows of an atom, and those of them that agree with what is bound. */
+/** The rows of an atom. Those in the range `from` to `to` agree with the bound variables. */
 type Relation = { readonly atom: QueryAtom; rows: Int32Array; from: number; to: number };
 
-/** The values of one variable in a relation; ascending from `from` to `to` once the variables before it are bound. */
+/**
+ * The values of one variable in a relation. They ascend within the relation's current range once
+ * all earlier variables are bound.
+ */
 type Column = { readonly relation: Relation; readonly values: Int32Array };
 
 /**
- * Adds matches with a new e-node to the table, until `matchesMax` were found. `all`: the others are found, too, and counted.
- * `new`: one join for each atom, in which it is new and those before it aren't.
+ * Adds the matches that contain a new e-node to the table, until `matchesMax` have been found. With
+ * `all`, old matches are also enumerated and counted. With `new`, evaluation is semi-naive: join i
+ * takes the new rows of atom i and the old rows of earlier atoms.
  */
 export function genericJoin(
   query: RelationalQuery,
@@ -34,10 +39,10 @@ export function genericJoin(
 ): void {
   const all = query.atoms.map((atom) => rowsOf(input, atom));
   for (const fresh of matching === 'all' ? [-1] : all.keys()) {
-    const relations = all.map((own, place): Relation => {
-      const isWanted = (row: number): boolean => isNew(input, place, row) === (place === fresh);
-      const rows = place > fresh ? own : own.filter(isWanted);
-      return { atom: at(query.atoms, place), rows, from: 0, to: rows.length };
+    const relations = all.map((atomRows, index): Relation => {
+      const isWanted = (row: number): boolean => isNew(input, index, row) === (index === fresh);
+      const rows = index > fresh ? atomRows : atomRows.filter(isWanted);
+      return { atom: at(query.atoms, index), rows, from: 0, to: rows.length };
     });
     if (relations.some(({ to }) => to === 0)) continue;
     new Join(query, input, relations, table, matchesMax).bind(0);
@@ -53,7 +58,7 @@ class Join {
   readonly #relations: readonly Relation[];
   readonly #table: MatchTable;
   readonly #matchesMax: number;
-  /** By variable, in their order. */
+  /** The columns of each variable, in join order. */
   readonly #columns: readonly (readonly Column[])[];
   readonly #registers: Int32Array;
 
@@ -76,12 +81,12 @@ class Join {
         if (field === undefined) return [];
         return { relation, values: relation.rows.map((row) => fieldOf(input, row, field)) };
       });
-    const order = orderOf(query.shared, relations);
+    const order = variableOrder(query.shared, relations);
     for (const variable of order.toReversed()) columnsOf(variable).forEach(sortBy);
     this.#columns = order.map(columnsOf);
   }
 
-  /** Gives the variables from this one on all their values. */
+  /** Enumerates all bindings of the variables from `depth` on. */
   bind(depth: number): void {
     const columns = this.#columns[depth];
     if (columns === undefined) {
@@ -92,14 +97,14 @@ class Join {
     const ends = columns.map(({ relation }) => relation.to);
     let value = leapfrog(columns, ends, 0);
     for (; value >= 0 && !this.#isFull; value = leapfrog(columns, ends, value + 1)) {
-      columns.forEach(({ relation, values }, place) => {
-        relation.to = seek(values, relation.from, ends[place] ?? 0, value + 1);
+      columns.forEach(({ relation, values }, index) => {
+        relation.to = seek(values, relation.from, ends[index] ?? 0, value + 1);
       });
       this.bind(depth + 1);
     }
-    columns.forEach(({ relation }, place) => {
-      relation.from = starts[place] ?? 0;
-      relation.to = ends[place] ?? 0;
+    columns.forEach(({ relation }, index) => {
+      relation.from = starts[index] ?? 0;
+      relation.to = ends[index] ?? 0;
     });
   }
 
@@ -107,9 +112,9 @@ class Join {
     return this.#table.found >= this.#matchesMax;
   }
 
-  /** The rows that are left differ only in what no other atom has: each choice of them is a match. */
-  #combine(place: number, hasNew: boolean): void {
-    const relation = this.#relations[place];
+  /** Emits the Cartesian product of the remaining rows, which agree on all shared variables. */
+  #combine(index: number, hasNew: boolean): void {
+    const relation = this.#relations[index];
     if (relation === undefined) {
       this.#table.found++;
       if (hasNew) this.#table.push(this.#registers);
@@ -122,13 +127,16 @@ class Join {
       for (const [variable, field] of atom.fields) {
         if (variable >= 0) this.#registers[variable] = fieldOf(this.#input, row, field);
       }
-      this.#combine(place + 1, hasNew || isNew(this.#input, place, row));
+      this.#combine(index + 1, hasNew || isNew(this.#input, index, row));
     }
   }
 }
 
-/** Any order keeps the bound. Next is the variable with the most relations that are narrowed already, or at all, or the smallest. */
-function orderOf(
+/**
+ * Chooses the variable order; every order is worst-case optimal. It prefers the variable in the
+ * most relations with a bound variable, then in the most relations, then in the smallest relation.
+ */
+function variableOrder(
   variables: readonly QueryVariable[],
   relations: readonly Relation[],
 ): readonly QueryVariable[] {
@@ -136,42 +144,45 @@ function orderOf(
   const having = (variable: QueryVariable): readonly Relation[] =>
     relations.filter(({ atom }) => atom.fields.has(variable));
   const isNarrowed = ({ atom }: Relation): boolean => order.some((each) => atom.fields.has(each));
-  const sooner = inOrder<QueryVariable>(
+  const byPriority = inOrder<QueryVariable>(
     by((variable) => -having(variable).filter(isNarrowed).length),
     by((variable) => -having(variable).length),
     by((variable) => Math.min(...having(variable).map(({ rows }) => rows.length))),
   );
   while (order.length < variables.length) {
-    const left = variables.filter((variable) => !order.includes(variable));
-    order.push(at(sorted(left, sooner), 0));
+    const unbound = variables.filter((variable) => !order.includes(variable));
+    order.push(at(sorted(unbound, byPriority), 0));
   }
   return order;
 }
 
-/** By counting, so rows with equal values keep their order. */
+/** Sorts a relation by one column, with a stable counting sort. */
 function sortBy({ relation, values }: Column): void {
-  const places = new Int32Array(values.reduce((most, value) => Math.max(most, value), 0) + 1);
-  for (const value of values) places[value] = (places[value] ?? 0) + 1;
-  for (let value = 1; value < places.length; value++) {
-    places[value] = (places[value] ?? 0) + (places[value - 1] ?? 0);
+  const offsets = new Int32Array(values.reduce((most, value) => Math.max(most, value), 0) + 1);
+  for (const value of values) offsets[value] = (offsets[value] ?? 0) + 1;
+  for (let value = 1; value < offsets.length; value++) {
+    offsets[value] = (offsets[value] ?? 0) + (offsets[value - 1] ?? 0);
   }
   const rows = new Int32Array(values.length);
   for (let from = values.length - 1; from >= 0; from--) {
     const value = values[from] ?? 0;
-    const place = (places[value] ?? 0) - 1;
-    places[value] = place;
-    rows[place] = relation.rows[from] ?? 0;
+    const index = (offsets[value] ?? 0) - 1;
+    offsets[value] = index;
+    rows[index] = relation.rows[from] ?? 0;
   }
   relation.rows = rows;
 }
 
-/** Moves each `from` to the least value from `least` on that all columns have, and gives it; -1 if there is none. */
+/**
+ * Finds the smallest value >= `least` that occurs in all columns, and advances each relation's
+ * `from` to it. Returns -1 if there is none.
+ */
 function leapfrog(columns: readonly Column[], ends: readonly number[], least: number): number {
   let value = least;
-  for (let place = 0, agreed = 0; agreed < columns.length; place = (place + 1) % columns.length) {
-    const { relation, values } = at(columns, place);
-    relation.from = seek(values, relation.from, ends[place] ?? 0, value);
-    if (relation.from === ends[place]) return -1;
+  for (let index = 0, agreed = 0; agreed < columns.length; index = (index + 1) % columns.length) {
+    const { relation, values } = at(columns, index);
+    relation.from = seek(values, relation.from, ends[index] ?? 0, value);
+    if (relation.from === ends[index]) return -1;
     const found = values[relation.from] ?? 0;
     agreed = found === value ? agreed + 1 : 1;
     value = found;
@@ -179,7 +190,9 @@ function leapfrog(columns: readonly Column[], ends: readonly number[], least: nu
   return value;
 }
 
-/** The first place with at least the value, or `to`; it gallops, as that is mostly near. */
+/**
+ * Galloping search for the first index whose value is >= `value`. Returns `to` if there is none.
+ */
 function seek(values: Int32Array, from: number, to: number, value: number): number {
   let before = from - 1;
   let step = 1;

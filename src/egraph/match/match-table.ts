@@ -1,51 +1,54 @@
-/** The matches of one search: rows of registers in one reused array. */
-import { grown, noInts } from '../ints.ts';
+/**
+ * Stores the matches of one search as rows of registers in a reusable array. Generated search code
+ * refers to `width`, `data`, `count`, `found` and `grow` by name.
+ */
+import { grown, noInts } from '../typed-arrays.ts';
 
-/** Integers that a table has room for at first: enough for most searches of small e-graphs. */
-const firstRoom = 2048;
+/** The initial capacity in integers, which suffices for most searches of small e-graphs. */
+const initialCapacity = 2048;
 
-/** First rooms that no table uses at the moment: making one takes longer than most searches. */
-const spare: Int32Array[] = [];
+/** A pool of unused initial buffers. Allocating one takes longer than most searches. */
+const bufferPool: Int32Array[] = [];
 
 export class MatchTable {
   readonly width: number;
   data: Int32Array = noInts;
-  /** Rows. */
+  /** The number of rows. */
   count = 0;
-  /** Matches that were found, also those that aren't kept because nothing about them is new. */
+  /** The number of matches found, including old ones that were not stored. */
   found = 0;
 
   constructor(width: number) {
     this.width = width;
   }
 
-  /** Makes room for one more row and returns `data`; called by generated code. */
+  /** Grows `data` by at least one row and returns it. */
   grow(): Int32Array {
-    // Room that is never written to takes no memory, and copying does take time.
-    const isFirst = this.data.length === 0 && this.width <= firstRoom;
+    // Grow fourfold: untouched pages use no memory, whereas copying takes time.
+    const isFirst = this.data.length === 0 && this.width <= initialCapacity;
     this.data = isFirst
-      ? (spare.pop() ?? new Int32Array(firstRoom))
+      ? (bufferPool.pop() ?? new Int32Array(initialCapacity))
       : grown(this.data, Math.max(4 * this.data.length, this.width));
     return this.data;
   }
 
-  /** Adds a row that begins with these registers. */
+  /** Appends a row that starts with these registers. */
   push(registers: Int32Array): void {
     const offset = this.count++ * this.width;
     if (offset + this.width > this.data.length) this.grow();
     this.data.set(registers, offset);
   }
 
-  /** Forgets the matches, and nobody may read them any more. */
+  /** Discards the matches. The buffer may be reused, so callers must not keep reading it. */
   clear(): void {
     this.count = 0;
     this.found = 0;
-    if (this.data.length !== firstRoom) return;
-    spare.push(this.data);
+    if (this.data.length !== initialCapacity) return;
+    bufferPool.push(this.data);
     this.data = noInts;
   }
 
-  /** Keeps the rows for which `accept`, given the row's offset, is true. */
+  /** Keeps the rows whose offset satisfies `accept`. */
   filter(accept: (offset: number) => boolean): void {
     let kept = 0;
     for (let row = 0; row < this.count; row++) {

@@ -1,9 +1,13 @@
 /**
- * Patterns, terms and rules as s-expressions, for toy languages, tests and documents:
+ * Parses and prints patterns, terms and rules as s-expressions:
  *
- *     ?x  a class        ?xs...  a rest of children     x  an operator without children
- *     (+ ?a (* ?b 2))    num[3]  a literal payload      num[?n]  a payload variable
- *     (num[_] ?x)        any payload, or none
+ *     ?x                 an e-class variable
+ *     ?xs...             a rest variable: any number of adjacent children
+ *     x                  an operator without children
+ *     (+ ?a (* ?b 2))    an operator with children
+ *     num[3]             a literal payload
+ *     num[?n]            a payload variable
+ *     num[_]             a wildcard: any payload, or none
  */
 import { err, ok, type Result } from '../../base/result.ts';
 import type { Span } from '../../base/source.ts';
@@ -11,30 +15,31 @@ import { multiRewrite, type Rule, type RuleOptions, rewrite } from '../rule.ts';
 import type { PayloadKey, Term } from '../term.ts';
 import type { Atom, ChildPattern, NodePattern, Pattern, PayloadPattern } from './pattern.ts';
 
-/** What is wrong with a text, and where. */
+/** A syntax error and its location. */
 export type TextProblem = { readonly message: string; readonly span: Span };
 
-/** The payload that a text between brackets stands for; `undefined` if it stands for none. */
+/** Parses the text between brackets. Returns `undefined` if it is not a valid payload. */
 export type PayloadParser<P> = (text: string) => P | undefined;
 
 type Parsed<T> = Result<T, TextProblem>;
 
-/** Brackets and parentheses may nest this deep; a deeper text is a problem, not an overflow. */
+/** The maximum nesting depth. Deeper input is a syntax error instead of a stack overflow. */
 const depthMax = 500;
 
+/** Parses a pattern. Literal payloads are errors unless a `payload` parser is given. */
 export function parsePattern<P = never>(
   text: string,
   payload: PayloadParser<P> = () => undefined,
 ): Parsed<Pattern<P>> {
-  const reader = new Reader(text, payload);
-  const parsed = reader.child(0);
+  const parser = new Parser(text, payload);
+  const parsed = parser.child(0);
   if (parsed.kind === 'err') return parsed;
-  if (parsed.value.kind === 'rest') return reader.problem('a rest stands among children only', 0);
-  const end = reader.end();
+  if (parsed.value.kind === 'rest') return parser.problem('a rest variable can only be a child', 0);
+  const end = parser.end();
   return end.kind === 'err' ? end : ok(parsed.value);
 }
 
-/** A term: a pattern without variables. */
+/** Parses a term, which is a pattern without variables. */
 export function parseTerm<P = never>(
   text: string,
   payload: PayloadParser<P> = () => undefined,
@@ -46,21 +51,21 @@ export function parseTerm<P = never>(
   return err({ message: 'a term has no variables', span: { start: 0, end: text.length } });
 }
 
-/** `left => right`, or `?x = p, ?y = q => ?x = r` for several patterns at once. */
+/** Parses `left => right`, or the multi-pattern form `?x = p, ?y = q => ?x = r`. */
 export function parseRule<P = never>(
   name: string,
   text: string,
   payload: PayloadParser<P> = () => undefined,
   options: RuleOptions<P> = {},
 ): Parsed<Rule<P>> {
-  const reader = new Reader(text, payload);
-  const left = reader.side();
+  const parser = new Parser(text, payload);
+  const left = parser.side();
   if (left.kind === 'err') return left;
-  const arrow = reader.expect('=>');
+  const arrow = parser.expect('=>');
   if (arrow.kind === 'err') return arrow;
-  const right = reader.side();
+  const right = parser.side();
   if (right.kind === 'err') return right;
-  const end = reader.end();
+  const end = parser.end();
   if (end.kind === 'err') return end;
   if (left.value.kind === 'pattern' && right.value.kind === 'pattern') {
     return ok(rewrite(name, left.value.pattern, right.value.pattern, options));
@@ -68,10 +73,10 @@ export function parseRule<P = never>(
   if (left.value.kind === 'patterns' && right.value.kind === 'patterns') {
     return ok(multiRewrite(name, left.value.atoms, right.value.atoms, options));
   }
-  return reader.problem('both sides are single patterns, or both are lists of `?x = pattern`', 0);
+  return parser.problem('both sides must be single patterns, or both lists of `?x = pattern`', 0);
 }
 
-/** The text of a pattern; `parsePattern` reads it back where payloads print as they parse. */
+/** Prints a pattern. `parsePattern` reads it back if its payload parser inverts `payloadKey`. */
 export function printPattern<P>(pattern: ChildPattern<P>, payloadKey: PayloadKey<P>): string {
   switch (pattern.kind) {
     case 'variable':
@@ -116,10 +121,10 @@ type Side<P> =
   | { readonly kind: 'pattern'; readonly pattern: Pattern<P> }
   | { readonly kind: 'patterns'; readonly atoms: readonly Atom<P>[] };
 
-class Reader<P> {
+class Parser<P> {
   readonly #text: string;
   readonly #payload: PayloadParser<P>;
-  #at = 0;
+  #position = 0;
 
   constructor(text: string, payload: PayloadParser<P>) {
     this.#text = text;
@@ -127,23 +132,23 @@ class Reader<P> {
   }
 
   problem(message: string, start: number): Parsed<never> {
-    return err({ message, span: { start, end: Math.max(start, this.#at) } });
+    return err({ message, span: { start, end: Math.max(start, this.#position) } });
   }
 
   end(): Parsed<undefined> {
-    this.#skipBlanks();
-    if (this.#at === this.#text.length) return ok(undefined);
-    const start = this.#at;
-    this.#at = this.#text.length;
-    return this.problem('expected the end', start);
+    this.#skipWhitespace();
+    if (this.#position === this.#text.length) return ok(undefined);
+    const start = this.#position;
+    this.#position = this.#text.length;
+    return this.problem('expected the end of the text', start);
   }
 
   expect(token: string): Parsed<undefined> {
-    this.#skipBlanks();
-    if (!this.#text.startsWith(token, this.#at)) {
-      return this.problem(`expected \`${token}\``, this.#at);
+    this.#skipWhitespace();
+    if (!this.#text.startsWith(token, this.#position)) {
+      return this.problem(`expected \`${token}\``, this.#position);
     }
-    this.#at += token.length;
+    this.#position += token.length;
     return ok(undefined);
   }
 
@@ -154,7 +159,8 @@ class Reader<P> {
     const atoms: Atom<P>[] = [];
     for (let root: Parsed<Pattern<P>> = first; ; root = this.#pattern()) {
       if (root.kind === 'err') return root;
-      if (root.value.kind !== 'variable') return this.problem('expected `?x = pattern`', this.#at);
+      if (root.value.kind !== 'variable')
+        return this.problem('expected `?x = pattern`', this.#position);
       const equals = this.expect('=');
       if (equals.kind === 'err') return equals;
       const pattern = this.#pattern();
@@ -165,8 +171,8 @@ class Reader<P> {
   }
 
   child(depth: number): Parsed<ChildPattern<P>> {
-    this.#skipBlanks();
-    const start = this.#at;
+    this.#skipWhitespace();
+    const start = this.#position;
     if (depth > depthMax) return this.problem(`nested deeper than ${depthMax}`, start);
     if (this.#text[start] === '(') return this.#list(depth);
     if (this.#text[start] === '?') return this.#variable();
@@ -175,33 +181,33 @@ class Reader<P> {
   }
 
   #pattern(): Parsed<Pattern<P>> {
-    const start = this.#at;
+    const start = this.#position;
     const parsed = this.child(0);
     if (parsed.kind === 'err') return parsed;
     if (parsed.value.kind !== 'rest') return ok(parsed.value);
-    return this.problem('a rest stands among children only', start);
+    return this.problem('a rest variable can only be a child', start);
   }
 
   #list(depth: number): Parsed<ChildPattern<P>> {
-    const start = this.#at++;
+    const start = this.#position++;
     const head = this.#head();
     if (head.kind === 'err') return head;
     const children: ChildPattern<P>[] = [];
     for (;;) {
-      this.#skipBlanks();
-      const next = this.#text[this.#at];
+      this.#skipWhitespace();
+      const next = this.#text[this.#position];
       if (next === undefined) return this.problem('expected `)`', start);
       if (next === ')') break;
       const child = this.child(depth + 1);
       if (child.kind === 'err') return child;
       children.push(child.value);
     }
-    this.#at++;
+    this.#position++;
     return ok({ kind: 'node', ...head.value, children });
   }
 
   #variable(): Parsed<ChildPattern<P>> {
-    const start = this.#at++;
+    const start = this.#position++;
     const name = this.#word();
     if (name.endsWith('...') && name.length > 3)
       return ok({ kind: 'rest', name: name.slice(0, -3) });
@@ -210,46 +216,49 @@ class Reader<P> {
   }
 
   #head(): Parsed<Pick<NodePattern<P>, 'op' | 'payload'>> {
-    this.#skipBlanks();
-    const start = this.#at;
+    this.#skipWhitespace();
+    const start = this.#position;
     const op = this.#word();
     if (op === '') return this.problem('expected an operator', start);
-    if (this.#text[this.#at] !== '[') return ok({ op, payload: { kind: 'none' } });
+    if (this.#text[this.#position] !== '[') return ok({ op, payload: { kind: 'none' } });
     const payload = this.#payloadPattern();
     return payload.kind === 'err' ? payload : ok({ op, payload: payload.value });
   }
 
   #payloadPattern(): Parsed<PayloadPattern<P>> {
-    const start = this.#at;
+    const start = this.#position;
     const end = closingBracket(this.#text, start);
     if (end < 0) return this.problem('expected `]`', start);
-    this.#at = end + 1;
+    this.#position = end + 1;
     const text = this.#text.slice(start + 1, end);
     if (text === '_') return ok({ kind: 'any' });
     if (text.startsWith('?')) return ok({ kind: 'variable', name: text.slice(1) });
     const value = this.#payload(text);
-    if (value === undefined) return this.problem(`\`${text}\` is no payload here`, start);
+    if (value === undefined) return this.problem(`\`${text}\` is not a valid payload`, start);
     return ok({ kind: 'literal', value });
   }
 
   #startsAtom(): boolean {
-    this.#skipBlanks();
-    return this.#text[this.#at] === '=' && this.#text[this.#at + 1] !== '>';
+    this.#skipWhitespace();
+    return this.#text[this.#position] === '=' && this.#text[this.#position + 1] !== '>';
   }
 
   #word(): string {
-    const start = this.#at;
-    while (this.#at < this.#text.length && !/[\s()[\],]/.test(this.#text[this.#at] ?? ' '))
-      this.#at++;
-    return this.#text.slice(start, this.#at);
+    const start = this.#position;
+    while (
+      this.#position < this.#text.length &&
+      !/[\s()[\],]/.test(this.#text[this.#position] ?? ' ')
+    )
+      this.#position++;
+    return this.#text.slice(start, this.#position);
   }
 
-  #skipBlanks(): void {
-    while (/\s/.test(this.#text[this.#at] ?? '')) this.#at++;
+  #skipWhitespace(): void {
+    while (/\s/.test(this.#text[this.#position] ?? '')) this.#position++;
   }
 }
 
-/** The index of the bracket that closes the one at `start`, outside JSON strings; or -1. */
+/** The index of the bracket that closes the one at `start`, or -1. JSON strings are skipped. */
 function closingBracket(text: string, start: number): number {
   let depth = 0;
   let quoted = false;

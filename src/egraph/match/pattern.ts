@@ -1,40 +1,41 @@
 /**
- * Patterns over e-nodes. One name space holds all variables of a rule; a name stands for one kind of
- * thing everywhere: an e-class, a payload, or a list of e-classes (`rest`).
+ * Patterns for e-matching, and their constructors. All variables of a rule share one namespace.
+ * Each stands for an e-class, a payload, or a list of e-classes (a rest variable), and must have
+ * the same kind in all its occurrences.
  */
 
 export type Pattern<P> = VariablePattern | NodePattern<P>;
 
-/** Any e-class; a second occurrence must be the same e-class. */
+/** Matches any e-class. Repeated occurrences must match the same e-class. */
 export type VariablePattern = { readonly kind: 'variable'; readonly name: string };
 
-/** E-nodes of one operator whose payload and children match. */
+/** Matches the e-nodes of an operator whose payload and children match. */
 export type NodePattern<P> = {
   readonly kind: 'node';
   readonly op: string;
   readonly payload: PayloadPattern<P>;
   /**
-   * Without a `rest` the number of children is fixed. With several of them on a left side an e-node matches
-   * once for each way to divide its children.
+   * The arity is fixed unless there is a rest variable. With several rest variables, an e-node
+   * matches once for each way to split its children.
    */
   readonly children: readonly ChildPattern<P>[];
 };
 
 export type ChildPattern<P> = Pattern<P> | RestPattern;
 
-/** Any number of adjacent children, also none. */
+/** Matches zero or more adjacent children. */
 export type RestPattern = { readonly kind: 'rest'; readonly name: string };
 
 export type PayloadPattern<P> =
-  /** Only e-nodes without payload. */
+  /** Matches only e-nodes without a payload. */
   | { readonly kind: 'none' }
   | { readonly kind: 'literal'; readonly value: P }
-  /** Binds the payload; e-nodes without payload don't match. */
+  /** Binds the payload. E-nodes without a payload do not match. */
   | { readonly kind: 'variable'; readonly name: string }
-  /** With or without payload; not for the right-hand side of a rule. */
+  /** A wildcard that matches any payload, or none. It is not allowed on a right side. */
   | { readonly kind: 'any' };
 
-/** `variable = pattern` of a multi-pattern. */
+/** One equation `variable = pattern` of a multi-pattern. */
 export type Atom<P> = { readonly variable: string; readonly pattern: Pattern<P> };
 
 export function variable(name: string): VariablePattern {
@@ -45,7 +46,7 @@ export function rest(name: string): RestPattern {
   return { kind: 'rest', name };
 }
 
-/** A pattern for e-nodes; without a payload pattern it matches those without payload. */
+/** Creates a node pattern. By default it matches only e-nodes without a payload. */
 export function node<P = never>(
   op: string,
   children: readonly ChildPattern<P>[] = [],

@@ -1,16 +1,13 @@
-/** A row of registers read as a substitution. */
+/** Presents a row of match registers as a `Substitution`. */
 import { invariant } from '../../base/assert.ts';
 import type { EGraph } from '../egraph.ts';
 import { type ClassId, classId } from '../ids.ts';
-import { at } from '../ints.ts';
+import { at } from '../typed-arrays.ts';
+import { slotsOf } from './child-slots.ts';
 import type { Layout, LayoutVariable, RestVariable } from './compiled-pattern.ts';
-import { slotsOf } from './places.ts';
-import { type Binding, type Substitution, unbound } from './substitution.ts';
+import { type Binding, type Substitution, unboundMessage } from './substitution.ts';
 
-/**
- * The names of `layout` over the registers from `offset` on, which the caller no longer changes, or not
- * before whoever reads the names is done.
- */
+/** A view of the row at `offset`. It does not copy, so it is valid only until the row changes. */
 export class RegisterSubstitution<P> implements Substitution<P> {
   readonly #egraph: EGraph<P>;
   readonly #layout: Layout;
@@ -30,20 +27,20 @@ export class RegisterSubstitution<P> implements Substitution<P> {
 
   class(name: string): ClassId {
     const found = this.#layout.variables.get(name);
-    // The message is made only when it is needed: conditions ask this of every match.
-    if (found?.kind !== 'class') invariant(false, unbound(name, 'a class'));
+    // Build the message only on failure, because conditions call this for every match.
+    if (found?.kind !== 'class') invariant(false, unboundMessage(name, 'a class'));
     return classId(this.#register(found.slot));
   }
 
   payload(name: string): P {
     const found = this.#layout.variables.get(name);
-    invariant(found?.kind === 'payload', unbound(name, 'a payload'));
+    invariant(found?.kind === 'payload', unboundMessage(name, 'a payload'));
     return this.#payload(found.slot);
   }
 
   rest(name: string): readonly ClassId[] {
     const found = this.#layout.variables.get(name);
-    invariant(found?.kind === 'rest', unbound(name, 'a rest'));
+    invariant(found?.kind === 'rest', unboundMessage(name, 'a rest'));
     return this.#rest(found);
   }
 

@@ -1,45 +1,53 @@
 /**
- * A left side as a conjunctive query (Zhang et al., "Relational E-matching", POPL 2022): each node of its patterns is a relation
- * of e-nodes, with columns for the class, the payload and the children.
+ * Translates a left side into a conjunctive query (Zhang et al., "Relational E-matching", POPL
+ * 2022), and estimates whether generic join beats backtracking on it. Each pattern node becomes an
+ * atom over a relation of e-nodes, with columns for the e-class, the payload and the children.
  */
 import { type CompiledLeft, type CompiledNode, isGround } from './compiled-pattern.ts';
 import type { SearchInput } from './search-code.ts';
 
-/** How patterns with repeated variables are matched; `estimated`: by what `paysToJoin` says before each search. */
+/**
+ * The e-matching algorithm for patterns with repeated variables. `estimated` chooses between
+ * generic join and backtracking before each search, by sampling.
+ */
 export type JoinMethod = 'estimated' | 'generic' | 'backtracking';
 
-/** Of an e-node: the child at that position, or one of these. */
+/** A column of an e-node: a child position, `classField` or `payloadField`. */
 export type Field = number;
 
 const classField: Field = -1;
 const payloadField: Field = -2;
 
-/** A register; for the class of an inner node, which has none, the complement of the node's. */
+/**
+ * A register number. The e-class of an inner node has no register, and uses the bitwise complement
+ * of the node's.
+ */
 export type QueryVariable = number;
 
 export type QueryAtom = {
   readonly node: CompiledNode;
-  /** Where each variable stands first. */
+  /** The first column in which each variable occurs. */
   readonly fields: ReadonlyMap<QueryVariable, Field>;
-  /** Fields with the same variable. */
+  /** Pairs of columns that hold the same variable. */
   readonly equal: readonly (readonly [Field, Field])[];
-  /** Children without variables, each with the register of its e-node. */
+  /** The ground children: each one's column and the register of its e-node. */
   readonly ground: readonly (readonly [Field, number])[];
 };
 
 export type RelationalQuery = {
-  /** Parents first. */
+  /** In pre-order. */
   readonly atoms: readonly QueryAtom[];
   readonly roots: readonly CompiledNode[];
-  /** Variables of more than one atom. */
+  /** The variables that occur in more than one atom. */
   readonly shared: readonly QueryVariable[];
-  /** Registers of a match. */
+  /** The number of registers in a match. */
   readonly width: number;
 };
 
 /**
- * `undefined` where nodes share no variable, so that going down from the root tries nothing in vain; and for what is no
- * relation: a node with a rest, a pattern that is a mere variable or has none.
+ * Returns the conjunctive query of a left side. Returns `undefined` if no pattern variable is
+ * shared between nodes, since backtracking then wastes no work. It also does so for unsupported
+ * patterns: ground ones, bare variables, and those with a rest variable.
  */
 export function queryOf({ atoms: patterns, layout }: CompiledLeft): RelationalQuery | undefined {
   const roots: CompiledNode[] = [];
@@ -51,13 +59,13 @@ export function queryOf({ atoms: patterns, layout }: CompiledLeft): RelationalQu
   }
   if (atoms.some(({ node }) => node.children.some(({ kind }) => kind === 'rest'))) return undefined;
   const all = atoms.flatMap(({ fields }) => [...fields.keys()]);
-  const shared = [...new Set(all.filter((variable, place) => all.indexOf(variable) < place))];
+  const shared = [...new Set(all.filter((variable, offset) => all.indexOf(variable) < offset))];
   if (shared.every((variable) => variable < 0)) return undefined;
   return { atoms, roots, shared, width: layout.width };
 }
 
-function atomsOf(node: CompiledNode, own: QueryVariable): readonly QueryAtom[] {
-  const fields = new Map([[own, classField]]);
+function atomsOf(node: CompiledNode, classVariable: QueryVariable): readonly QueryAtom[] {
+  const fields = new Map([[classVariable, classField]]);
   const equal: (readonly [Field, Field])[] = [];
   const ground: (readonly [Field, number])[] = [];
   const below: QueryAtom[] = [];
@@ -86,7 +94,7 @@ export function fieldOf(input: SearchInput, node: number, field: Field): number 
     : (input.payloadNumbers[store.symbolOf(node)] ?? 0);
 }
 
-/** The e-nodes that fit the atom, whatever the others match. */
+/** The e-nodes that match one atom in isolation. */
 export function rowsOf(input: SearchInput, { node, equal, ground }: QueryAtom): Int32Array {
   const { index, constants } = input;
   const { store } = input.closure;
@@ -103,39 +111,42 @@ export function rowsOf(input: SearchInput, { node, equal, ground }: QueryAtom): 
   return index.nodes.subarray(index.startOf(op), index.endOf(op)).filter(fits);
 }
 
-/** Rows in all below which nothing is estimated. */
+/** With fewer rows than this in all relations, backtracking is used without an estimate. */
 const rowsMin = 1024;
 
-/** Tries of compiled backtracking that take as long as sorting one row for a join, and joining it. */
-const triesPerRow = 64;
+/** The cost of sorting and joining one row, measured in backtracking steps. */
+const stepsPerRow = 64;
 
-/** E-nodes of a root that are looked at. */
+/** The maximum number of e-nodes sampled per root. */
 const samplesMax = 64;
 
-/** Backtracking may try so many more combinations of e-nodes than the relations have rows that a join is worth sorting them. */
-export function paysToJoin({ atoms, roots }: RelationalQuery, input: SearchInput): boolean {
+/** Estimates whether backtracking would take longer than sorting and joining the relations. */
+export function isJoinCheaper({ atoms, roots }: RelationalQuery, input: SearchInput): boolean {
   const { index, constants } = input;
   let rows = 0;
   for (const { node } of atoms) rows += index.countOf(constants[node.op] ?? 0);
   if (rows < rowsMin) return false;
-  let tries = 1;
+  let steps = 1;
   for (const root of roots) {
     const op = constants[root.op] ?? 0;
     const stride = Math.ceil(index.countOf(op) / samplesMax);
     let sampled = 0;
-    for (let place = index.startOf(op); place < index.endOf(op); place += stride) {
-      sampled += triesBelow(input, root, index.nodes[place] ?? 0);
+    for (let offset = index.startOf(op); offset < index.endOf(op); offset += stride) {
+      sampled += estimateSteps(input, root, index.nodes[offset] ?? 0);
     }
-    tries *= sampled * stride;
+    steps *= sampled * stride;
   }
-  return tries > triesPerRow * rows;
+  return steps > stepsPerRow * rows;
 }
 
-/** One candidate of each child stands for all (Knuth, "Estimating the efficiency of backtrack programs", 1975). */
-function triesBelow(input: SearchInput, pattern: CompiledNode, node: number): number {
+/**
+ * Estimates the backtracking steps below an e-node by following one candidate per child (Knuth,
+ * "Estimating the Efficiency of Backtrack Programs", 1975).
+ */
+function estimateSteps(input: SearchInput, pattern: CompiledNode, node: number): number {
   const { index, constants, closure } = input;
   if (closure.store.arity(node) !== pattern.children.length) return 1;
-  let tries = 1;
+  let steps = 1;
   for (const [position, child] of pattern.children.entries()) {
     if (child.kind !== 'node' || isGround(child)) continue;
     const op = constants[child.op] ?? 0;
@@ -143,7 +154,7 @@ function triesBelow(input: SearchInput, pattern: CompiledNode, node: number): nu
     const from = index.firstMember(leader, op);
     const count = index.firstMember(leader, op + 1) - from;
     if (count === 0) break;
-    tries *= count * triesBelow(input, child, index.members[from + (count >> 1)] ?? 0);
+    steps *= count * estimateSteps(input, child, index.members[from + (count >> 1)] ?? 0);
   }
-  return tries;
+  return steps;
 }

@@ -1,4 +1,4 @@
-/** What a rule is compiled to, once, however many e-graphs it then runs on. */
+/** Compiles a rule once, for use on any number of e-graphs. */
 import { assertNever, defined, invariant } from '../../base/assert.ts';
 import type { Rule } from '../rule.ts';
 import {
@@ -11,11 +11,11 @@ import {
   compileRight,
   singleAtom,
 } from './compiled-pattern.ts';
-import { type Construction, constructionOf } from './construction.ts';
+import { type Instantiation, planInstantiation } from './instantiate.ts';
 import { queryOf, type RelationalQuery } from './relational-query.ts';
 import {
   type CompiledSearch,
-  compileNewSearches,
+  compileDeltaSearches,
   compileSearch,
   compileSearchFrom,
   compileSearchInClass,
@@ -23,9 +23,10 @@ import {
   startsOf,
 } from './search-code.ts';
 
-/** Rules are plain data that their hosts keep, so the code goes when the rule does. */
+/** Compiled code by rule. The map is weak, so the code is garbage-collected with its rule. */
 const codes = new WeakMap<object, unknown>();
 
+/** Returns the cached code of a rule. Throws if the rule is malformed. */
 export function codeOf<P>(rule: Rule<P>): RuleCode<P> {
   const known = codes.get(rule);
   if (isCodeOf(known, rule)) return known;
@@ -41,19 +42,19 @@ function isCodeOf<P>(code: unknown, rule: Rule<P>): code is RuleCode<P> {
 export class RuleCode<P> {
   readonly compiled: CompiledRule<P>;
   readonly constants: readonly Constant<P>[];
-  /** Absent for searchers of the host's own. */
+  /** `undefined` for a custom searcher. */
   readonly search: CompiledSearch | undefined;
-  /** Absent where a join has nothing to gain, or can't be made. */
+  /** `undefined` if generic join is useless or unsupported for the left side. */
   readonly query: RelationalQuery | undefined;
-  /** What the right side makes; absent for appliers of the host's own. */
-  readonly construction: Construction | undefined;
-  /** The registers that the results are united with. */
+  /** The steps that instantiate the right side, or `undefined` for a custom applier. */
+  readonly instantiation: Instantiation | undefined;
+  /** The registers that the results of the right side are merged with. */
   readonly leftSlots: readonly number[];
-  /** The nodes of the left side that a search may start from. */
+  /** The pattern nodes from which a search can start. */
   readonly starts: readonly CompiledNode[];
   readonly #searchesFrom = new Map<CompiledNode, SearchFunction>();
   #searchInClass: SearchFunction | undefined;
-  #newSearches: readonly SearchFunction[] | undefined;
+  #deltaSearches: readonly SearchFunction[] | undefined;
 
   constructor(rule: Rule<P>) {
     const constants: Constant<P>[] = [];
@@ -64,32 +65,32 @@ export class RuleCode<P> {
     this.search = left === undefined ? undefined : compileSearch(left);
     this.query = left === undefined ? undefined : queryOf(left);
     this.starts = left === undefined ? [] : startsOf(left);
-    this.construction = right === undefined ? undefined : constructionOf(right);
+    this.instantiation = right === undefined ? undefined : planInstantiation(right);
     this.leftSlots = leftSlotsOf(rule, left, right);
   }
 
-  /** The search that starts from one of `starts`. */
+  /** Returns the search that starts from one of `starts`, compiling it on first use. */
   searchFrom(start: CompiledNode): SearchFunction {
     const known = this.#searchesFrom.get(start);
     if (known !== undefined) return known;
-    const left = defined(this.compiled.left, 'nodes to start from are those of a left side');
-    const made = compileSearchFrom(left, start);
-    this.#searchesFrom.set(start, made);
-    return made;
+    const left = defined(this.compiled.left, 'a rule with start nodes has a left pattern');
+    const search = compileSearchFrom(left, start);
+    this.#searchesFrom.set(start, search);
+    return search;
   }
 
-  /** Absent for searchers of the host's own. */
+  /** The search within one e-class, or `undefined` for a custom searcher. */
   get searchInClass(): SearchFunction | undefined {
     const { left } = this.compiled;
     if (left !== undefined) this.#searchInClass ??= compileSearchInClass(left);
     return this.#searchInClass;
   }
 
-  /** Searches for matches with a new e-node; `undefined` if stamps can't tell them. */
-  get newSearches(): readonly SearchFunction[] | undefined {
+  /** The searches for semi-naive matching, or `undefined` if the left side does not support it. */
+  get deltaSearches(): readonly SearchFunction[] | undefined {
     const { left } = this.compiled;
-    if (left !== undefined) this.#newSearches ??= compileNewSearches(left);
-    return this.#newSearches;
+    if (left !== undefined) this.#deltaSearches ??= compileDeltaSearches(left);
+    return this.#deltaSearches;
   }
 }
 
@@ -129,8 +130,8 @@ function rightOf<P>(
 }
 
 /**
- * The registers that the results are united with. A single pattern gives the e-node that it matched,
- * which lets an explanation start from the very term that was rewritten.
+ * The registers that the results are merged with. For a single pattern this is the matched e-node
+ * rather than its e-class, so that a proof can start from the exact term that was rewritten.
  */
 function leftSlotsOf<P>(
   rule: Rule<P>,

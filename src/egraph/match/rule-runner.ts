@@ -1,51 +1,61 @@
-/** One rule made ready for one e-graph: searches, keeps what the condition accepts, applies. */
+/**
+ * Runs one rule on one e-graph: searches, filters the matches by the condition, and applies them.
+ */
 import { defined, invariant } from '../../base/assert.ts';
-import { noApplication } from '../congruence-closure.ts';
+import { noApplication } from '../core/congruence-closure.ts';
+import type { OpIndex } from '../core/op-index.ts';
+import type { UnionLog } from '../core/union-log.ts';
 import type { EGraph } from '../egraph.ts';
 import { type ClassId, classId } from '../ids.ts';
-import { at, ints, noInts } from '../ints.ts';
-import type { OpIndex } from '../op-index.ts';
 import type { Applier, Match, Rule } from '../rule.ts';
-import type { UnionLog } from '../union-log.ts';
+import { at, ints, noInts } from '../typed-arrays.ts';
 import type { CompiledNode, CompiledPattern, Constant, Layout } from './compiled-pattern.ts';
-import { type Construction, construct, lookUp } from './construction.ts';
 import { genericJoin } from './generic-join.ts';
+import { type Instantiation, instantiate, lookUpInstances } from './instantiate.ts';
 import { MatchTable } from './match-table.ts';
 import { RegisterSubstitution } from './register-substitution.ts';
-import { type JoinMethod, paysToJoin } from './relational-query.ts';
+import { isJoinCheaper, type JoinMethod } from './relational-query.ts';
 import { codeOf, type RuleCode } from './rule-code.ts';
 import type { SearchFunction, SearchInput } from './search-code.ts';
 import type { Substitution } from './substitution.ts';
 
-/** A search starts elsewhere than written only where it has this many times fewer e-nodes to look at. */
-const rareness = 4;
+/** A search starts from an inner node only if its operator is this many times rarer. */
+const rarityFactor = 4;
 
-/** Matches whose results are looked up together. For fewer the code isn't worth being optimized. */
-const blockSize = 1 << 16;
+/**
+ * The number of matches whose results are looked up in one batch. With smaller batches, V8's
+ * optimization of that code does not pay off.
+ */
+const batchSize = 1 << 16;
 
 const emptyLayout: Layout = { variables: new Map(), width: 0 };
 
 export class RuleRunner<P> {
   readonly rule: Rule<P>;
-  /** Matches without an e-node of this stamp or later were acted on before; none were while it is 0. */
+  /**
+   * A match is old, and was already applied, if all its timestamps are below this. 0 means that no
+   * match is old.
+   */
   since = 0;
-  /** Matches at hand that changed the e-graph. */
+  /** The number of current matches that changed the e-graph. */
   changes = 0;
   readonly #egraph: EGraph<P>;
   readonly #code: RuleCode<P>;
-  /** The numbers that the e-graph has for the rule's constants. */
+  /** The e-graph's ids for the rule's constants. */
   readonly #constants: Int32Array;
-  #newSearches: readonly SearchFunction[] | undefined;
+  #deltaSearches: readonly SearchFunction[] | undefined;
   readonly #join: JoinMethod;
   readonly #table: MatchTable;
-  /** Otherwise a condition or an applier may answer differently though nothing of the match changed. */
-  readonly #asksMatchOnly: boolean;
-  /** That the class of the matched e-node is another or has other facts makes no difference. */
-  readonly #isAboutParts: boolean;
-  /** Whether the results of the block at hand were looked up, which pays where most are there already. */
-  #looksAhead = false;
-  /** Of a searcher of the host's own; the table is used otherwise. */
-  #found: readonly Match<P>[] = [];
+  /** If false, the condition or applier may give a new result for an unchanged match. */
+  readonly #readsMatchOnly: boolean;
+  /** True if a change to the root's e-class or to its facts cannot affect the rule's result. */
+  readonly #ignoresRootClass: boolean;
+  /**
+   * True if the results of the current batch were looked up, which pays when most already exist.
+   */
+  #isBatchLookedUp = false;
+  /** The matches of a custom searcher. Patterns use `#table` instead. */
+  #customMatches: readonly Match<P>[] = [];
 
   constructor(egraph: EGraph<P>, rule: Rule<P>, join: JoinMethod = 'estimated') {
     this.#join = join;
@@ -54,44 +64,45 @@ export class RuleRunner<P> {
     this.rule = rule;
     this.#egraph = egraph;
     this.#code = code;
-    this.#constants = numbersOf(egraph, code.constants);
-    this.#asksMatchOnly = reads === 'match' || (when === undefined && right.kind !== 'apply');
-    this.#isAboutParts = when === undefined && right.kind === 'pattern';
+    this.#constants = internConstants(egraph, code.constants);
+    this.#readsMatchOnly = reads === 'match' || (when === undefined && right.kind !== 'apply');
+    this.#ignoresRootClass = when === undefined && right.kind === 'pattern';
     const width = code.compiled.left?.layout.width ?? 0;
-    this.#table = new MatchTable(width + (code.construction?.steps.length ?? 0));
+    this.#table = new MatchTable(width + (code.instantiation?.steps.length ?? 0));
   }
 
-  /** Number of matches to act on. */
+  /** The number of matches to apply. */
   get count(): number {
-    return this.#code.search === undefined ? this.#found.length : this.#table.count;
+    return this.#code.search === undefined ? this.#customMatches.length : this.#table.count;
   }
 
   /**
-   * Searches the rebuilt e-graph, or one class of it, for at most `matchesMax` matches, and returns how many it
-   * found. Those that were acted on before count, but aren't kept: acting on them again would change nothing.
+   * Searches the rebuilt e-graph, or only the e-class `root`, and returns the number of matches, at
+   * most `matchesMax`. Old matches are not stored, since applying them again would change nothing.
+   * They are counted unless matching is semi-naive.
    */
   search(matchesMax: number, root?: ClassId): number {
     const { left } = this.rule;
     this.clear();
     const index = this.#egraph.searchIndex();
     if (left.kind === 'search') {
-      this.#found = left.search(this.#egraph, matchesMax).slice(0, matchesMax);
-      return this.#found.length;
+      this.#customMatches = left.search(this.#egraph, matchesMax).slice(0, matchesMax);
+      return this.#customMatches.length;
     }
     const { search } = this.#code;
     if (search === undefined) return 0;
-    const searchOfAll = this.#searchOfAll(index, search.search);
-    if (searchOfAll === undefined) return 0;
+    const fullSearch = this.#chooseFullSearch(index, search.search);
+    if (fullSearch === undefined) return 0;
     const { closure, symbols } = this.#egraph;
     const { store } = closure;
     const ground = search.grounds.length === 0 ? noInts : ints(this.#table.width);
     let groundStamp = 0;
-    for (const part of search.grounds) {
-      if (resolveGround(this.#egraph, this.#constants, part, ground) < 0) return 0;
-      groundStamp = Math.max(groundStamp, newestStamp(store.stamps, part, ground));
+    for (const subpattern of search.grounds) {
+      if (resolveGround(this.#egraph, this.#constants, subpattern, ground) < 0) return 0;
+      groundStamp = Math.max(groundStamp, newestStamp(store.stamps, subpattern, ground));
     }
     const isAllNew = Math.max(groundStamp, store.removedAt) >= this.since;
-    const since = isAllNew || !this.#asksMatchOnly ? 0 : this.since;
+    const since = isAllNew || !this.#readsMatchOnly ? 0 : this.since;
     const input: SearchInput = {
       constants: this.#constants,
       closure,
@@ -100,57 +111,58 @@ export class RuleRunner<P> {
       payloadNumbers: symbols.payloadNumbers.data,
       ground,
       since,
-      rootSince: since > 0 && this.#isAboutParts ? since + 1 : since,
+      rootSince: since > 0 && this.#ignoresRootClass ? since + 1 : since,
       root: root === undefined ? -1 : this.#egraph.find(root),
     };
-    if (root === undefined) this.#searchAll(input, searchOfAll, matchesMax);
+    if (root === undefined) this.#searchAll(input, fullSearch, matchesMax);
     else this.#code.searchInClass?.(input, this.#table, matchesMax);
     return this.#table.found;
   }
 
-  #searchAll(input: SearchInput, searchOfAll: SearchFunction, matchesMax: number): void {
+  #searchAll(input: SearchInput, fullSearch: SearchFunction, matchesMax: number): void {
     const table = this.#table;
-    const news = input.since === 0 ? undefined : this.#newSearches;
+    const deltaSearches = input.since === 0 ? undefined : this.#deltaSearches;
     const query = this.#join === 'backtracking' ? undefined : this.#code.query;
-    if (query !== undefined && (this.#join === 'generic' || paysToJoin(query, input))) {
-      genericJoin(query, input, news === undefined ? 'all' : 'new', table, matchesMax);
-    } else if (news === undefined) {
-      searchOfAll(input, table, matchesMax);
+    if (query !== undefined && (this.#join === 'generic' || isJoinCheaper(query, input))) {
+      genericJoin(query, input, deltaSearches === undefined ? 'all' : 'new', table, matchesMax);
+    } else if (deltaSearches === undefined) {
+      fullSearch(input, table, matchesMax);
     } else {
-      for (const each of news) if (table.found < matchesMax) each(input, table, matchesMax);
+      for (const each of deltaSearches)
+        if (table.found < matchesMax) each(input, table, matchesMax);
     }
   }
 
   /**
-   * The search that starts from the rarest operator of the left side, if that has far fewer e-nodes than
-   * the one where the search as written starts; `undefined` if an operator has none, so that nothing matches.
+   * Chooses the search that starts from the rarest operator of the left side, if that is much rarer
+   * than the root's. Returns `undefined` if some operator has no e-nodes, so nothing can match.
    */
-  #searchOfAll(index: OpIndex, asWritten: SearchFunction): SearchFunction | undefined {
+  #chooseFullSearch(index: OpIndex, fromRoot: SearchFunction): SearchFunction | undefined {
     let rarest: CompiledNode | undefined;
     let least = 0;
-    let written = 0;
+    let rootCount = 0;
     for (const start of this.#code.starts) {
       const size = index.countOf(at(this.#constants, start.op));
       if (size === 0) return undefined;
-      if (rarest === undefined) written = size;
+      if (rarest === undefined) rootCount = size;
       if (rarest !== undefined && size >= least) continue;
       rarest = start;
       least = size;
     }
-    if (rarest === undefined || least * rareness > written) return asWritten;
+    if (rarest === undefined || least * rarityFactor > rootCount) return fromRoot;
     return this.#code.searchFrom(rarest);
   }
 
-  /** Searches from what is new, where that finds all matches to act on. */
-  searchNewOnly(): void {
-    if (this.#asksMatchOnly) this.#newSearches = this.#code.newSearches;
+  /** Enables semi-naive matching, if that is sound for this rule. */
+  enableSemiNaive(): void {
+    if (this.#readsMatchOnly) this.#deltaSearches = this.#code.deltaSearches;
   }
 
   /** Drops the matches that the rule's condition rejects. */
-  keepAccepted(): void {
+  filterByCondition(): void {
     const { when } = this.rule;
     if (when === undefined || this.count === 0) return;
-    this.#found = this.#found.filter(({ root, substitution }) =>
+    this.#customMatches = this.#customMatches.filter(({ root, substitution }) =>
       when(this.#egraph, substitution, root),
     );
     this.#table.filter((offset) =>
@@ -158,10 +170,10 @@ export class RuleRunner<P> {
     );
   }
 
-  /** All matches at hand, read out. */
+  /** Returns the current matches as objects. */
   matches(): readonly Match<P>[] {
-    if (this.#code.search === undefined) return this.#found;
-    // The table is used again by the next search.
+    if (this.#code.search === undefined) return this.#customMatches;
+    // Copy the registers, because the next search reuses the table.
     const registers = this.#table.data.slice(0, this.#table.count * this.#table.width);
     const layout = this.#code.compiled.left?.layout ?? emptyLayout;
     return Array.from({ length: this.#table.count }, (_, row) => {
@@ -171,18 +183,18 @@ export class RuleRunner<P> {
     });
   }
 
-  /** Applies the matches at hand; false if it stopped because there are more than `nodesMax` e-nodes. */
+  /** Applies the current matches. Returns false if it stopped above `nodesMax` e-nodes. */
   apply(nodesMax: number): boolean {
     const egraph = this.#egraph;
     const { closure, log } = egraph;
     const { right } = this.rule;
-    const { construction } = this.#code;
+    const { instantiation: construction } = this.#code;
     for (let row = 0, { count } = this; row < count; row++) {
       const before = closure.version;
       const application = log?.applicationCount ?? 0;
       closure.application = application;
-      if (construction !== undefined) this.#construct(construction, row, application);
-      else if (right.kind === 'apply') this.#applyOwn(right.apply, row, application);
+      if (construction !== undefined) this.#instantiate(construction, row, application);
+      else if (right.kind === 'apply') this.#applyCustom(right.apply, row, application);
       closure.application = noApplication;
       if (closure.version !== before) {
         this.changes++;
@@ -194,19 +206,19 @@ export class RuleRunner<P> {
   }
 
   /**
-   * Of the first `matchesMax` matches in a class, the registers of those for which all that the right side
-   * makes is there already, if not equal yet.
+   * Returns the registers of the matches in an e-class whose instantiated right side already
+   * exists, in any e-class. Only the first `matchesMax` matches are considered.
    */
-  knownIn(root: ClassId, matchesMax: number): readonly Int32Array[] {
-    const { construction } = this.#code;
+  existingInstancesIn(root: ClassId, matchesMax: number): readonly Int32Array[] {
+    const { instantiation: construction } = this.#code;
     if (construction === undefined) return [];
     this.search(matchesMax, root);
-    this.keepAccepted();
+    this.filterByCondition();
     const { closure, symbols } = this.#egraph;
     const { data, width, count } = this.#table;
     const { steps } = construction;
     const end = count * width;
-    lookUp(steps, closure, symbols, this.#constants, data, width, 0, end);
+    lookUpInstances(steps, closure, symbols, this.#constants, data, width, 0, end);
     const known: Int32Array[] = [];
     for (let offset = 0; offset < end; offset += width) {
       if (steps.every(({ slot }) => at(data, offset + slot) >= 0)) {
@@ -220,28 +232,28 @@ export class RuleRunner<P> {
   clear(): void {
     this.changes = 0;
     this.#table.clear();
-    if (this.#found.length > 0) this.#found = [];
+    if (this.#customMatches.length > 0) this.#customMatches = [];
   }
 
-  #construct({ steps, results }: Construction, row: number, application: number): void {
+  #instantiate({ steps, results }: Instantiation, row: number, application: number): void {
     const { closure, symbols } = this.#egraph;
     const { width, data, count } = this.#table;
     const offset = row * width;
-    if (row % blockSize === 0) this.#looksAhead = this.changes < row / 2;
-    if (row % blockSize === 0 && this.#looksAhead) {
-      const end = Math.min(row + blockSize, count) * width;
-      lookUp(steps, closure, symbols, this.#constants, data, width, offset, end);
+    if (row % batchSize === 0) this.#isBatchLookedUp = this.changes < row / 2;
+    if (row % batchSize === 0 && this.#isBatchLookedUp) {
+      const end = Math.min(row + batchSize, count) * width;
+      lookUpInstances(steps, closure, symbols, this.#constants, data, width, offset, end);
     }
-    if (this.#looksAhead && this.#isKnown(results, offset)) return;
-    construct(steps, closure, symbols, this.#constants, data, offset);
+    if (this.#isBatchLookedUp && this.#isAlreadyEqual(results, offset)) return;
+    instantiate(steps, closure, symbols, this.#constants, data, offset);
     for (let index = 0; index < results.length; index++) {
       const left = at(data, offset + (this.#code.leftSlots[index] ?? 0));
       closure.unite(left, at(data, offset + (results[index] ?? 0)), application);
     }
   }
 
-  /** Whether the results that were looked up are there, and equal to the left side. */
-  #isKnown(results: readonly number[], offset: number): boolean {
+  /** Tests whether the looked-up results exist and already equal the left side. */
+  #isAlreadyEqual(results: readonly number[], offset: number): boolean {
     const { store } = this.#egraph.closure;
     const { data } = this.#table;
     for (let index = 0; index < results.length; index++) {
@@ -252,7 +264,7 @@ export class RuleRunner<P> {
     return true;
   }
 
-  #applyOwn(apply: Applier<P>, row: number, application: number): void {
+  #applyCustom(apply: Applier<P>, row: number, application: number): void {
     const { root, substitution } = this.#matchAt(row);
     const result = apply(this.#egraph, substitution, root);
     if (result === null) return;
@@ -262,16 +274,16 @@ export class RuleRunner<P> {
     this.#egraph.closure.unite(left, result, application);
   }
 
-  #record(log: UnionLog<P>, row: number): void {
+  #record(log: UnionLog, row: number): void {
     const { width, data } = this.#table;
     const application = log.recordApplication(this.#code.compiled, data, row * width, width);
-    const own = this.#found[row];
-    if (own !== undefined) log.attachMatch(application, own);
+    const customMatch = this.#customMatches[row];
+    if (customMatch !== undefined) log.attachMatch(application, customMatch);
   }
 
   #matchAt(row: number): Match<P> {
     if (this.#code.search === undefined)
-      return defined(this.#found[row], 'rows are below the count');
+      return defined(this.#customMatches[row], 'rows are below the count');
     const offset = row * this.#table.width;
     return { root: this.#rootAt(offset), substitution: this.#substitutionAt(offset) };
   }
@@ -280,14 +292,14 @@ export class RuleRunner<P> {
     return classId(at(this.#table.data, offset));
   }
 
-  /** A match read in place: gone with the next search. */
+  /** A view into the table, valid until the next search. */
   #substitutionAt(offset: number): Substitution<P> {
     const layout = this.#code.compiled.left?.layout ?? emptyLayout;
     return new RegisterSubstitution(this.#egraph, layout, this.#table.data, offset);
   }
 }
 
-function numbersOf<P>({ symbols }: EGraph<P>, constants: readonly Constant<P>[]): Int32Array {
+function internConstants<P>({ symbols }: EGraph<P>, constants: readonly Constant<P>[]): Int32Array {
   const numbers = ints(constants.length);
   let position = 0;
   for (const constant of constants) {
@@ -297,7 +309,7 @@ function numbersOf<P>({ symbols }: EGraph<P>, constants: readonly Constant<P>[])
   return numbers;
 }
 
-/** Looks up a ground pattern and all its parts; -1 if one is missing. */
+/** Looks up a ground pattern and fills the registers of its nodes. Returns -1 if it is absent. */
 function resolveGround<P>(
   egraph: EGraph<P>,
   constants: Int32Array,
@@ -306,16 +318,16 @@ function resolveGround<P>(
 ): number {
   invariant(
     pattern.kind === 'node' && pattern.payload.kind === 'symbol',
-    'ground has no variables',
+    'a ground pattern has no variables',
   );
   const { children } = pattern;
   for (const child of children) {
     if (child.kind === 'rest' || resolveGround(egraph, constants, child, registers) < 0) return -1;
   }
-  const room = egraph.closure.reserveArguments(children.length);
+  const buffer = egraph.closure.reserveArguments(children.length);
   let position = 0;
   for (const child of children)
-    if (child.kind === 'node') room[position++] = at(registers, child.slot);
+    if (child.kind === 'node') buffer[position++] = at(registers, child.slot);
   const found = egraph.closure.probe(at(constants, pattern.payload.symbol), children.length);
   registers[pattern.slot] = found;
   return found;
@@ -323,10 +335,10 @@ function resolveGround<P>(
 
 function newestStamp(stamps: Int32Array, pattern: CompiledPattern, registers: Int32Array): number {
   if (pattern.kind === 'variable') return 0;
-  const own = stamps[at(registers, pattern.slot)] ?? 0;
+  const customMatch = stamps[at(registers, pattern.slot)] ?? 0;
   return pattern.children.reduce(
     (newest, child) =>
       child.kind === 'rest' ? newest : Math.max(newest, newestStamp(stamps, child, registers)),
-    own,
+    customMatch,
   );
 }

@@ -1,11 +1,12 @@
 /**
- * Compiles the left-hand side of a rule to JavaScript functions: one that finds all matches, and for
- * each node of the pattern one that finds the matches in which that node is new (seminaive evaluation,
- * as in Zhang et al., "Better Together: Unifying Datalog and Equality Saturation", PLDI 2023).
+ * Compiles the left side of a rule to JavaScript e-matching functions. A full search finds all
+ * matches. A delta search finds the matches in which one given pattern node is new. Together, the
+ * delta searches implement semi-naive evaluation, as in egglog (Zhang et al., "Better Together:
+ * Unifying Datalog and Equality Saturation", PLDI 2023).
  */
 import { invariant } from '../../base/assert.ts';
-import type { CongruenceClosure } from '../congruence-closure.ts';
-import type { OpIndex } from '../op-index.ts';
+import type { CongruenceClosure } from '../core/congruence-closure.ts';
+import type { OpIndex } from '../core/op-index.ts';
 import {
   type CompiledAtom,
   type CompiledLeft,
@@ -16,36 +17,39 @@ import {
 import type { MatchTable } from './match-table.ts';
 import { type Delta, SearchWriter } from './search-writer.ts';
 
-/** What a search reads; `ground` holds the e-nodes of ground parts at their slots. */
+/**
+ * The input of a search. `ground` holds the e-nodes of ground subpatterns, by register. Generated
+ * code refers to these fields by name (see search-writer.ts).
+ */
 export type SearchInput = {
-  /** The numbers that the e-graph has for the rule's constants. */
+  /** The e-graph's ids for the rule's constants. */
   readonly constants: Int32Array;
   readonly closure: CongruenceClosure;
   readonly index: OpIndex;
   readonly ops: Int32Array;
   readonly payloadNumbers: Int32Array;
   readonly ground: Int32Array;
-  /** Nodes with this stamp or a later one are new; for searches of new matches. */
+  /** Nodes with at least this timestamp are new. 0 means that all are. */
   readonly since: number;
-  /** The same for the root of the first atom. */
+  /** Replaces `since` for the root e-node of the first atom. */
   readonly rootSince: number;
-  /** The leader of the class that the first atom's root must be; for searches of a class. */
+  /** For a search within one e-class, its leader. */
   readonly root: number;
 };
 
-/** Adds matches to the table until it has `matchesMax`. */
+/** Adds matches to the table until `matchesMax` have been found. */
 export type SearchFunction = (input: SearchInput, table: MatchTable, matchesMax: number) => void;
 
 export type CompiledSearch = {
   readonly search: SearchFunction;
-  /** The largest ground parts: without an e-node for each there is no match. */
+  /** The maximal ground subpatterns. There is no match unless all of them exist. */
   readonly grounds: readonly CompiledNode[];
 };
 
-/** Atoms among which partial matches choose; each order of them is code of its own. */
+/** The maximum number of atoms ordered at run time. Each order needs its own copy of the code. */
 const choicesMax = 3;
 
-/** Finds all matches from the first atom as written. */
+/** Compiles a full search that starts from the root of the first atom. */
 export function compileSearch(left: CompiledLeft): CompiledSearch {
   const writer = new SearchWriter();
   const [first, ...others] = left.atoms;
@@ -54,7 +58,7 @@ export function compileSearch(left: CompiledLeft): CompiledSearch {
   return { search: compile(writer), grounds: [...writer.grounds] };
 }
 
-/** Finds the matches whose root is a given class. */
+/** Compiles a search for the matches whose root is a given e-class. */
 export function compileSearchInClass(left: CompiledLeft): SearchFunction {
   const writer = new SearchWriter();
   const [first, ...others] = left.atoms;
@@ -63,20 +67,24 @@ export function compileSearchInClass(left: CompiledLeft): SearchFunction {
   return compile(writer);
 }
 
-/** Registers whose stamps tell whether a match is new: a class has a stamp of its own as its leader. */
+/**
+ * The registers whose timestamps determine whether a match is new. An e-class has the timestamp of
+ * its leader.
+ */
 function changingSlots(left: CompiledLeft): readonly number[] {
   const variables = left.atoms.filter(({ pattern }) => pattern.kind === 'variable');
   return [...startsOf(left), ...variables].map((each) => ('slot' in each ? each.slot : each.root));
 }
 
-/** Where a search may start: every node that isn't ground, as written. */
+/** The nodes from which a search can start: all that are not ground, in pre-order. */
 export function startsOf({ atoms }: CompiledLeft): readonly CompiledNode[] {
-  return atoms.flatMap(({ pattern }) => openNodes(pattern));
+  return atoms.flatMap(({ pattern }) => nonGroundNodes(pattern));
 }
 
 /**
- * Finds all matches from the e-nodes of one node of the pattern: up to the root of its atom, down to
- * the rest of it, then the other atoms. Best where that node's operator is rare.
+ * Compiles a search that starts from one pattern node, ascends to the root of its atom, descends
+ * into the rest of that atom, and then joins the other atoms. It is fastest if the node's operator
+ * is rare.
  */
 export function compileSearchFrom(
   left: CompiledLeft,
@@ -84,7 +92,7 @@ export function compileSearchFrom(
   delta?: Delta,
 ): SearchFunction {
   const writer = new SearchWriter(delta);
-  const first = left.atoms.find(({ pattern }) => openNodes(pattern).includes(start));
+  const first = left.atoms.find(({ pattern }) => nonGroundNodes(pattern).includes(start));
   if (first !== undefined) writer.atomFrom(first, start);
   joinAll(
     writer,
@@ -95,13 +103,17 @@ export function compileSearchFrom(
 }
 
 /**
- * Joins the other atoms to what is bound, those first that share a class with it. Of several, each partial
- * match takes the one with the fewest candidates. That makes a join of three relations in a triangle take
- * no more than n^1.5 steps, where any fixed order can take n^2 (Ngo et al., "Worst-case optimal join
- * algorithms", PODS 2012).
+ * Emits the join with the remaining atoms, starting with those that share a bound variable. Among
+ * several, each partial match picks the one with the fewest candidates. A triangle query then takes
+ * O(n^1.5) steps, whereas any fixed order can take n^2 (Ngo et al., "Worst-Case Optimal Join
+ * Algorithms", PODS 2012).
  */
-function joinAll(writer: SearchWriter, waiting: readonly CompiledAtom[], left: CompiledLeft): void {
-  if (waiting.length === 0) {
+function joinAll(
+  writer: SearchWriter,
+  remaining: readonly CompiledAtom[],
+  left: CompiledLeft,
+): void {
+  if (remaining.length === 0) {
     writer.row(left.layout.width, changingSlots(left));
     return;
   }
@@ -109,26 +121,26 @@ function joinAll(writer: SearchWriter, waiting: readonly CompiledAtom[], left: C
     writer.atom(next);
     joinAll(
       writer,
-      waiting.filter((atom) => atom !== next),
+      remaining.filter((atom) => atom !== next),
       left,
     );
   };
-  const joined = waiting.filter((atom) => writer.isJoined(atom));
+  const joined = remaining.filter((atom) => writer.isJoined(atom));
   const single = joined.find(({ pattern }) => pattern.kind === 'variable' || isGround(pattern));
-  if (single === undefined && joined.length > 1 && waiting.length <= choicesMax) {
+  if (single === undefined && joined.length > 1 && remaining.length <= choicesMax) {
     writer.choose(joined, bind);
   } else {
-    const next = single ?? joined[0] ?? waiting[0];
+    const next = single ?? joined[0] ?? remaining[0];
     if (next !== undefined) bind(next);
   }
 }
 
 /**
- * Together these find each match with a new e-node once, provided that no ground part is new: function
- * i those in which node i is new and the nodes before it aren't. `undefined` for a pattern that is a mere
- * variable, which e-nodes' stamps say nothing about.
+ * Compiles the delta searches. Search i finds the matches in which node i is new and all earlier
+ * nodes are old. Together they find each new match once, provided that no ground subpattern is new.
+ * Returns `undefined` if an atom is a bare variable, which has no pattern node to test.
  */
-export function compileNewSearches(left: CompiledLeft): readonly SearchFunction[] | undefined {
+export function compileDeltaSearches(left: CompiledLeft): readonly SearchFunction[] | undefined {
   if (left.atoms.some((atom) => atom.pattern.kind === 'variable')) return undefined;
   const nodes = startsOf(left);
   return nodes.map((fresh, index) => {
@@ -137,18 +149,18 @@ export function compileNewSearches(left: CompiledLeft): readonly SearchFunction[
   });
 }
 
-/** The nodes of a pattern that aren't ground, parents first. */
-function openNodes(pattern: CompiledPattern): readonly CompiledNode[] {
+/** The non-ground nodes of a pattern, in pre-order. */
+function nonGroundNodes(pattern: CompiledPattern): readonly CompiledNode[] {
   if (pattern.kind === 'variable' || isGround(pattern)) return [];
   const below = pattern.children.flatMap((child) =>
-    child.kind === 'rest' ? [] : openNodes(child),
+    child.kind === 'rest' ? [] : nonGroundNodes(child),
   );
   return [pattern, ...below];
 }
 
 /**
- * By their code. Operators are no part of it, so patterns of one shape share a function, and the engine has
- * fewer to optimize.
+ * Compiled functions by source text. The text contains no operators, so patterns of the same shape
+ * share a function and V8 has fewer to optimize.
  */
 const functions = new Map<string, SearchFunction>();
 
@@ -156,12 +168,12 @@ function compile(writer: SearchWriter): SearchFunction {
   const code = writer.finish();
   const known = functions.get(code);
   if (known !== undefined) return known;
-  const made: unknown = new Function('input', 'table', 'matchesMax', code);
-  invariant(isSearchFunction(made), 'the constructor Function makes functions');
-  functions.set(code, made);
-  return made;
+  const compiled: unknown = new Function('input', 'table', 'matchesMax', code);
+  invariant(isSearchFunction(compiled), '`new Function` returns a function');
+  functions.set(code, compiled);
+  return compiled;
 }
 
-function isSearchFunction(made: unknown): made is SearchFunction {
-  return typeof made === 'function';
+function isSearchFunction(compiled: unknown): compiled is SearchFunction {
+  return typeof compiled === 'function';
 }

@@ -1,14 +1,19 @@
 /**
- * Writes the code of one search: nested loops over the e-nodes of an operator, the members of a class,
- * or the parents of a class, with every test as far out as it can stand. Plain loops over typed arrays
- * search several times faster than a walk over the pattern for each candidate. The code is made of
- * numbers only; no text of a pattern gets into it.
+ * Generates the JavaScript of one backtracking e-matching search. The code consists of nested loops
+ * over the e-nodes of an operator, the members of an e-class, or the parents of an e-class, with
+ * each test in the outermost possible loop. Such loops over typed arrays are several times faster
+ * than interpreting the pattern. Patterns contribute only integers to the code, never text.
  *
- * Its variables: `r<slot>` a register, `s<slot>` the first child slot of a node, `e<slot>` the end of its
- * children, `c<slot>` the class of a child still to search, `g<slot>` the class of a ground part,
- * `k<position>` a constant of the rule.
+ * The generated variables are:
+ *
+ * - `r<slot>`: a register;
+ * - `s<slot>` and `e<slot>`: the start and end of a node's child slots;
+ * - `c<slot>`: the e-class of a child that is still to be searched;
+ * - `g<slot>`: the e-class of a ground subpattern;
+ * - `k<position>`: a constant of the rule.
  */
-import { BlockWriter } from './block-writer.ts';
+
+import { type Group, groupsOf, isSameSlot, type SlotRef, shifted } from './child-slots.ts';
 import {
   type CompiledAtom,
   type CompiledNode,
@@ -16,16 +21,14 @@ import {
   isGround,
   parentOf,
   type RestVariable,
-  restPlaces,
+  restRanges,
 } from './compiled-pattern.ts';
-import { type Group, groupsOf, isSamePlace, type Place, shifted } from './places.ts';
-import { newnessOf, withDeclarations } from './search-declarations.ts';
 
-/** Restricts a search to matches in which `fresh` is new and the nodes of the slots `older` aren't. */
+/** Restricts a search to matches in which `fresh` is new and the nodes in `older` are not. */
 export type Delta = { readonly fresh: CompiledNode; readonly older: ReadonlySet<number> };
 
-/** A slot by the variables of the code. */
-function slotText({ from, register, offset }: Place): string {
+/** Code that computes a child slot. */
+function slotCode({ from, register, offset }: SlotRef): string {
   const name = { start: 's', end: 'e', register: 'r' }[from];
   return `${name}${register} + ${offset}`;
 }
@@ -44,23 +47,23 @@ export class SearchWriter {
     this.#delta = delta;
   }
 
-  /** Binds or tests one atom, starting from what is bound already. */
+  /** Emits code that matches one atom, starting from the registers that are already bound. */
   atom(atom: CompiledAtom): void {
     const { pattern, root } = atom;
     if (pattern.kind === 'variable') {
       if (!this.#bound.has(root) && !this.#bound.has(pattern.slot)) this.#openAllClasses(root);
       const known = this.#bound.has(root) ? root : pattern.slot;
-      this.#classIs(known === root ? pattern.slot : root, `r${known}`);
+      this.#bindOrTest(known === root ? pattern.slot : root, `r${known}`);
       return;
     }
     if (isGround(pattern)) {
       this.#hoist(pattern);
-      this.#classIs(root, `g${pattern.slot}`);
+      this.#bindOrTest(root, `g${pattern.slot}`);
       return;
     }
-    if (this.#isKnown(pattern)) {
+    if (this.#isFullyBound(pattern)) {
       this.#probe(pattern);
-      this.#classIs(root, `leaders[r${pattern.slot}]`);
+      this.#bindOrTest(root, `leaders[r${pattern.slot}]`);
     } else if (this.#bound.has(root)) {
       this.#openMembers(pattern, `r${root}`);
     } else {
@@ -70,14 +73,14 @@ export class SearchWriter {
     this.#descend([...this.#enter(pattern)]);
   }
 
-  /** Binds an atom whose root is the class that the search was asked for. */
+  /** Emits code that matches an atom in the e-class `input.root`. */
   atomIn(atom: CompiledAtom): void {
     this.#bind(atom.root, 'input.root');
     this.atom(atom);
   }
 
-  /** Whether all that makes an e-node is bound, so that there is one at most. */
-  #isKnown({ payload, children }: CompiledNode): boolean {
+  /** Tests whether a node's symbol and children are all bound, so one hashcons lookup suffices. */
+  #isFullyBound({ payload, children }: CompiledNode): boolean {
     const areBound = children.every(
       (child) => child.kind === 'variable' && this.#bound.has(child.slot),
     );
@@ -95,14 +98,14 @@ export class SearchWriter {
     this.#code.test(`r${slot} >= 0`);
   }
 
-  /** Whether an atom can be reached from what is bound, without a walk over all e-nodes. */
+  /** Tests whether an atom shares a bound variable, so that it needs no scan of its operator. */
   isJoined({ root, pattern }: CompiledAtom): boolean {
     if (this.#bound.has(root)) return true;
     const parts = pattern.kind === 'variable' ? [pattern] : pattern.children;
     return parts.some((part) => part.kind === 'variable' && this.#bound.has(part.slot));
   }
 
-  /** Binds a whole atom from one of its inner nodes: up to the root, then down to the rest. */
+  /** Emits code that matches an atom from an inner node: up to the root, then down to the rest. */
   atomFrom({ root, pattern }: CompiledAtom, start: CompiledNode): void {
     this.#openOperator(start);
     const queue = [...this.#enter(start)];
@@ -112,15 +115,18 @@ export class SearchWriter {
       queue.unshift(...this.#enter(up, current));
       current = up;
     }
-    this.#classIs(root, `leaders[r${current.slot}]`);
+    this.#bindOrTest(root, `leaders[r${current.slot}]`);
     this.#descend(queue);
   }
 
-  /** Leaves it to each partial match which of some joined atoms is next: the one with the fewest candidates. */
+  /**
+   * Emits a run-time choice: each partial match continues with the atom that has the fewest
+   * candidates. `write` emits the code for one choice.
+   */
   choose(atoms: readonly CompiledAtom[], write: (next: CompiledAtom) => void): void {
     const sizes = atoms.map(({ pattern }) => `w${pattern.slot}`);
     for (const [index, atom] of atoms.entries()) {
-      this.#code.line(`const ${sizes[index]} = ${this.#candidatesOf(atom)};`);
+      this.#code.line(`const ${sizes[index]} = ${this.#candidateCount(atom)};`);
     }
     const { depth } = this.#code;
     const bound = this.#bound;
@@ -137,11 +143,11 @@ export class SearchWriter {
   }
 
   /**
-   * Counts what is bound as a match, and keeps it if one of the e-nodes in `changing` is new. A search for new
-   * matches finds no others.
+   * Emits code that counts a complete match, and stores it if a register in `changing` is new. A
+   * delta search needs no such test, because it finds only new matches.
    */
   row(width: number, changing: readonly number[]): void {
-    const isNew = ['since === 0', ...changing.map(newnessOf)];
+    const isNew = ['since === 0', ...changing.map(isNewCode)];
     const stores = Array.from({ length: width }, (_, slot) => `out[place + ${slot}] = r${slot};`);
     for (const line of [
       this.#delta === undefined ? `if (${isNew.join(' || ')}) {` : '{',
@@ -161,9 +167,9 @@ export class SearchWriter {
     return withDeclarations([start, ...this.#code.hoisted, ...this.#code.lines].join('\n'));
   }
 
-  /** An upper bound on the e-nodes that `atom` would look at. */
-  #candidatesOf({ root, pattern }: CompiledAtom): string {
-    if (pattern.kind === 'node' && this.#isKnown(pattern)) return '1';
+  /** Code for an upper bound on the number of e-nodes that matching the atom would visit. */
+  #candidateCount({ root, pattern }: CompiledAtom): string {
+    if (pattern.kind === 'node' && this.#isFullyBound(pattern)) return '1';
     if (this.#bound.has(root)) {
       return `memberEnds[r${root}] - (r${root} === 0 ? 0 : memberEnds[r${root} - 1])`;
     }
@@ -174,11 +180,11 @@ export class SearchWriter {
     return `Math.min(${counts.join(', ')})`;
   }
 
-  /** Tests a node that is bound to its register; returns the children that are left to search. */
+  /** Emits the tests for a node whose register is bound. Returns the children still to search. */
   #enter(pattern: CompiledNode, bound?: CompiledNode): readonly CompiledNode[] {
-    this.#head(pattern);
-    this.#age(pattern);
-    return this.#children(pattern).filter((child) => child !== bound);
+    this.#testHead(pattern);
+    this.#testTimestamp(pattern);
+    return this.#matchChildren(pattern).filter((child) => child !== bound);
   }
 
   #descend(queue: CompiledNode[]): void {
@@ -188,14 +194,14 @@ export class SearchWriter {
     }
   }
 
-  #age({ slot }: CompiledNode): void {
+  #testTimestamp({ slot }: CompiledNode): void {
     if (this.#delta === undefined) return;
-    if (this.#delta.fresh.slot === slot) this.#code.test(newnessOf(slot));
-    else if (this.#delta.older.has(slot)) this.#code.test(`!(${newnessOf(slot)})`);
+    if (this.#delta.fresh.slot === slot) this.#code.test(isNewCode(slot));
+    else if (this.#delta.older.has(slot)) this.#code.test(`!(${isNewCode(slot)})`);
   }
 
-  /** Symbol, payload and number of children. */
-  #head(pattern: CompiledNode): void {
+  /** Emits the tests for a node's symbol, payload and arity. */
+  #testHead(pattern: CompiledNode): void {
     const { slot, op, payload, children, floats } = pattern;
     const rests = children.filter((child) => child.kind === 'rest');
     const symbol = `symbols[r${slot}]`;
@@ -216,60 +222,60 @@ export class SearchWriter {
         this.#code.test(`r${payload.slot} !== 0`);
       }
     }
-    for (const [index, here] of restPlaces(slot, children, floats).entries()) {
+    for (const [index, here] of restRanges(slot, children, floats).entries()) {
       const first = rests[index];
-      // The variable was bound elsewhere.
-      if (first !== undefined && !isSamePlace(first.from, here.from)) {
+      // A repeated rest variable must equal its first occurrence.
+      if (first !== undefined && !isSameSlot(first.from, here.from)) {
         this.#restPairs.push([first, here]);
       }
     }
     this.#compareRests();
   }
 
-  /** Tests and binds variables and ground children at once; returns the children left to search. */
-  #children(pattern: CompiledNode): readonly CompiledNode[] {
+  /** Matches variable and ground children directly. Returns the children still to search. */
+  #matchChildren(pattern: CompiledNode): readonly CompiledNode[] {
     const { slot, children, floats } = pattern;
     const open: CompiledNode[] = [];
-    const visit = (child: CompiledPattern, place: string): void => {
+    const visit = (child: CompiledPattern, slotIndex: string): void => {
       if (child.kind === 'variable') {
-        this.#classIs(child.slot, `children[${place}]`);
+        this.#bindOrTest(child.slot, `children[${slotIndex}]`);
       } else if (isGround(child)) {
         this.#hoist(child);
-        this.#code.test(`children[${place}] === g${child.slot}`);
+        this.#code.test(`children[${slotIndex}] === g${child.slot}`);
       } else {
-        this.#code.line(`const c${child.slot} = children[${place}];`);
+        this.#code.line(`const c${child.slot} = children[${slotIndex}];`);
         open.push(child);
       }
     };
     const visitGroup = (group: Group<CompiledPattern>): void => {
       for (const [position, child] of group.children.entries()) {
-        visit(child, slotText(shifted(group.place, position)));
+        visit(child, slotCode(shifted(group.start, position)));
       }
     };
     const groups = groupsOf(slot, children, floats);
-    // What has a fixed place is tested before places are tried.
-    for (const group of groups) if (group.place.from !== 'register') visitGroup(group);
+    // Test the groups at fixed positions before looping over the floating ones.
+    for (const group of groups) if (group.start.from !== 'register') visitGroup(group);
     for (const [index, group] of groups.entries()) {
-      if (group.place.from !== 'register') continue;
-      this.#openPlaces(groups, index);
+      if (group.start.from !== 'register') continue;
+      this.#openFloatingGroup(groups, index);
       visitGroup(group);
     }
     this.#compareRests();
     return open;
   }
 
-  /** Tries all places of a group that stands between two rests. */
-  #openPlaces(groups: readonly Group<CompiledPattern>[], index: number): void {
-    const [before, group, ...behind] = groups.slice(index - 1);
-    const last = behind.at(-1);
+  /** Opens a loop over all positions of a floating group. */
+  #openFloatingGroup(groups: readonly Group<CompiledPattern>[], index: number): void {
+    const [before, group, ...after] = groups.slice(index - 1);
+    const last = after.at(-1);
     if (before === undefined || group === undefined || last === undefined) return;
-    const { register } = group.place;
-    const length = [group, ...behind.slice(0, -1)].reduce(
+    const { register } = group.start;
+    const length = [group, ...after.slice(0, -1)].reduce(
       (sum, each) => sum + each.children.length,
       0,
     );
-    const from = slotText(shifted(before.place, before.children.length));
-    const to = slotText(shifted(last.place, -length));
+    const from = slotCode(shifted(before.start, before.children.length));
+    const to = slotCode(shifted(last.start, -length));
     if (this.#bound.has(register)) {
       this.#code.test(`r${register} >= ${from} && r${register} <= ${to}`);
     } else {
@@ -278,19 +284,19 @@ export class SearchWriter {
     }
   }
 
-  /** Tests rests once both e-nodes are bound: the one that binds may be an inner node still to come. */
+  /** Compares repeated rest variables, as soon as the e-nodes of both occurrences are bound. */
   #compareRests(): void {
     for (const [first, second] of this.#restPairs.splice(0)) {
-      const places = [first.from, first.to, second.from, second.to];
-      if (!places.every(({ register }) => this.#bound.has(register))) {
+      const slots = [first.from, first.to, second.from, second.to];
+      if (!slots.every(({ register }) => this.#bound.has(register))) {
         this.#restPairs.push([first, second]);
         continue;
       }
-      this.#code.test(`store.haveSameChildren(${places.map(slotText).join(', ')})`);
+      this.#code.test(`store.haveSameChildren(${slots.map(slotCode).join(', ')})`);
     }
   }
 
-  #classIs(slot: number, value: string): void {
+  #bindOrTest(slot: number, value: string): void {
     if (this.#bound.has(slot)) this.#code.test(`r${slot} === ${value}`);
     else this.#bind(slot, value);
   }
@@ -310,7 +316,7 @@ export class SearchWriter {
     this.#bind(slot, `order[i${slot}]`);
   }
 
-  /** The members of a class that have the pattern's operator. */
+  /** Opens a loop over the members of an e-class that have the pattern's operator. */
   #openMembers({ slot, op }: CompiledNode, leader: string): void {
     const number = this.#constant(op);
     this.#code.line(`let i${slot} = index.firstMember(${leader}, ${number});`);
@@ -321,8 +327,9 @@ export class SearchWriter {
   }
 
   /**
-   * Joins upwards from a variable child that is bound already, if there is one; from the one with the fewest
-   * parents if there are several, so that a class which everything refers to costs nothing.
+   * Opens a loop over the parents of a bound variable child, or returns false if there is none.
+   * Among several it picks the one with the fewest parents at run time, which avoids heavily shared
+   * e-classes.
    */
   #openParents(pattern: CompiledNode): boolean {
     const { slot, children } = pattern;
@@ -342,13 +349,13 @@ export class SearchWriter {
       const isRarer = `parentCounts[${register}] < parentCounts[q${slot}]`;
       this.#code.line(`if (${isRarer}) { q${slot} = ${register}; at${slot} = ${position}; }`);
     }
-    this.#openRing(slot, `q${slot}`);
+    this.#openParentList(slot, `q${slot}`);
     this.#code.test(`p${slot} - starts[r${slot}] === at${slot}`);
     return true;
   }
 
-  /** The nodes that have a class among their children, once for each time. */
-  #openRing(slot: number, child: string): void {
+  /** Opens a loop over the parent list of an e-class, which has one entry per use. */
+  #openParentList(slot: number, child: string): void {
     this.#code.line(`const t${slot} = parentTails[${child}];`);
     const step = `p${slot} = nextParents[p${slot}], more${slot} = p${slot} !== t${slot}`;
     this.#code.open(
@@ -357,10 +364,10 @@ export class SearchWriter {
     this.#bind(slot, `owners[p${slot}]`);
   }
 
-  /** The nodes that have a class as their child at a position, which may count from the end. */
+  /** Opens a loop over the parents that have an e-class at the pattern's child `position`. */
   #openParentsOf(pattern: CompiledNode, child: string, position: number): void {
     const { slot, children } = pattern;
-    this.#openRing(slot, child);
+    this.#openParentList(slot, child);
     const isRest = children.map((each) => each.kind === 'rest');
     const float = pattern.floats[isRest.slice(0, position).filter(Boolean).length - 1];
     if (!isRest.slice(0, position).includes(true)) {
@@ -369,11 +376,11 @@ export class SearchWriter {
       this.#code.test(`starts[r${slot} + 1] - p${slot} === ${children.length - position}`);
     } else {
       const inGroup = position - isRest.lastIndexOf(true, position) - 1;
-      this.#classIs(float, `p${slot} - ${inGroup}`);
+      this.#bindOrTest(float, `p${slot} - ${inGroup}`);
     }
   }
 
-  /** Looks a ground part up once a search; its inner nodes are registers of the match too. */
+  /** Loads a ground subpattern, with the registers of its inner nodes, once before all loops. */
   #hoist(pattern: CompiledNode): void {
     this.grounds.add(pattern);
     this.#hoistRegisters(pattern);
@@ -394,5 +401,79 @@ export class SearchWriter {
   #bind(slot: number, value: string): void {
     this.#code.line(`const r${slot} = ${value};`);
     this.#bound.add(slot);
+  }
+}
+
+/**
+ * The variables available to generated code. A value may refer to earlier names. The type checker
+ * does not see these strings, so keep them in step with the fields that they name.
+ */
+const declarations: readonly (readonly [name: string, value: string])[] = [
+  ['closure', 'input.closure'],
+  ['store', 'input.closure.store'],
+  ['index', 'input.index'],
+  ['ops', 'input.ops'],
+  ['constants', 'input.constants'],
+  ['payloadNumbers', 'input.payloadNumbers'],
+  ['ground', 'input.ground'],
+  ['symbols', 'store.symbols'],
+  ['starts', 'store.starts'],
+  ['children', 'store.children'],
+  ['byClass', 'index.members'],
+  ['memberEnds', 'index.memberEnds'],
+  ['owners', 'store.owners'],
+  ['nextParents', 'store.nextParents'],
+  ['parentTails', 'store.parentTails'],
+  ['parentCounts', 'store.parentCounts'],
+  ['leaders', 'store.classes.parents'],
+  ['order', 'index.nodes'],
+  ['stamps', 'store.stamps'],
+  ['since', 'input.since'],
+  ['rootSince', 'input.rootSince'],
+  ['width', 'table.width'],
+];
+
+/** The register of the first atom's root e-node. Register 0 holds its e-class. */
+const firstRoot = 1;
+
+/** Code that tests whether the e-node in a register is new. */
+function isNewCode(slot: number): string {
+  return `stamps[r${slot}] >= ${slot === firstRoot ? 'rootSince' : 'since'}`;
+}
+
+/** Prepends only the declarations that the code uses, to save V8 compilation time. */
+function withDeclarations(code: string): string {
+  let text = code;
+  for (const [name, value] of declarations.toReversed()) {
+    if (text.includes(name)) text = `const ${name} = ${value};\n${text}`;
+  }
+  return `'use strict';\n${text}`;
+}
+
+/** Accumulates lines of JavaScript in nested blocks, which stay open until `closeTo`. */
+class BlockWriter {
+  readonly lines: string[] = [];
+  /** Distinct lines that precede all blocks. */
+  readonly hoisted: Set<string> = new Set();
+  /** The number of open blocks. */
+  depth = 0;
+
+  line(text: string): void {
+    this.lines.push(text);
+  }
+
+  /** Opens a block. `head` includes the opening brace. */
+  open(head: string): void {
+    this.lines.push(head);
+    this.depth++;
+  }
+
+  test(condition: string): void {
+    this.open(`if (${condition}) {`);
+  }
+
+  closeTo(depth: number): void {
+    this.lines.push('}'.repeat(this.depth - depth));
+    this.depth = depth;
   }
 }

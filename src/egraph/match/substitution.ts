@@ -1,18 +1,17 @@
-/** What the variables of a match stand for. */
+/** Substitutions: the bindings of a match's variables. */
 import { defined } from '../../base/assert.ts';
 import type { ClassId } from '../ids.ts';
 
 /**
- * The variables of one match. Asking for a name that the pattern doesn't bind, or binds to another
- * kind of thing, is a bug of the caller and throws; `has` tells. Classes are canonical when the match
- * was found and may be united later: `find` them again after unions.
+ * The bindings of one match. An accessor throws if the name is unbound or has another kind.
+ * E-classes were canonical when the match was found, so call `find` again after a union.
  */
 export type Substitution<P> = {
   readonly has: (name: string) => boolean;
   readonly class: (name: string) => ClassId;
   readonly payload: (name: string) => P;
   readonly rest: (name: string) => readonly ClassId[];
-  /** All bindings, in the pattern's order. */
+  /** All bindings, in pattern order. */
   readonly entries: () => readonly (readonly [name: string, binding: Binding<P>])[];
 };
 
@@ -21,7 +20,7 @@ export type Binding<P> =
   | { readonly kind: 'payload'; readonly value: P }
   | { readonly kind: 'rest'; readonly ids: readonly ClassId[] };
 
-/** A substitution made by hand, for searchers of a host. */
+/** Builds a substitution from explicit bindings, for custom searchers. */
 export function substitution<P = never>(bindings: {
   readonly classes?: Readonly<Record<string, ClassId>>;
   readonly payloads?: Readonly<Record<string, P>>;
@@ -37,13 +36,13 @@ export function substitution<P = never>(bindings: {
   ];
   return {
     has: (name) => classes.has(name) || payloads.has(name) || rests.has(name),
-    class: (name) => defined(classes.get(name), unbound(name, 'a class')),
-    payload: (name) => defined(payloads.get(name), unbound(name, 'a payload')),
-    rest: (name) => defined(rests.get(name), unbound(name, 'a rest')),
+    class: (name) => defined(classes.get(name), unboundMessage(name, 'a class')),
+    payload: (name) => defined(payloads.get(name), unboundMessage(name, 'a payload')),
+    rest: (name) => defined(rests.get(name), unboundMessage(name, 'a rest')),
     entries: () => entries,
   };
 }
 
-export function unbound(name: string, kind: string): string {
+export function unboundMessage(name: string, kind: string): string {
   return `\`?${name}\` is not bound to ${kind}`;
 }

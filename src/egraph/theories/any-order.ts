@@ -1,48 +1,50 @@
 /**
- * Matching where the children of an operator have no order: a rule becomes one rule for each order of what
- * it looks for. These are ordinary rules, compiled, explained and checked as all others.
+ * E-matching modulo commutativity. A rule is expanded into one rule per permutation of the children
+ * in its pattern. The results are ordinary rules, and are compiled, explained and checked as usual.
  */
 import { invariant } from '../../base/assert.ts';
-import { permutations } from '../../base/order.ts';
+import { permutations } from '../../base/collections.ts';
 import { type ChildPattern, type NodePattern, type Pattern, rest } from '../match/pattern.ts';
 import type { Substitution } from '../match/substitution.ts';
 import type { Left, Right, Rule } from '../rule.ts';
 
-/** The names between which the children that a rest variable stood for are now divided. */
-type Parts = Map<string, readonly string[]>;
+/** Maps each original rest variable to the rest variables that it was split into. */
+type RestSegments = Map<string, readonly string[]>;
 
 /**
- * `(+ ?x (neg ?x) ?others...)` then finds the two anywhere among the children of `+`, and `?others` is what is left.
- * A node of such an operator has one rest variable at most; without one its children are all there are.
+ * Expands a rule so that it matches the children of `operators` in any order. For example,
+ * `(+ ?x (neg ?x) ?others...)` then finds the two terms anywhere in a sum, and binds `?others` to
+ * the remaining children. Without a rest variable, the pattern must cover all children. Throws if a
+ * node of such an operator has more than one rest variable.
  */
 export function inAnyOrder<P>(rule: Rule<P>, operators: readonly string[]): readonly Rule<P>[] {
-  const parts: Parts = new Map();
-  const lefts = leftsOf(rule.left, new Set(operators), parts);
+  const segments: RestSegments = new Map();
+  const lefts = leftsOf(rule.left, new Set(operators), segments);
   const { when } = rule;
   return lefts.map((left, index) => ({
     ...rule,
     name: lefts.length === 1 ? rule.name : `${rule.name} ${index + 1}`,
     left,
-    right: rightOf(rule.right, parts),
-    when: when && ((egraph, found, root) => when(egraph, joined(found, parts), root)),
+    right: rightOf(rule.right, segments),
+    when: when && ((egraph, found, root) => when(egraph, rejoinSegments(found, segments), root)),
   }));
 }
 
 function leftsOf<P>(
   left: Left<P>,
   operators: ReadonlySet<string>,
-  parts: Parts,
+  segments: RestSegments,
 ): readonly Left<P>[] {
   switch (left.kind) {
     case 'search':
       return [left];
     case 'pattern':
-      return ordersOf(left.pattern, operators, parts).map((pattern) => ({ ...left, pattern }));
+      return ordersOf(left.pattern, operators, segments).map((pattern) => ({ ...left, pattern }));
     case 'patterns': {
       const options = left.atoms.map((atom) =>
-        ordersOf(atom.pattern, operators, parts).map((pattern) => ({ ...atom, pattern })),
+        ordersOf(atom.pattern, operators, segments).map((pattern) => ({ ...atom, pattern })),
       );
-      return combinations(options).map((atoms) => ({ ...left, atoms }));
+      return cartesianProduct(options).map((atoms) => ({ ...left, atoms }));
     }
   }
 }
@@ -50,27 +52,33 @@ function leftsOf<P>(
 function ordersOf<P>(
   pattern: Pattern<P>,
   operators: ReadonlySet<string>,
-  parts: Parts,
+  segments: RestSegments,
 ): readonly Pattern<P>[] {
   if (pattern.kind === 'variable') return [pattern];
   const options = pattern.children.map((child): readonly ChildPattern<P>[] =>
-    child.kind === 'rest' ? [child] : ordersOf(child, operators, parts),
+    child.kind === 'rest' ? [child] : ordersOf(child, operators, segments),
   );
-  const arranged = combinations(options).map(
+  const arranged = cartesianProduct(options).map(
     (children): NodePattern<P> => ({ ...pattern, children }),
   );
   return operators.has(pattern.op)
-    ? arranged.flatMap((each) => arrangements(each, parts))
+    ? arranged.flatMap((each) => arrangements(each, segments))
     : arranged;
 }
 
-/** Every order of the children that aren't a rest, with a part of the rest before, between and behind them. */
-function arrangements<P>(pattern: NodePattern<P>, parts: Parts): readonly NodePattern<P>[] {
+/** Every permutation of the fixed children, with a segment of the rest variable in each gap. */
+function arrangements<P>(
+  pattern: NodePattern<P>,
+  segments: RestSegments,
+): readonly NodePattern<P>[] {
   const fixed = pattern.children.filter((child) => child.kind !== 'rest');
   const [whole, ...others] = pattern.children.filter((child) => child.kind === 'rest');
-  invariant(others.length === 0, `\`${pattern.op}\` without an order has one rest at most`);
+  invariant(
+    others.length === 0,
+    `a pattern for the unordered operator \`${pattern.op}\` has at most one rest variable`,
+  );
   const names = [...fixed, undefined].map((_, index) => `${whole?.name}.${index}`);
-  if (whole !== undefined) parts.set(whole.name, names);
+  if (whole !== undefined) segments.set(whole.name, names);
   const rests = whole === undefined ? [] : names.map(rest);
   return permutations([...fixed.keys()]).map((order) => ({
     ...pattern,
@@ -84,48 +92,49 @@ function arrangements<P>(pattern: NodePattern<P>, parts: Parts): readonly NodePa
   }));
 }
 
-function rightOf<P>(right: Right<P>, parts: Parts): Right<P> {
+function rightOf<P>(right: Right<P>, segments: RestSegments): Right<P> {
   switch (right.kind) {
     case 'pattern':
-      return { ...right, pattern: withParts(right.pattern, parts) };
+      return { ...right, pattern: withSegments(right.pattern, segments) };
     case 'patterns': {
       const atoms = right.atoms.map((atom) => ({
         ...atom,
-        pattern: withParts(atom.pattern, parts),
+        pattern: withSegments(atom.pattern, segments),
       }));
       return { ...right, atoms };
     }
     case 'apply':
       return {
         ...right,
-        apply: (egraph, found, root) => right.apply(egraph, joined(found, parts), root),
+        apply: (egraph, found, root) => right.apply(egraph, rejoinSegments(found, segments), root),
       };
   }
 }
 
-function withParts<P>(pattern: Pattern<P>, parts: Parts): Pattern<P> {
+function withSegments<P>(pattern: Pattern<P>, segments: RestSegments): Pattern<P> {
   if (pattern.kind === 'variable') return pattern;
   const children = pattern.children.flatMap((child): readonly ChildPattern<P>[] =>
     child.kind === 'rest'
-      ? (parts.get(child.name)?.map(rest) ?? [child])
-      : [withParts(child, parts)],
+      ? (segments.get(child.name)?.map(rest) ?? [child])
+      : [withSegments(child, segments)],
   );
   return { ...pattern, children };
 }
 
-/** The substitution that functions of the host's expect: with the rests that the rule was written with. */
-function joined<P>(found: Substitution<P>, parts: Parts): Substitution<P> {
+/** Rejoins the segments, so that conditions and appliers see the original rest variables. */
+function rejoinSegments<P>(found: Substitution<P>, segments: RestSegments): Substitution<P> {
   return {
-    has: (name) => parts.has(name) || found.has(name),
+    has: (name) => segments.has(name) || found.has(name),
     class: (name) => found.class(name),
     payload: (name) => found.payload(name),
-    rest: (name) => parts.get(name)?.flatMap((part) => found.rest(part)) ?? found.rest(name),
+    rest: (name) =>
+      segments.get(name)?.flatMap((segment) => found.rest(segment)) ?? found.rest(name),
     entries: () => found.entries(),
   };
 }
 
-/** One of each list, in every way. */
-function combinations<T>(options: readonly (readonly T[])[]): readonly (readonly T[])[] {
+/** The Cartesian product of the lists. */
+function cartesianProduct<T>(options: readonly (readonly T[])[]): readonly (readonly T[])[] {
   return options.reduce<readonly (readonly T[])[]>(
     (chosen, choices) => chosen.flatMap((some) => choices.map((choice) => [...some, choice])),
     [[]],

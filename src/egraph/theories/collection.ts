@@ -1,43 +1,48 @@
 /**
- * Operators whose children are a multiset (associative and commutative, as `+`) or a set (idempotent too,
- * as `and`). One rule finds what follows from that, instead of one e-class for each part of a sum: binary
- * rules make 2^n of them. E-nodes have any number of children: `(+ x)` is x, and `(+)` is neutral.
+ * Congruence closure modulo associativity and commutativity (AC), for operators whose children form
+ * a multiset, such as `+`. With idempotence they form a set, as for `and`. Comments here call any
+ * such e-node a sum.
+ *
+ * Binary AC rules create 2^n e-classes for a sum of n terms; the single rule defined here avoids
+ * that. Sums are variadic: `(+ x)` equals x, and `(+)` is the identity.
  */
 import { defined } from '../../base/assert.ts';
 import { by, compareNumbers, inOrder, sorted } from '../../base/order.ts';
 import type { EGraph } from '../egraph.ts';
 import { type ClassId, classId, type NodeId, nodeId } from '../ids.ts';
-import { at } from '../ints.ts';
 import { substitution } from '../match/substitution.ts';
 import { type Match, type Rule, searchRewrite } from '../rule.ts';
+import { at } from '../typed-arrays.ts';
 import {
   type CompletionLimits,
-  inReverse,
   type Multiset,
   MultisetCompletion,
   multisetOf,
   type NormalForm,
+  reverseSteps,
   usesOf,
 } from './multiset-completion.ts';
 
 export type CollectionKind = 'multiset' | 'set';
 
 export type CollectionOptions = {
-  /** Of one search: `collectionLimits` unless given. */
+  /** The limits of each search. The defaults are 10,000 derived equations and 1,000 elements. */
   readonly limits?: CompletionLimits;
-  /** Told when a search reached a limit: what it found is right, and may not be everything. */
+  /** Called when a search reaches a limit. Its results are then sound but may be incomplete. */
   readonly whenIncomplete?: () => void;
 };
 
-export const collectionLimits: CompletionLimits = { derivedMax: 10_000, elementsMax: 1000 };
+const collectionLimits: CompletionLimits = { derivedMax: 10_000, elementsMax: 1000 };
 
 /**
- * The rule of an operator, for e-nodes without payload. It unites all e-classes that are equal by the
- * operator's laws, by congruence, and by the unions that were made: once it finds nothing more, two classes
- * are equal if and only if that follows (a + b = c makes a + b + d and c + d equal). And it gives each
- * sum one flat e-node, with what isn't a sum itself as children, in order of their classes. Of e-nodes with the
- * same children in another order it hides all but one, so rules about the operator are to go through
- * `inAnyOrder`.
+ * Creates the AC rule for the payload-free e-nodes of an operator. The rule does three things:
+ *
+ * - It merges the e-classes that are equal by the operator's laws, congruence and earlier unions.
+ *   For example, a + b = c makes a + b + d equal to c + d. At saturation this is complete, unless a
+ *   limit was reached.
+ * - It gives each sum one flattened e-node, whose children are ordered by e-class.
+ * - It hides all but one of the e-nodes that differ only in the order of their children. Other
+ *   rules about the operator must therefore use `inAnyOrder`.
  */
 export function collectionRule<P = never>(
   op: string,
@@ -59,13 +64,13 @@ export function collectionRule<P = never>(
         return null;
       }
       const elements = found.rest('elements');
-      // Another rule may have been faster; the next search then sees the two.
+      // Another rule may have added the e-node already. The next search then merges the two.
       return egraph.lookup(op, elements) === undefined ? egraph.add(op, elements) : null;
     },
   );
 }
 
-/** The e-nodes of an operator without payload, hidden ones too: what they say is still true. */
+/** The payload-free e-nodes of an operator. Hidden ones count, as their equations still hold. */
 function liveNodes<P>({ symbols, closure: { store } }: EGraph<P>, op: string): readonly NodeId[] {
   const number = symbols.findOp(op);
   const symbol = number === undefined ? undefined : symbols.findSymbol(number, undefined);
@@ -79,7 +84,7 @@ function liveNodes<P>({ symbols, closure: { store } }: EGraph<P>, op: string): r
 class CollectionSearch<P> {
   readonly #egraph: EGraph<P>;
   readonly #nodes: readonly NodeId[];
-  /** The classes that are sums or parts of them; sums come last, so that their parts replace them. */
+  /** The e-classes of all summands and sums. Sums come last, so that they rewrite to summands. */
   readonly #classes: readonly ClassId[];
   readonly #numbers: ReadonlyMap<ClassId, number>;
   readonly #completion: MultisetCompletion;
@@ -88,8 +93,8 @@ class CollectionSearch<P> {
     this.#egraph = egraph;
     this.#nodes = liveNodes(egraph, op);
     const sums = new Set(this.#nodes.map((node) => egraph.find(node)));
-    const parts = new Set(this.#nodes.flatMap((node) => egraph.childrenOf(node)));
-    const elements = [...parts].filter((id) => !sums.has(id));
+    const summands = new Set(this.#nodes.flatMap((node) => egraph.childrenOf(node)));
+    const elements = [...summands].filter((id) => !sums.has(id));
     this.#classes = [...sorted(elements, compareNumbers), ...sorted(sums, compareNumbers)];
     this.#numbers = new Map(this.#classes.map((id, number) => [id, number]));
     const equations = this.#nodes.map(
@@ -106,7 +111,7 @@ class CollectionSearch<P> {
     return [...this.#equalities(), ...this.#redundancies()];
   }
 
-  /** Classes with one normal form are one, and its e-node is to be there. */
+  /** Matches that merge e-classes with equal normal forms, or add the e-node of a normal form. */
   #equalities(): readonly Match<P>[] {
     const matches: Match<P>[] = [];
     const known = new Map<string, { readonly id: ClassId; readonly form: NormalForm }>();
@@ -119,7 +124,7 @@ class CollectionSearch<P> {
         matches.push({
           root: id,
           substitution: substitution({ classes: { equal: equal.id } }),
-          premises: this.#premises([...form.steps, ...inReverse(equal.form.steps)]),
+          premises: this.#premises([...form.steps, ...reverseSteps(equal.form.steps)]),
         });
         continue;
       }
@@ -135,10 +140,11 @@ class CollectionSearch<P> {
     return matches;
   }
 
-  /** Visible e-nodes that another one of their class has the same children as. */
+  /** Matches that hide an e-node when another in its e-class has the same children. */
   #redundancies(): readonly Match<P>[] {
     const { store } = this.#egraph.closure;
-    // What is subsumed in one order is subsumed in all; a set is best written without repetitions.
+    // Subsumed e-nodes come first, so that they hide all their permutations. Then come the
+    // shortest, so that a set is kept without repetitions.
     const candidates = sorted(
       this.#nodes.filter((node) => store.isSubsumed(node) || store.isVisible(node)),
       inOrder(
@@ -162,8 +168,9 @@ class CollectionSearch<P> {
   }
 
   /**
-   * Each use of an e-node replaces its class by its children or back. Terms stand for classes in a proof:
-   * a class by that of its leader, an e-node by the children that it was given.
+   * Translates rewrite steps into proof premises. Each step replaces an e-node's e-class by its
+   * children, or the reverse. In a proof, an e-class is represented by its leader's term, and an
+   * e-node by its original children.
    */
   #premises(steps: NormalForm['steps']): readonly (readonly [ClassId, ClassId])[] {
     if (this.#egraph.log === undefined) return [];
@@ -174,11 +181,11 @@ class CollectionSearch<P> {
         originals.subarray(at(starts, node), at(starts, node + 1)),
         classId,
       );
-      const parts = children.map((child) => [child, this.#egraph.find(child)] as const);
+      const summands = children.map((child) => [child, this.#egraph.find(child)] as const);
       const whole = [this.#egraph.find(node), node] as const;
       const pairs = isForward
-        ? [whole, ...parts]
-        : [...parts, whole].map(([left, right]) => [right, left] as const);
+        ? [whole, ...summands]
+        : [...summands, whole].map(([left, right]) => [right, left] as const);
       return pairs.filter(([left, right]) => left !== right);
     });
   }
@@ -188,10 +195,10 @@ class CollectionSearch<P> {
   }
 
   #numberOf(id: ClassId): number {
-    return defined(this.#numbers.get(this.#egraph.find(id)), 'sums and their parts are numbered');
+    return defined(this.#numbers.get(this.#egraph.find(id)), 'sums and summands are numbered');
   }
 
   #classOf(number: number): ClassId {
-    return defined(this.#classes[number], 'normal forms have numbers of classes');
+    return defined(this.#classes[number], 'normal forms contain numbers of e-classes');
   }
 }

@@ -1,22 +1,22 @@
 /**
- * Decides which multisets are equal under given equations between multisets: the word problem of
- * commutative monoids, by completion to rewrite rules with unique normal forms (Kapur, "A Modular
- * Associative Commutative (AC) Congruence Closure Algorithm", FSCD 2021; the same as Buchberger's
- * algorithm for differences of monomials). It always ends, but the problem is exponential, so there are
- * limits; what is found within them is right.
+ * Solves the word problem for commutative monoids: it decides which multisets are equal under a set
+ * of equations. The equations are completed to a rewrite system with unique normal forms (Kapur, "A
+ * Modular Associative Commutative (AC) Congruence Closure Algorithm", FSCD 2021). This is
+ * Buchberger's algorithm for differences of monomials. It always terminates, but the problem is
+ * exponential, so work is limited. Results within the limits are sound.
  *
- * Elements are numbers, and rules go from greater ones to lesser. A sum that is greater than what it is
- * made of is thus replaced by its parts everywhere, and takes part in nothing else: only elements that are
- * equal to several sums cost work.
+ * Elements are integers, and rules rewrite greater multisets to lesser ones. An element that is
+ * greater than its summands is simply replaced by them everywhere. Only elements that equal several
+ * different sums cause real work.
  */
 
-/** Elements in falling order. */
+/** Elements in descending order. */
 export type Multiset = readonly number[];
 
-/** Equation number `equation`, used from left to right or back. */
-export type Use = { readonly equation: number; readonly isForward: boolean };
+/** One use of an input equation, given by its index, from left to right or in reverse. */
+export type EquationUse = { readonly equation: number; readonly isForward: boolean };
 
-/** Why two multisets are equal: a given equation, or steps one after the other. */
+/** Justifies an equality by the index of an input equation or by a sequence of steps. */
 type Reason = number | readonly Step[];
 type Step = { readonly reason: Reason; readonly isForward: boolean };
 
@@ -25,23 +25,23 @@ type Equation = { readonly left: Multiset; readonly right: Multiset; readonly re
 export type NormalForm = { readonly multiset: Multiset; readonly steps: readonly Step[] };
 
 export type CompletionLimits = {
-  /** Equations looked at that follow from the given ones. */
+  /** The maximum number of derived equations to process. */
   readonly derivedMax: number;
-  /** Elements of a multiset, each as often as it occurs. */
+  /** The maximum size of a multiset, counting repetitions. */
   readonly elementsMax: number;
 };
 
 export class MultisetCompletion {
-  /** False once a limit was reached: equal multisets may then have different normal forms. */
+  /** False once a limit has been reached. Equal multisets may then have different normal forms. */
   isComplete = true;
   readonly #isIdempotent: boolean;
   readonly #limits: CompletionLimits;
-  /** Rules by the greatest element of their left side. */
+  /** The rewrite rules, indexed by the greatest element of their left side. */
   readonly #rules = new Map<number, readonly Equation[]>();
-  /** The rules with several elements on the left, which may overlap; most have one. */
+  /** The rules with several elements on the left. Only these few can form critical pairs. */
   #longRules: readonly Equation[] = [];
 
-  /** `isIdempotent`: an element counts once, as in sets. */
+  /** Runs the completion. With `isIdempotent`, repeated elements count once, as in sets. */
   constructor(
     equations: readonly (readonly [left: Multiset, right: Multiset])[],
     isIdempotent: boolean,
@@ -49,10 +49,10 @@ export class MultisetCompletion {
   ) {
     this.#isIdempotent = isIdempotent;
     this.#limits = limits;
-    const derived = new Agenda();
+    const derived = new EquationQueue();
     const enter = (equation: Equation): void => {
-      const rule = this.#ruleOf(equation);
-      if (rule !== undefined) for (const each of this.#enter(rule)) derived.add(each);
+      const rule = this.#orient(equation);
+      if (rule !== undefined) for (const each of this.#addRule(rule)) derived.add(each);
     };
     for (const [reason, [left, right]] of equations.entries()) {
       enter({ left: this.elementsOf(left), right: this.elementsOf(right), reason });
@@ -67,7 +67,7 @@ export class MultisetCompletion {
     }
   }
 
-  /** The multiset itself, or without repetitions where these don't count. */
+  /** Removes repetitions if the operator is idempotent. */
   elementsOf(multiset: Multiset): Multiset {
     return this.#isIdempotent ? [...new Set(multiset)] : multiset;
   }
@@ -95,20 +95,26 @@ export class MultisetCompletion {
     return undefined;
   }
 
-  /** An equation from its greater side to its lesser one, both normal; `undefined` if they are one. */
-  #ruleOf({ left, right, reason }: Equation): Equation | undefined {
+  /**
+   * Normalizes both sides of an equation and orients it from the greater to the lesser. Returns
+   * `undefined` if they are equal.
+   */
+  #orient({ left, right, reason }: Equation): Equation | undefined {
     const from = this.normalForm(left);
     const to = this.normalForm(right);
     const order = compare(from.multiset, to.multiset);
     if (order === 0) return undefined;
-    const steps = [...inReverse(from.steps), { reason, isForward: true }, ...to.steps];
+    const steps = [...reverseSteps(from.steps), { reason, isForward: true }, ...to.steps];
     return order > 0
       ? { left: from.multiset, right: to.multiset, reason: steps }
-      : { left: to.multiset, right: from.multiset, reason: inReverse(steps) };
+      : { left: to.multiset, right: from.multiset, reason: reverseSteps(steps) };
   }
 
-  /** Adds a rule; returns the rules that it replaces and the equations that follow from overlaps. */
-  #enter(rule: Equation): readonly Equation[] {
+  /**
+   * Adds a rule. Returns the equations to process next: the rules it replaces, and its critical
+   * pairs.
+   */
+  #addRule(rule: Equation): readonly Equation[] {
     const replaced = this.#longRules.filter(({ left }) => contains(left, rule.left));
     for (const old of replaced)
       this.#setRules(old, (rules) => rules.filter((each) => each !== old));
@@ -117,13 +123,13 @@ export class MultisetCompletion {
     if (rule.left.length === 1) return replaced;
     const overlaps = this.#longRules
       .filter(({ left }) => left.some((each) => rule.left.includes(each)))
-      .map((other) => this.#overlap(rule, other));
+      .map((other) => this.#criticalPair(rule, other));
     this.#longRules = [...this.#longRules, rule];
     const absorptions = this.#isIdempotent ? this.#absorptions(rule) : [];
-    const news = [...overlaps, ...absorptions].filter(
+    const nontrivial = [...overlaps, ...absorptions].filter(
       (each) => compare(each.left, each.right) !== 0,
     );
-    return [...replaced, ...news];
+    return [...replaced, ...nontrivial];
   }
 
   #setRules(rule: Equation, change: (rules: readonly Equation[]) => readonly Equation[]): void {
@@ -131,8 +137,8 @@ export class MultisetCompletion {
     this.#rules.set(greatest, change(this.#rules.get(greatest) ?? []));
   }
 
-  /** The least multiset that has both left sides, rewritten by either rule. */
-  #overlap(rule: Equation, other: Equation): Equation {
+  /** Rewrites the least multiset that contains both left sides with each of the two rules. */
+  #criticalPair(rule: Equation, other: Equation): Equation {
     return {
       left: this.#sum(difference(other.left, rule.left), rule.right),
       right: this.#sum(difference(rule.left, other.left), other.right),
@@ -143,7 +149,10 @@ export class MultisetCompletion {
     };
   }
 
-  /** In a set, an element of the left side can be there twice, and is absorbed by the right side. */
+  /**
+   * Critical pairs with idempotence: the right side absorbs a second copy of any element of the
+   * left side.
+   */
   #absorptions({ left, right, reason }: Equation): readonly Equation[] {
     return left.map((element) => ({
       left: this.#sum([element], right),
@@ -160,8 +169,8 @@ export class MultisetCompletion {
   }
 }
 
-/** Equations to look at, small ones first: their rules make the others smaller. */
-class Agenda {
+/** Pending equations, smallest first, because their rules simplify the larger ones. */
+class EquationQueue {
   readonly #bySize: Equation[][] = [];
 
   add(equation: Equation): void {
@@ -179,24 +188,27 @@ export function multisetOf(elements: readonly number[]): Multiset {
   return elements.toSorted((left, right) => right - left);
 }
 
-/** The given equations that lead along the steps, in order. */
-export function usesOf(steps: readonly Step[]): readonly Use[] {
-  const uses: Use[] = [];
+/** Flattens steps into the sequence of input equations that they use. */
+export function usesOf(steps: readonly Step[]): readonly EquationUse[] {
+  const uses: EquationUse[] = [];
   const open = steps.toReversed();
   for (let step = open.pop(); step !== undefined; step = open.pop()) {
     const { reason, isForward } = step;
     if (typeof reason === 'number') uses.push({ equation: reason, isForward });
-    else open.push(...(isForward ? reason : inReverse(reason)).toReversed());
+    else open.push(...(isForward ? reason : reverseSteps(reason)).toReversed());
   }
   return uses;
 }
 
-/** The same way back. */
-export function inReverse(steps: readonly Step[]): readonly Step[] {
+/** Reverses a derivation. */
+export function reverseSteps(steps: readonly Step[]): readonly Step[] {
   return steps.toReversed().map(({ reason, isForward }) => ({ reason, isForward: !isForward }));
 }
 
-/** By the greatest elements first: an order that adding the same to both sides keeps. */
+/**
+ * The multiset order, which compares greatest elements first. Adding the same elements to both
+ * sides preserves it.
+ */
 function compare(left: Multiset, right: Multiset): number {
   const length = Math.min(left.length, right.length);
   for (let index = 0; index < length; index++) {
@@ -206,7 +218,7 @@ function compare(left: Multiset, right: Multiset): number {
   return left.length - right.length;
 }
 
-/** What is left of `from` without the elements of `part`, as far as it has them. */
+/** Multiset difference. */
 function difference(from: Multiset, part: Multiset): Multiset {
   let next = 0;
   return from.filter((element) => {

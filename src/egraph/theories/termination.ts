@@ -1,57 +1,67 @@
 /**
- * Whether saturation must end, told from the rules alone. An e-graph is a database with a relation for
- * each operator, from children to class, and a rule adds rows, some with a new class. Where the rules
- * are weakly acyclic (Fagin et al., "Data exchange", ICDT 2003; for e-graphs Suciu et al., ICDT 2025),
- * only finitely many rows can arise.
+ * A syntactic test that saturation terminates: weak acyclicity (Fagin et al., "Data Exchange:
+ * Semantics and Query Answering", ICDT 2003; for e-graphs, Suciu et al., "Semantic Foundations of
+ * Equality Saturation", ICDT 2025).
  *
- * The places of that database are the children and the result of each operator. A rule carries classes
- * from the places where its left side has them to those where its right side puts them. An e-node it
- * makes is new, and there is a different one for each choice of children: a cycle of places through the
- * result of such an e-node can make new ones for ever.
+ * An e-graph is a database with one relation per operator. The positions of a relation are the
+ * operator's children and its result. In the dependency graph, a rule has an edge from each
+ * position where its left side binds an e-class to each position where its right side uses it. A
+ * nested e-node on the right side can create a fresh e-class for each choice of children, so edges
+ * into its result are special. If no cycle contains a special edge, only finitely many e-nodes can
+ * arise.
  */
+
+import { groupBy } from '../../base/collections.ts';
 import { componentsByNode } from '../../base/graph.ts';
-import { compareStrings, groupBy, sorted } from '../../base/order.ts';
+import { compareStrings, sorted } from '../../base/order.ts';
 import type { Atom, NodePattern, Pattern } from '../match/pattern.ts';
 import type { Rule } from '../rule.ts';
 
 export type Termination =
-  /** Every run ends, whatever the terms, unless an analysis makes e-nodes of its own. */
+  /** Saturation terminates on every e-graph, unless an analysis adds e-nodes. */
   | { readonly kind: 'terminates' }
-  /** Runs may need a limit; each of these rules, by name, can make new e-nodes for ever. */
+  /** Saturation may need a limit: the named rules may create e-nodes indefinitely. */
   | { readonly kind: 'unknown'; readonly rules: readonly string[] };
 
-type Flow = {
+/** An edge of the dependency graph. `isSpecial` marks one that creates a fresh e-class. */
+type Edge = {
   readonly rule: string;
   readonly from: string;
   readonly to: string;
-  readonly makesNew: boolean;
+  readonly isSpecial: boolean;
 };
 
-/** Rules with a searcher or an applier of the host's may do anything, and are always named. */
+/**
+ * Tests rules for weak acyclicity. Rules with a custom searcher or applier cannot be analyzed, and
+ * are always reported.
+ */
 export function terminationOf<P>(rules: readonly Rule<P>[]): Termination {
   const patterns = rules.flatMap((rule) => {
     const sides = atomsOf(rule);
     return [...(sides?.left ?? []), ...(sides?.right ?? [])].map(({ pattern }) => pattern);
   });
-  const places = new Places(patterns.flatMap(nodesOf));
-  const flows = rules.flatMap((rule) => flowsOf(rule, places));
-  const leaving = groupBy(flows, ({ from }) => from);
-  const nodes = new Set(flows.flatMap(({ from, to }) => [from, to]));
-  const componentOf = componentsByNode([...nodes], (place) =>
-    (leaving.get(place) ?? []).map(({ to }) => to),
+  const positions = new Positions(patterns.flatMap(nodesOf));
+  const edges = rules.flatMap((rule) => edgesOf(rule, positions));
+  const outgoing = groupBy(edges, ({ from }) => from);
+  const nodes = new Set(edges.flatMap(({ from, to }) => [from, to]));
+  const componentOf = componentsByNode([...nodes], (position) =>
+    (outgoing.get(position) ?? []).map(({ to }) => to),
   );
-  const endless = flows.filter(
-    ({ from, to, makesNew }) => makesNew && componentOf.get(from) === componentOf.get(to),
+  const specialInCycle = edges.filter(
+    ({ from, to, isSpecial }) => isSpecial && componentOf.get(from) === componentOf.get(to),
   );
   const opaque = rules.filter((rule) => atomsOf(rule) === undefined);
-  const names = new Set([...endless.map(({ rule }) => rule), ...opaque.map(({ name }) => name)]);
+  const names = new Set([
+    ...specialInCycle.map(({ rule }) => rule),
+    ...opaque.map(({ name }) => name),
+  ]);
   if (names.size === 0) return { kind: 'terminates' };
   return { kind: 'unknown', rules: sorted(names, compareStrings) };
 }
 
 type Sides<P> = { readonly left: readonly Atom<P>[]; readonly right: readonly Atom<P>[] };
 
-/** Both sides as multi-patterns; `undefined` if one is a function. */
+/** Both sides as multi-patterns, or `undefined` if either is a function. */
 function atomsOf<P>({ left, right }: Rule<P>): Sides<P> | undefined {
   if (left.kind === 'search' || right.kind === 'apply') return undefined;
   const list = (side: typeof left | typeof right): readonly Atom<P>[] =>
@@ -59,10 +69,10 @@ function atomsOf<P>({ left, right }: Rule<P>): Sides<P> | undefined {
   return { left: list(left), right: list(right) };
 }
 
-class Places {
-  /** Where a class without a pattern may come from: the result of any operator of the rules. */
+class Positions {
+  /** The result positions of all operators. An unconstrained variable may come from any of them. */
   readonly results: readonly string[];
-  /** Operators whose children a rest stands for: their children are one place. */
+  /** The operators matched with a rest variable. All their children share one position. */
   readonly #lists: ReadonlySet<string>;
 
   constructor(nodes: readonly NodePattern<unknown>[]) {
@@ -86,7 +96,7 @@ function nodesOf<P>(pattern: Pattern<P>): readonly NodePattern<P>[] {
   return [pattern, ...below];
 }
 
-function flowsOf<P>(rule: Rule<P>, places: Places): readonly Flow[] {
+function edgesOf<P>(rule: Rule<P>, positions: Positions): readonly Edge[] {
   const sides = atomsOf(rule);
   if (sides === undefined) return [];
   const sources = new Map<string, string[]>();
@@ -94,33 +104,33 @@ function flowsOf<P>(rule: Rule<P>, places: Places): readonly Flow[] {
     sources.set(name, [...(sources.get(name) ?? []), ...found]);
   };
   for (const { variable, pattern } of sides.left) {
-    bind(variable, pattern.kind === 'node' ? [resultOf(pattern.op)] : places.results);
-    if (pattern.kind === 'variable') bind(pattern.name, places.results);
+    bind(variable, pattern.kind === 'node' ? [resultOf(pattern.op)] : positions.results);
+    if (pattern.kind === 'variable') bind(pattern.name, positions.results);
     for (const { op, children } of nodesOf(pattern)) {
       for (const [position, child] of children.entries()) {
-        if (child.kind !== 'node') bind(child.name, [places.childOf(op, position)]);
+        if (child.kind !== 'node') bind(child.name, [positions.childOf(op, position)]);
       }
     }
   }
-  const flows: Flow[] = [];
-  const flow = (from: readonly string[], to: string, makesNew: boolean): void => {
-    for (const each of from) flows.push({ rule: rule.name, from: each, to, makesNew });
+  const edges: Edge[] = [];
+  const addEdges = (from: readonly string[], to: string, isSpecial: boolean): void => {
+    for (const each of from) edges.push({ rule: rule.name, from: each, to, isSpecial });
   };
-  /** Adds the flows into a made e-node; returns the places of all classes that it depends on. */
-  const make = ({ op, children }: NodePattern<P>, isNew: boolean): readonly string[] => {
+  /** Adds the edges into an e-node of the right side. Returns the positions that it depends on. */
+  const visit = ({ op, children }: NodePattern<P>, isNew: boolean): readonly string[] => {
     const depends = children.flatMap((child, position) => {
       const isNode = child.kind === 'node';
-      const below = isNode ? make(child, true) : (sources.get(child.name) ?? []);
-      flow(isNode ? [resultOf(child.op)] : below, places.childOf(op, position), false);
+      const below = isNode ? visit(child, true) : (sources.get(child.name) ?? []);
+      addEdges(isNode ? [resultOf(child.op)] : below, positions.childOf(op, position), false);
       return below;
     });
-    if (isNew) flow(depends, resultOf(op), true);
+    if (isNew) addEdges(depends, resultOf(op), true);
     return depends;
   };
   for (const { variable, pattern } of sides.right) {
     if (pattern.kind === 'variable') continue;
-    flow(sources.get(variable) ?? [], resultOf(pattern.op), false);
-    make(pattern, false);
+    addEdges(sources.get(variable) ?? [], resultOf(pattern.op), false);
+    visit(pattern, false);
   }
-  return flows;
+  return edges;
 }

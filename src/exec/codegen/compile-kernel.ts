@@ -1,24 +1,24 @@
-/** From a checked role to the function that makes its machines. */
+/** Plans a checked role, emits its JavaScript, and caches the result. */
 import type { Expression } from '../../ir/expression.ts';
 import type { Program, Role } from '../../ir/program.ts';
 import type { Merging } from '../fact-set.ts';
 import { type ExternalFunctions, functionTable } from '../functions.ts';
 import type { Layout } from '../layout.ts';
 import type { ExecLimits } from '../node-code.ts';
-import { GroupTable } from './aggregate/groups.ts';
-import { hasRecords, keepsGroups } from './aggregate/kept-groups.ts';
+import { hasGroupRecords, isIncrementalAggregate } from './aggregate/group-kind.ts';
+import { emitModule } from './emit-module.ts';
 import { instantiate, type Kernel } from './kernel.ts';
-import type { Meter } from './meter.ts';
 import { makeContext } from './module-context.ts';
-import { moduleText } from './module-text.ts';
 import { planRole, type RolePlan } from './plan/role-plan.ts';
+import { GroupTable } from './runtime/group-table.ts';
+import type { Meter } from './runtime/meter.ts';
 
 export interface KernelOptions {
   readonly functions: ExternalFunctions;
   readonly measure: boolean;
   readonly limits: ExecLimits;
   readonly constant: (expression: Expression) => number;
-  /** By slot: how its lattice columns merge. */
+  /** By slot: how its lattice columns merge, or null if it has none. */
   readonly merging: readonly (Merging | null)[];
 }
 
@@ -26,26 +26,30 @@ export interface CompiledKernel {
   readonly plan: RolePlan;
   /** The generated JavaScript. */
   readonly text: string;
+  /** Creates the kernel of member `me`. */
   readonly make: (me: number, meter: Meter) => Kernel;
 }
 
+/** Compiles a role to a factory of kernels, one per machine. */
 export function compileKernel(
   program: Program,
   role: Role,
   layout: Layout,
   options: KernelOptions,
 ): CompiledKernel {
-  const { plan, text, given, build } = moduleOf(program, role, layout, options);
+  const { plan, text, calledFunctions, build } = moduleOf(program, role, layout, options);
   const call = functionTable(program, options.functions);
   const shared = {
-    CALL: given.map(call),
+    CALL: calledFunctions.map(call),
     MERGE: Object.fromEntries(
       options.merging.flatMap((merging, slot) => (merging === null ? [] : [[slot, merging.merge]])),
     ),
     HEADS: Object.fromEntries(plan.clauses.map(({ head, index }) => [index, head])),
     CLAUSES: plan.clauses.map(({ clause }) => clause.id),
   };
-  const grouped = plan.clauses.filter((each) => keepsGroups(each) && !hasRecords(each));
+  const grouped = plan.clauses.filter(
+    (each) => isIncrementalAggregate(each) && !hasGroupRecords(each),
+  );
   return {
     plan,
     text,
@@ -59,18 +63,19 @@ export function compileKernel(
 interface CompiledModule {
   readonly plan: RolePlan;
   readonly text: string;
-  /** Names of the functions that the text calls by their place. */
-  readonly given: readonly string[];
+  /** The names of the functions that the code calls through `CALL`, in index order. */
+  readonly calledFunctions: readonly string[];
   readonly build: () => ReturnType<typeof instantiate>;
 }
 
 /**
- * Programs never change, and simulations deploy one of them again and again, some with another workload. By role: the
- * modules, each with the parts of the program and the options that its text depends on.
+ * Compiled modules by role, each with the program parts and options that its code depends on.
+ * Programs are immutable, and simulations deploy the same one many times, sometimes with another
+ * workload.
  */
 const modules = new WeakMap<
   Role,
-  { readonly inputs: readonly unknown[]; readonly made: CompiledModule }[]
+  { readonly inputs: readonly unknown[]; readonly compiled: CompiledModule }[]
 >();
 
 function moduleOf(
@@ -86,17 +91,17 @@ function moduleOf(
   const parts = [parameters, functions, lattices, roles, channels, invariants];
   const inputs = [...parts, measure, factsPerTickMax, factsHeldMax, joinStepsMax];
   const found = known.find((each) => each.inputs.every((input, at) => input === inputs[at]));
-  if (found !== undefined) return found.made;
+  if (found !== undefined) return found.compiled;
   const plan = planRole(program, role, layout, constant, measure);
   const context = makeContext(plan, limits, measure);
-  const text = moduleText(context);
-  // Parsed when a machine is made: what is only looked at needn't be.
+  const text = emitModule(context);
+  // Parse lazily: some callers only read the code.
   let built: ReturnType<typeof instantiate> | null = null;
   const build = (): ReturnType<typeof instantiate> => {
     built ??= instantiate(text);
     return built;
   };
-  const made = { plan, text, given: context.functions.given, build };
-  known.push({ inputs, made });
-  return made;
+  const compiled = { plan, text, calledFunctions: context.functions.calledFunctions, build };
+  known.push({ inputs, compiled });
+  return compiled;
 }

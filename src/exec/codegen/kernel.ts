@@ -1,38 +1,43 @@
-/** Generated modules as functions: what they are given, and what the machine that they make can do. */
+/**
+ * The interface of generated code. A kernel holds the tables of one process and runs its ticks;
+ * `Machine` wraps it. Generated code refers to all fields in this file by name.
+ */
 import type { HeadPlan } from '../head.ts';
 import type { DiskChange, NodeInput, Outgoing } from '../node-state.ts';
 import type { Fact, Value } from '../value.ts';
-import type { GroupTable } from './aggregate/groups.ts';
-import type { Meter } from './meter.ts';
-import { runtime } from './runtime.ts';
+import type { GroupTable } from './runtime/group-table.ts';
+import { runtime } from './runtime/helpers.ts';
+import type { Meter } from './runtime/meter.ts';
 
-/** What the clauses of one role and the machine of one member have beside their text. */
-export interface Given {
+/** The values that generated code receives when a kernel is created. */
+export interface KernelEnvironment {
+  /** The member's number. */
   readonly ME: number;
-  /** Built-in functions and those that the user bound, in the order of the text. */
+  /** The built-in and external functions, in the order in which the code numbers them. */
   readonly CALL: readonly ((args: readonly Value[]) => Value)[];
-  /** By slot with lattice columns: two facts that agree on the others as one. */
+  /** By slot with lattice columns: merges two facts that agree on the other columns. */
   readonly MERGE: Readonly<Record<number, (a: Fact, b: Fact) => Fact>>;
-  /** By clause with an aggregate or a rank. */
+  /** By clause: the plan of its head. */
   readonly HEADS: Readonly<Record<number, HeadPlan>>;
-  /** By clause with an aggregate that is kept. */
+  /** By aggregate clause without generated group records: its groups. */
   readonly GROUPS: Readonly<Record<number, GroupTable>>;
-  /** Ids of the clauses. */
+  /** The id of each clause. */
   readonly CLAUSES: readonly string[];
   readonly METER: Meter;
 }
 
+/** Loads and reads the table of one slot. */
 export interface SlotHandle {
-  /** An initial fact. */
+  /** Inserts an initial fact. */
   readonly input: (fact: Fact) => void;
-  /** A fact that was carried into this tick. */
+  /** Inserts a fact as carried into this tick. */
   readonly load: (fact: Fact) => void;
-  /** What held in the last tick. */
+  /** Returns the facts that held in the last tick. */
   readonly facts: () => readonly Fact[];
-  /** What is carried into the next tick. */
+  /** Returns the facts that are carried into the next tick. */
   readonly carried: () => readonly Fact[];
   readonly changed: () => boolean;
-  /** The last tick in which what is carried changed. */
+  /** Returns the number of the last tick in which the carried facts changed. */
   readonly flippedAt: () => number;
   readonly added: () => readonly Fact[];
   readonly removed: () => readonly Fact[];
@@ -40,39 +45,49 @@ export interface SlotHandle {
   readonly carriedCount: () => number;
 }
 
+/** A full tick is `begin`, `deliver`, `run`, `end`. */
 export interface Kernel {
   readonly begin: () => void;
-  /** What comes with the tick. */
-  readonly give: (inbox: readonly NodeInput[]) => void;
-  /** May throw `EvaluationAbort`; what is carried is untouched then. */
+  /** Inserts the inputs of the tick. */
+  readonly deliver: (inbox: readonly NodeInput[]) => void;
+  /**
+   * Evaluates the clauses. It may throw `EvaluationAbort`, which leaves the carried facts intact.
+   */
   readonly run: () => void;
   readonly end: () => void;
   readonly wipe: () => void;
   /**
-   * Takes inputs from this place on, one by one, while there is a short way for them: each stands for two ticks, one with it
-   * alone and the next one. The state must be one in which an empty tick does nothing. May throw `EvaluationAbort`. What becomes of it
-   * says `endOfRun`, which must follow.
+   * Handles the inputs from index `from` until one has no fast path. Each stands for two ticks: one
+   * with that input alone, and the next. The kernel must be settled. May throw `EvaluationAbort`.
+   * `endFastPath` must be called afterwards in either case.
    */
-  readonly react: (inputs: readonly NodeInput[], from: number) => void;
-  /** How many inputs were taken; nothing has happened for the next one. */
-  readonly endOfRun: () => number;
-  /** The second tick of the last input is begun, but not run. */
-  readonly isBegun: () => boolean;
-  /** What the run sent; `sent` has what the very last tick did. */
-  readonly sentBefore: () => readonly Outgoing[];
-  /** So many of those messages depend on nothing that the run put on disk. */
-  readonly sentEarly: () => number;
-  /** The clause that is being evaluated, or -1. */
+  readonly runFastPath: (inputs: readonly NodeInput[], from: number) => void;
+  /** Returns the number of inputs that the fast path handled. The next input has had no effect. */
+  readonly endFastPath: () => number;
+  /** Whether the second tick of the last handled input has begun and must finish as a full tick. */
+  readonly isTickOpen: () => boolean;
+  /**
+   * Returns the messages of the fast-path run, except those of its last tick, which are in `sent`.
+   */
+  readonly fastPathOutbox: () => readonly Outgoing[];
+  /** Returns how many of those messages, from the first, depend on no disk write of the run. */
+  readonly earlySendCount: () => number;
+  /** Returns the index of the clause being evaluated, or -1. */
   readonly at: () => number;
   readonly changed: () => boolean;
   readonly flushed: () => boolean;
-  /** An empty tick would change nothing, send nothing, and find the same on disk before and after. */
+  /**
+   * Whether an empty tick would change and send nothing, and the last tick wrote nothing to disk.
+   */
   readonly idle: () => boolean;
-  /** Facts that are remembered, for whatever reason, in all tables. */
+  /** Returns the number of records in all tables. */
   readonly records: () => number;
-  /** Ticks so far. */
+  /** Returns the number of the current tick. */
   readonly now: () => number;
-  /** What this tick or the one before changed on disk, by durable relation; an empty list if it changed nothing. */
+  /**
+   * Returns the disk changes of this tick or the previous one, by durable relation. The list is
+   * empty if nothing changed.
+   */
   readonly diskChanges: (tick: number) => readonly DiskChange[];
   readonly sent: () => readonly Outgoing[];
   readonly slots: readonly SlotHandle[];
@@ -81,18 +96,18 @@ export interface Kernel {
     readonly facts: () => readonly Fact[];
     readonly flippedAt: () => number;
   }[];
-  /** 1: the timer runs; 2: it has expired. */
+  /** The timers of each expiry site. Phase 1 is armed, and phase 2 is expired. */
   readonly sites: readonly {
     readonly load: (fact: Fact, phase: 1 | 2) => void;
     readonly facts: (phase: 1 | 2) => readonly Fact[];
     readonly flippedAt: () => number;
     readonly has: (fact: Fact) => boolean;
   }[];
-  /** Timers that began in this tick. */
+  /** Returns the timers that were armed in this tick. */
   readonly armed: () => readonly { readonly site: number; readonly fact: Fact }[];
 }
 
-export const givenNames: readonly (keyof Given)[] = [
+export const environmentNames: readonly (keyof KernelEnvironment)[] = [
   'ME',
   'CALL',
   'MERGE',
@@ -102,10 +117,10 @@ export const givenNames: readonly (keyof Given)[] = [
   'METER',
 ];
 
-/** Compiles a text of `moduleText`. */
-export function instantiate(text: string): (given: Given) => Kernel {
+/** Evaluates the code from `emitModule` and returns its kernel factory. */
+export function instantiate(text: string): (environment: KernelEnvironment) => Kernel {
   const names = Object.keys(runtime);
-  // The text is made of identifiers, JSON and comments that `text.ts` has escaped.
+  // Program text reaches the code only as identifiers, JSON and comments escaped by js-source.ts.
   const module = new Function(...names, text);
-  return module(...Object.values(runtime)) as (given: Given) => Kernel;
+  return module(...Object.values(runtime)) as (environment: KernelEnvironment) => Kernel;
 }

@@ -1,28 +1,31 @@
-/** What every part of a generated module is written with: the tables, the functions, and how a head fact is produced. */
+/**
+ * The state that all emitters of one module share: the role's plan, its tables and its functions.
+ * This file also chooses each table's representation and emits the derivation of a head fact.
+ */
 import { defined } from '../../base/assert.ts';
 import { outboundChannels } from '../../ir/schema.ts';
 import type { Type } from '../../ir/type.ts';
 import { type Goal, orderGoals } from '../goal.ts';
 import type { ExecLimits } from '../node-code.ts';
-import { type GroupsOfTable, groupsOf } from './aggregate/group-table.ts';
-import { type ExpressionContext, FunctionWriter } from './expression-text.ts';
-import type { JoinContext } from './join-text.ts';
+import { type ExpressionContext, FunctionWriter } from './emit-expression.ts';
+import type { JoinContext } from './join-writer.ts';
+import { type Lines, list, literal } from './js-source.ts';
+import { accessesOf, probedColumns } from './plan/access-patterns.ts';
 import type { ClausePlan } from './plan/clause-plan.ts';
-import { readingsIn, soughtColumns } from './plan/readings.ts';
+import { logClause, tailColumn } from './plan/logs.ts';
 import type { RolePlan } from './plan/role-plan.ts';
 import { solutionsDiffer } from './plan/solutions.ts';
-import { logClause, tailColumn } from './storage/logs.ts';
+import { type VirtualCount, virtualCountOf } from './plan/virtual-counts.ts';
 import { Table } from './storage/table.ts';
 import type { Carry } from './storage/table-options.ts';
-import { type Lines, list, literal } from './text.ts';
 
-/** The tables of a slot. */
+/** The tables of a slot. All four are the same table unless the relation has lattice columns. */
 export interface SlotTables {
-  /** What clauses read. */
+  /** The table that clauses read. */
   readonly holds: Table;
-  /** Where derivations go: the same, or the facts before lattice columns are merged. */
+  /** The table that receives derivations, before lattice columns are merged. */
   readonly derived: Table;
-  /** Where derivations for the next tick go, and what becomes of them: the same two again. */
+  /** Like `derived` and `holds`, for the derivations of `:+` clauses. */
   readonly nextDerived: Table;
   readonly nextHolds: Table;
 }
@@ -32,15 +35,17 @@ export interface ModuleContext {
   readonly limits: ExecLimits;
   readonly measure: boolean;
   readonly slots: readonly SlotTables[];
-  /** By send clause that isn't an event: what its body says, to tell what is new. */
+  /**
+   * By send clause over state: the messages that its body derives, so that only new ones are sent.
+   */
   readonly held: ReadonlyMap<number, Table>;
-  /** By channel: the messages of the tick, the destination first. */
+  /** By channel: the messages of this tick, with the destination in the first column. */
   readonly out: ReadonlyMap<string, Table>;
-  /** Clauses that are no aggregates and whose solutions differ in their heads, alone on their channel. */
   readonly functions: FunctionWriter;
   readonly join: JoinContext;
 }
 
+/** Creates the tables of a planned role. With `measure`, the code counts derivations per clause. */
 export function makeContext(plan: RolePlan, limits: ExecLimits, measure: boolean): ModuleContext {
   let count = 0;
   const make = (
@@ -52,7 +57,7 @@ export function makeContext(plan: RolePlan, limits: ExecLimits, measure: boolean
     const types = extra.types ?? defined(plan.columnTypes[slot], 'a slot has columns');
     const keyColumns = extra.keyColumns ?? types.map((_, column) => column);
     const { isEvent = false, mayRepeat = false, isRaw = false, isRecursive = false } = extra;
-    const { groups = null } = extra;
+    const { virtualCount = null } = extra;
     return new Table(title, count++, {
       title,
       types,
@@ -60,7 +65,7 @@ export function makeContext(plan: RolePlan, limits: ExecLimits, measure: boolean
       isEvent,
       mayRepeat,
       isRaw,
-      groups,
+      virtualCount,
       isRecursive,
       isLog: extra.isLog ?? false,
       tailBy: extra.tailBy ?? null,
@@ -107,7 +112,7 @@ interface TableExtra {
   readonly isEvent: boolean;
   readonly mayRepeat: boolean;
   readonly isRaw: boolean;
-  readonly groups: GroupsOfTable | null;
+  readonly virtualCount: VirtualCount | null;
   readonly isRecursive: boolean;
   readonly isLog: boolean;
   readonly tailBy: number | null;
@@ -118,9 +123,11 @@ type MakeTable = (title: string, slot: number, carry: Carry, extra?: Partial<Tab
 function slotTables(plan: RolePlan, slot: number, make: MakeTable): SlotTables {
   const { layout } = plan;
   const name = layout.names[slot] ?? '';
-  const isEvent = plan.isBrief[slot] === true;
+  const isEvent = plan.isPerTick[slot] === true;
   const keyColumns = plan.keyColumns[slot] ?? [];
-  const isRecursive = plan.units.some((unit) => unit.recursive && unit.slots.includes(slot));
+  const isRecursive = plan.strata.some(
+    (stratum) => stratum.recursive && stratum.slots.includes(slot),
+  );
   if (plan.isLattice[slot] === true) {
     const derived = make(`${name} before merging`, slot, 'next');
     const holds = make(name, slot, 'none', { isRecursive });
@@ -130,9 +137,9 @@ function slotTables(plan: RolePlan, slot: number, make: MakeTable): SlotTables {
     const nextHolds = make(`${name} in the next tick`, slot, 'none');
     return { holds, derived, nextDerived, nextHolds };
   }
-  const isRigid = [...layout.statics, ...layout.members].some((each) => each.slot === slot);
+  const isStatic = [...layout.statics, ...layout.members].some((each) => each.slot === slot);
   const stableOf = Array.from(layout.stable).find(([, stable]) => stable === slot)?.[0];
-  const isGiven = isRigid || (stableOf !== undefined && plan.carried.has(stableOf));
+  const isGiven = isStatic || (stableOf !== undefined && plan.carried.has(stableOf));
   const carry: Carry = isGiven
     ? 'given'
     : plan.persisted.has(slot)
@@ -140,10 +147,10 @@ function slotTables(plan: RolePlan, slot: number, make: MakeTable): SlotTables {
       : plan.carried.has(slot) || stableOf !== undefined
         ? 'next'
         : 'none';
-  const mayRepeat = isEvent && repeatsDoNoHarm(plan, slot);
-  const isRaw = mayRepeat && isWalkedOver(plan, slot);
-  const groups = groupsOf(plan, slot);
-  const extra = { isEvent, mayRepeat, isRaw, groups, isRecursive, keyColumns };
+  const mayRepeat = isEvent && toleratesDuplicates(plan, slot);
+  const isRaw = mayRepeat && isOnlyScanned(plan, slot);
+  const virtualCount = virtualCountOf(plan, slot);
+  const extra = { isEvent, mayRepeat, isRaw, virtualCount, isRecursive, keyColumns };
   const isLog = !isRecursive && logClause(plan, slot) !== null;
   const table = make(name, slot, carry, {
     ...extra,
@@ -153,10 +160,10 @@ function slotTables(plan: RolePlan, slot: number, make: MakeTable): SlotTables {
   return { holds: table, derived: table, nextDerived: table, nextHolds: table };
 }
 
-/** Whoever reads the events of the slot derives the same from two of a kind as from one. */
-function repeatsDoNoHarm({ clauses, units }: RolePlan, slot: number): boolean {
-  const isRecursive = units.some(
-    (unit) => unit.recursive && unit.clauses.some(({ reads }) => reads.includes(slot)),
+/** Whether all readers of an event slot derive the same facts if an event occurs twice. */
+function toleratesDuplicates({ clauses, strata }: RolePlan, slot: number): boolean {
+  const isRecursive = strata.some(
+    (stratum) => stratum.recursive && stratum.clauses.some(({ reads }) => reads.includes(slot)),
   );
   const readers = clauses.filter(({ reads }) => reads.includes(slot));
   return (
@@ -170,24 +177,27 @@ function repeatsDoNoHarm({ clauses, units }: RolePlan, slot: number): boolean {
   );
 }
 
-/** Messages that no clause looks up; those without columns there are none or one of. */
-function isWalkedOver({ clauses, layout, isSmall }: RolePlan, slot: number): boolean {
-  const readings = clauses
+/** Whether the slot is a channel with columns that clauses only scan and never probe. */
+function isOnlyScanned({ clauses, layout, isSmall }: RolePlan, slot: number): boolean {
+  const accesses = clauses
     .filter(({ reads }) => reads.includes(slot))
-    .flatMap((plan) => readingsIn(plan, (its) => isSmall[its] === true))
-    .filter((reading) => reading.slot === slot);
+    .flatMap((plan) => accessesOf(plan, (its) => isSmall[its] === true))
+    .filter((access) => access.slot === slot);
   return (
     [...layout.channels.values()].includes(slot) &&
     layout.columns[slot]?.length !== 0 &&
     layout.sites.every(({ source }) => source !== slot) &&
     clauses.every(({ overs }) => overs.every((over) => over.slot !== slot)) &&
-    readings.every(({ args, known, isAbsent }) =>
-      isAbsent ? known.length === 0 : soughtColumns(args, known).length === 0,
+    accesses.every(({ args, known, isAbsent }) =>
+      isAbsent ? known.length === 0 : probedColumns(args, known).length === 0,
     )
   );
 }
 
-/** What a durable relation carries over goes to disk, or from it, and is what its stable view holds in the next tick. */
+/**
+ * Hooks each durable relation to the disk. The facts that it carries are written, and its stable
+ * view holds them in the next tick.
+ */
 function linkDisk(plan: RolePlan, slots: readonly SlotTables[]): void {
   for (const [slot, stable] of plan.layout.stable) {
     const isCarried = plan.carried.has(slot);
@@ -200,11 +210,19 @@ function linkDisk(plan: RolePlan, slots: readonly SlotTables[]): void {
   }
 }
 
-/** How derivations are counted: once for the tick, by a sign, or listed to be taken back. */
+/**
+ * How a derivation is recorded:
+ * - `once`: it supports the fact for this tick only.
+ * - `signed`: `sg` is added to the fact's derivation count.
+ * - `listed`: it is counted and listed, so that the next recomputation can retract it.
+ * - `found`: it is inserted into the worklist of a recursive stratum.
+ */
 export type Counting = 'once' | 'signed' | 'listed' | 'found';
 
-/** The statements that put one head fact where the clause says; `record` is its record, where that is known. */
-export function produce(
+/**
+ * Emits the statements that record one derivation. `record` is the head fact's record, if known.
+ */
+export function emitDerivation(
   context: ModuleContext,
   plan: ClausePlan,
   values: readonly string[],
@@ -219,8 +237,8 @@ export function produce(
     return [...found, `insert_${slot}(${values.join(', ')});`];
   }
   if (clause.kind === 'send' && counting === 'once') {
-    const isApart = plan.head.shape === 'plain' && solutionsDiffer(plan);
-    return [...meter, sendText(context, plan, isApart, values)];
+    const isUnique = plan.head.shape === 'plain' && solutionsDiffer(plan);
+    return [...meter, emitSend(context, plan, isUnique, values)];
   }
   const table = targetOf(context, plan);
   const isNext = clause.kind === 'next' && table === context.slots[slot]?.derived;
@@ -240,18 +258,18 @@ export function produce(
   ];
 }
 
-/** Sends a fact; `isApart`: the clause doesn't send it twice in one tick. */
-export function sendText(
+/** Emits a send. `isUnique` states that the clause never derives a message twice in one tick. */
+export function emitSend(
   context: ModuleContext,
   { clause, index }: ClausePlan,
-  isApart: boolean,
+  isUnique: boolean,
   values: readonly string[],
 ): string {
   const id = context.out.get(clause.head.relation)?.id;
-  return `${isApart ? 'post' : 'send'}_${id}(${[literal(index), ...values].join(', ')});`;
+  return `${isUnique ? 'post' : 'send'}_${id}(${[literal(index), ...values].join(', ')});`;
 }
 
-/** The table of a clause's head, and the support that its derivations are. */
+/** Returns the table that receives the clause's derivations. */
 export function targetOf(context: ModuleContext, plan: ClausePlan): Table {
   if (plan.clause.kind === 'send') {
     return defined(context.held.get(plan.index), 'a send clause without an event is held');
@@ -260,13 +278,14 @@ export function targetOf(context: ModuleContext, plan: ClausePlan): Table {
   return plan.clause.kind === 'now' ? tables.derived : tables.nextDerived;
 }
 
+/** Returns the record field that counts the clause's derivations (storage/table.ts). */
 export function supportOf(context: ModuleContext, plan: ClausePlan): 's' | 'k' {
   const table = targetOf(context, plan);
   return plan.clause.kind === 'next' && table === context.slots[plan.slot]?.derived ? 'k' : 's';
 }
 
-/** The goals in the order in which they are evaluated. */
-export function orderOf(
+/** Returns the indexes of the goals in join order, given the variables that are already bound. */
+export function joinOrder(
   context: ModuleContext,
   goals: readonly Goal[],
   bound: Iterable<string>,

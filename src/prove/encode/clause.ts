@@ -1,59 +1,63 @@
 /**
- * Clauses of a part as clauses of the solver's vocabulary. Integers are integers, everything else is
- * uninterpreted: whatever a program's strings, ids and functions do, a lemma proved here holds.
+ * Encodes IR clauses as relational clauses over SMT terms. Integers, Booleans and tuples are
+ * interpreted, and everything else is uninterpreted. A lemma therefore holds for any strings, ids
+ * and external functions.
  */
 
 import { assertNever, defined } from '../../base/assert.ts';
 import type { Atom, Clause, HeadArgument } from '../../ir/clause.ts';
 import { type Expression, substitute as replaceVariables } from '../../ir/expression.ts';
-import { keyColumn } from '../../ir/key.ts';
 import { operators } from '../../ir/operator.ts';
-import { printExpression } from '../../ir/print-expression.ts';
+import { keyColumn } from '../../ir/partition-key.ts';
+import { printExpression } from '../../ir/print/expression.ts';
 import type { Program, Role } from '../../ir/program.ts';
-import { isRigid, type Visible, type VisibleNames, visibleIn } from '../../ir/schema.ts';
+import { isStatic, type Visible, type VisibleNames, visibleIn } from '../../ir/schema.ts';
 import type { Type } from '../../ir/type.ts';
 import { typeOf, variableTypes } from '../../ir/typing.ts';
 import * as smt from '../../smt/build.ts';
 import type { Term, Variable } from '../../smt/formula.ts';
 import { boolSort, intSort, namedSort, type Sort, sameSort, tupleSort } from '../../smt/sort.ts';
-import { splitFallback } from './fallback.ts';
+import { splitDefault } from './aggregate-default.ts';
 import * as clauses from './relational.ts';
-import { applied, fitted, growthOf, less, operandSort, sortOf } from './sorts.ts';
+import { coerce, growthOf, less, operandSort, sortOf, uninterpreted } from './sorts.ts';
 
-/** Where the clauses stand: a part as a rule sees it, or a component as the analyses do. */
+/** The program and role in which names are resolved. */
 export interface Scope {
   readonly program: Program;
   readonly role: Role;
 }
 
-/** Dependencies of a relation that may be assumed in one state, by column index. */
+/** Returns the dependencies of a relation that may be assumed within one state, by column index. */
 export type DependenciesOf = (relation: string) => readonly clauses.Dependency[];
 
 /**
- * The clause for the solver. Binds are replaced by their values; `me` and parameters are constants. `typed` gives variables their
- * types, if the body isn't enough.
+ * Encodes one clause. Bound variables are replaced by their values, and `me` and parameters become
+ * constants. `typed` is the body from which variable types are inferred.
  */
 export function encodeClause(
-  view: Scope,
+  scope: Scope,
   clause: Clause,
   dependenciesOf: DependenciesOf,
   typed: Clause['body'] = clause.body,
 ): clauses.Clause {
-  return new Encoder(view, clause, dependenciesOf, typed).clause();
+  return new Encoder(scope, clause, dependenciesOf, typed).clause();
 }
 
-/** The clause, or the two that say what an aggregate with a default says: `over` gives it its groups. */
+/**
+ * Like `encodeClause`, but splits an aggregate with a default into two clauses (see
+ * `splitDefault`).
+ */
 export function encodeClauses(
-  view: Scope,
+  scope: Scope,
   clause: Clause,
   dependenciesOf: DependenciesOf,
 ): readonly clauses.Clause[] {
-  return new Encoder(view, clause, dependenciesOf).clauses();
+  return new Encoder(scope, clause, dependenciesOf).clauses();
 }
 
-/** A function of a relation's columns, over the solver's variables `#0`, `#1`, .. for them. */
-export function encodeOfColumns(view: Scope, relation: string, of: Expression): Term {
-  const width = visibleIn(view.program, view.role).get(relation)?.columns.length ?? 0;
+/** Encodes a function of a relation's columns, over the variables `#0`, `#1` and so on. */
+export function encodeColumnFunction(scope: Scope, relation: string, of: Expression): Term {
+  const width = visibleIn(scope.program, scope.role).get(relation)?.columns.length ?? 0;
   const args = Array.from({ length: width }, (_, index) => keyColumn(index));
   const atom: Atom = { relation, args, at: null };
   const clause: Clause = {
@@ -63,18 +67,18 @@ export function encodeOfColumns(view: Scope, relation: string, of: Expression): 
     body: [{ kind: 'atom', atom }],
     written: 'clause',
   };
-  return new Encoder(view, clause, () => []).term(of);
+  return new Encoder(scope, clause, () => []).term(of);
 }
 
-/** An expression of constants and parameters, and of variables that a body gives types to. */
-export function encodeIn(view: Scope, of: Expression, body: Clause['body'] = []): Term {
+/** Encodes an expression. `body` supplies the types of its variables. */
+export function encodeExpression(scope: Scope, of: Expression, body: Clause['body'] = []): Term {
   const head = { relation: '', args: [], destination: null };
   const clause: Clause = { id: '', kind: 'now', head, body, written: 'clause' };
-  return new Encoder(view, clause, () => []).term(of);
+  return new Encoder(scope, clause, () => []).term(of);
 }
 
 class Encoder {
-  readonly #view: Scope;
+  readonly #scope: Scope;
   readonly #clause: Clause;
   readonly #dependenciesOf: DependenciesOf;
   readonly #visible: VisibleNames;
@@ -85,16 +89,16 @@ class Encoder {
   #unnamed = 0;
 
   constructor(
-    view: Scope,
+    scope: Scope,
     clause: Clause,
     dependenciesOf: DependenciesOf,
     typed: Clause['body'] = clause.body,
   ) {
-    this.#view = view;
+    this.#scope = scope;
     this.#clause = clause;
     this.#dependenciesOf = dependenciesOf;
-    this.#visible = visibleIn(view.program, view.role);
-    this.#types = variableTypes(view.program, view.role, typed);
+    this.#visible = visibleIn(scope.program, scope.role);
+    this.#types = variableTypes(scope.program, scope.role, typed);
     this.#binds = new Map(
       clause.body.flatMap((each) => (each.kind === 'bind' ? [[each.variable, each.value]] : [])),
     );
@@ -122,11 +126,11 @@ class Encoder {
           break;
         case 'condition':
           conditions.push({
-            formula: fitted(this.#term(literal.expression), boolSort),
+            formula: coerce(this.#term(literal.expression), boolSort),
             text: printExpression(literal.expression),
           });
           break;
-        // Its variable is replaced by its value wherever it stands.
+        // `#term` substitutes the value for the bound variable.
         case 'bind':
           break;
         default:
@@ -154,7 +158,7 @@ class Encoder {
     if (fallback === undefined) return [this.clause()];
     const over = this.#atom(fallback.over);
     const value = this.#term(fallback.value);
-    return splitFallback(this.clause(), over, [value]);
+    return splitDefault(this.clause(), over, [value]);
   }
 
   term(of: Expression): Term {
@@ -173,14 +177,14 @@ class Encoder {
       })),
       {
         dependencies: this.#dependenciesOf(name),
-        constant: visible !== undefined && isRigid(visible.kind),
+        constant: visible !== undefined && isStatic(visible.kind),
       },
     );
   }
 
   #sentColumns(name: string): Visible['columns'] {
-    const channel = this.#view.program.channels.find((each) => each.name === name);
-    const relation = this.#view.role.relations.find((each) => each.name === name);
+    const channel = this.#scope.program.channels.find((each) => each.name === name);
+    const relation = this.#scope.role.relations.find((each) => each.name === name);
     return defined(channel ?? relation, `\`${name}\` is declared`).columns;
   }
 
@@ -203,10 +207,13 @@ class Encoder {
   }
 
   #argument(arg: Expression, relation: clauses.Relation, index: number): Term {
-    return fitted(this.#term(arg), defined(relation.columns[index], 'checked arity').sort);
+    return coerce(this.#term(arg), defined(relation.columns[index], 'checked arity').sort);
   }
 
-  /** An aggregate's results are variables of their own; plain arguments are its group. */
+  /**
+   * Encodes the head. Each result of an aggregate is a fresh variable, and the plain arguments are
+   * its group.
+   */
   #head(): clauses.Atom {
     const { head } = this.#clause;
     const relation = this.#relation(head.relation);
@@ -230,7 +237,10 @@ class Encoder {
     return clauses.atom(relation, args);
   }
 
-  /** Named by its place, so that clauses that differ in the order of atoms have the same variables. */
+  /**
+   * Returns a variable for a wildcard. It is named after its column, so that reordering atoms does
+   * not rename it.
+   */
   #unnamedColumn(relation: clauses.Relation, index: number): Variable {
     const column = defined(relation.columns[index], 'checked arity');
     for (let copy = 1; ; copy += 1) {
@@ -247,9 +257,9 @@ class Encoder {
   #variable(name: string, sort: Sort): Variable {
     const known = this.#variables.get(name);
     if (known !== undefined) return known;
-    const made = smt.variable(name, sort);
-    this.#variables.set(name, made);
-    return made;
+    const created = smt.variable(name, sort);
+    this.#variables.set(name, created);
+    return created;
   }
 
   #term(expression: Expression): Term {
@@ -269,17 +279,17 @@ class Encoder {
       case 'parameter':
         return smt.variable(expression.name, intSort);
       case 'me':
-        return smt.variable('me', namedSort(this.#view.role.of ?? this.#view.role.name));
+        return smt.variable('me', namedSort(this.#scope.role.of ?? this.#scope.role.name));
       case 'unary':
         return expression.operator === '!'
-          ? smt.not(fitted(this.#term(expression.operand), boolSort))
-          : smt.scale(-1, fitted(this.#term(expression.operand), intSort));
+          ? smt.not(coerce(this.#term(expression.operand), boolSort))
+          : smt.scale(-1, coerce(this.#term(expression.operand), intSort));
       case 'binary':
         return this.#binary(expression);
       case 'if': {
         const then = this.#term(expression.then);
-        const otherwise = fitted(this.#term(expression.otherwise), then.sort);
-        return smt.ite(fitted(this.#term(expression.condition), boolSort), then, otherwise);
+        const otherwise = coerce(this.#term(expression.otherwise), then.sort);
+        return smt.ite(coerce(this.#term(expression.condition), boolSort), then, otherwise);
       }
       case 'call':
         return this.#call(expression);
@@ -307,7 +317,7 @@ class Encoder {
     }
   }
 
-  /** Binds may use binds; a checked clause has no cycle among them. */
+  /** Expands the bindings in an expression. Bindings of a checked clause are acyclic. */
   #unfolded(expression: Expression): Expression {
     return replaceVariables(expression, this.#binds);
   }
@@ -316,8 +326,8 @@ class Encoder {
     const { operator } = expression;
     const wanted = operandSort(operator);
     const first = this.#term(expression.left);
-    const left = fitted(first, wanted ?? first.sort);
-    const right = fitted(this.#term(expression.right), left.sort);
+    const left = coerce(first, wanted ?? first.sort);
+    const right = coerce(this.#term(expression.right), left.sort);
     const integers = left.sort.kind === 'int' && right.sort.kind === 'int';
     switch (operator) {
       case '==':
@@ -343,31 +353,34 @@ class Encoder {
       case '*':
         if (left.kind === 'integer') return smt.scale(left.value, right);
         if (right.kind === 'integer') return smt.scale(right.value, left);
-        return applied('*', [left, right], intSort);
+        return uninterpreted('*', [left, right], intSort);
       case '/':
         return right.kind === 'integer' && right.value > 0
           ? smt.div(left, right.value)
-          : applied('/', [left, right], intSort);
+          : uninterpreted('/', [left, right], intSort);
       case '%':
         return right.kind === 'integer' && right.value > 0
           ? smt.mod(left, right.value)
-          : applied('%', [left, right], intSort);
+          : uninterpreted('%', [left, right], intSort);
       default:
         return assertNever(operator);
     }
   }
 
-  /** A function that is written out is its body; of any other one nothing is known but that it is one. */
+  /**
+   * Inlines a function with a body, and interprets `min` and `max`. Other functions are
+   * uninterpreted.
+   */
   #call(expression: Extract<Expression, { kind: 'call' }>): Term {
     const { function: name, args } = expression;
-    const declared = this.#view.program.functions.find((each) => each.name === name);
+    const declared = this.#scope.program.functions.find((each) => each.name === name);
     if (declared !== undefined && declared.body !== null) {
       const given = declared.parameters.flatMap((parameter, index) => {
         const arg = args[index];
         return arg === undefined ? [] : [[parameter.name, arg] as const];
       });
       const value = this.#term(replaceVariables(declared.body, new Map(given)));
-      return fitted(value, sortOf(declared.result));
+      return coerce(value, sortOf(declared.result));
     }
     if (declared !== undefined || (name !== 'min' && name !== 'max')) {
       return this.#opaque(name, args, expression);
@@ -382,12 +395,12 @@ class Encoder {
 
   #opaque(name: string, args: readonly Expression[], whole: Expression): Term {
     const terms = args.map((arg) => this.#term(arg));
-    return applied(name, terms, this.#resultSort(whole, terms));
+    return uninterpreted(name, terms, this.#resultSort(whole, terms));
   }
 
-  /** What has no type of the program (the merge of two lattice values, say) has a sort of its own. */
+  /** An expression without a type in the language, such as a lattice merge, gets its own sort. */
   #resultSort(whole: Expression, args: readonly Term[]): Sort {
-    const { program, role } = this.#view;
+    const { program, role } = this.#scope;
     const type = typeOf(whole, { program, role, types: this.#types });
     if (type !== null) return sortOf(type);
     return namedSort(`${whole.kind}(${args.map((arg) => arg.sort.kind).join(',')})`);

@@ -1,10 +1,10 @@
-/** Counterexamples of relational lemmas, printed as facts of the user's program. */
+/** Prints counterexamples of relational lemmas as facts of the program. */
 
 import { printValue, type ShownValue } from '../../smt/model.ts';
 
 /**
- * One line a fact, `vote(node0, slot1)`, with what `showAtoms` was told about it in front; then one line
- * for every other shown term.
+ * Returns one line per fact, such as `vote(node0, slot1)`, after the prefix given to `showAtoms`.
+ * One line follows for each other shown term.
  */
 export function printCounterexample(values: readonly ShownValue[]): readonly string[] {
   const facts = new Map<string, { readonly title: string; readonly columns: string[] }>();

@@ -1,32 +1,37 @@
 /**
- * The dependencies that the solver's lemmas may use of a component's relations, by column index, each with how it is
- * known: inferred from the clauses, declared and proved, declared and only watched by the simulator, or promised by
- * whoever writes the facts.
+ * Collects the functional dependencies that lemmas may assume of a component's relations. Each one
+ * records its provenance: inferred, proved, monitored by the simulator, or given by the
+ * environment.
  */
 
 import { type Component, namesOf } from '../../analysis/component.ts';
-import { columnsOf } from '../../analysis/congruence.ts';
-import { type Dependencies, equationsOf, inferDependencies } from '../../analysis/dependencies.ts';
+import { columnsOf } from '../../analysis/dependencies/congruence.ts';
+import {
+  type Dependencies,
+  equationsOf,
+  inferDependencies,
+} from '../../analysis/dependencies/inference.ts';
 import type { DependenciesOf } from './clause.ts';
 import type { Dependency } from './relational.ts';
 
-/** What is known of the dependency of a relation that the program declares. */
-export type HowDeclared = (
+/** Describes how a declared dependency is known, for use in a proof. */
+export type DependencyProvenance = (
   role: string,
   relation: string,
   dependency: Pick<Dependency, 'from' | 'to'>,
 ) => string;
 
-/** Of a search that didn't ask: what the program declares holds because the program says so. */
-export const asDeclared: HowDeclared = () => 'declared';
+/** The provenance when declarations were not checked: they are taken on trust. */
+export const asDeclared: DependencyProvenance = () => 'declared';
 
+/** Returns a memoized lookup of each relation's declared and inferred dependencies. */
 export function dependenciesIn(
   component: Component,
-  how: HowDeclared = asDeclared,
+  how: DependencyProvenance = asDeclared,
 ): DependenciesOf {
   const { program, role } = component;
   const trusting = inferDependencies(program);
-  const sure = inferDependencies(program, 'environment');
+  const unconditional = inferDependencies(program, 'environment');
   const known = new Map<string, readonly Dependency[]>();
   return (relation) => {
     const found = known.get(relation) ?? dependenciesOf(relation);
@@ -44,8 +49,8 @@ export function dependenciesIn(
       to: to.map(index),
     }));
     const ever = new Set(shapesOf(trusting, role.name, relation, 'ever').map(keyOf));
-    const certain = new Set(shapesOf(sure, role.name, relation, 'tick').map(keyOf));
-    const isSure = ({ from, to }: Dependency): boolean =>
+    const certain = new Set(shapesOf(unconditional, role.name, relation, 'tick').map(keyOf));
+    const isUnconditional = ({ from, to }: Dependency): boolean =>
       to.every((column) => from.includes(column) || certain.has(keyOf({ from, to: [column] })));
     const own = written.map(
       (each): Dependency => ({
@@ -53,34 +58,34 @@ export function dependenciesIn(
         ever: each.to.every(
           (to) => each.from.includes(to) || ever.has(keyOf({ ...each, to: [to] })),
         ),
-        how: isSure(each) ? HOW.inferred : how(role.name, relation, each),
+        how: isUnconditional(each) ? PROVENANCE.inferred : how(role.name, relation, each),
       }),
     );
-    const said = new Set(
+    const covered = new Set(
       own.flatMap(({ from, to }) => to.map((column) => keyOf({ from, to: [column] }))),
     );
     const others = shapesOf(trusting, role.name, relation, 'tick')
-      .filter((each) => !said.has(keyOf(each)))
+      .filter((each) => !covered.has(keyOf(each)))
       .map(
         (each): Dependency => ({
           ...each,
           ever: ever.has(keyOf(each)),
-          how: isSure(each) ? HOW.inferred : HOW.following,
+          how: isUnconditional(each) ? PROVENANCE.inferred : PROVENANCE.following,
         }),
       );
     return [...own, ...others];
   }
 }
 
-/** How dependencies are known that nobody has to declare. */
-const HOW = {
+/** The provenance of dependencies that are inferred. */
+const PROVENANCE = {
   inferred: 'inferred from the clauses',
   following: 'inferred from what is declared',
 } as const;
 
 type Shape = Pick<Dependency, 'from' | 'to'>;
 
-/** One column on the right; each shape once, whatever functions give the value. */
+/** Returns the distinct inferred dependencies, each with one column on the right side. */
 function shapesOf(
   dependencies: Dependencies,
   role: string,

@@ -1,11 +1,12 @@
 /**
- * Columns that may be taken to grow: those that every clause of the relation fills with a count, a sum or
- * an extreme, or with such a column of another relation. A threshold over them (`count >= q`) is then
- * monotonic, and so is the clause that counts, which it isn't into a column that must not change.
+ * Guesses which columns grow or shrink as the state grows. These are the columns that every clause
+ * fills with a count, sum, minimum or maximum, or with such a column of another relation. With
+ * these labels, an aggregating clause and a threshold such as `count >= q` are both monotonic.
  *
- * Nothing rests on this guess. Any labelling is sound when the monotonic lemma is proved under it for
- * every clause that derives a labelled relation, for "each fact has a larger one in the larger state" is
- * then an induction over stages. Messages and relations that no clause here derives keep what they had.
+ * Soundness does not depend on the guess. If the monotonicity lemma is proved under a labelling for
+ * every clause that derives a labelled relation, then each fact has a larger one in the larger
+ * state, by induction over stages. Channels and relations derived elsewhere keep their declared
+ * labels.
  */
 
 import { folds } from '../../ir/operator.ts';
@@ -14,16 +15,16 @@ import type { Aggregate, Atom, Clause, Column, NegatedAtom, Relation } from './r
 
 type Growth = Column['growth'];
 
-/** By relation and column; null while nothing speaks for any growth. */
+/** The label of each column, by relation. Null means that there is no constraint yet. */
 type Labels = ReadonlyMap<string, readonly (Growth | null)[]>;
 
-/** The clauses of one component, with the growth of the relations that they derive filled in. */
+/** Returns the clauses of a component with growth labels on the relations that they derive. */
 export function inferGrowth(clauses: readonly Clause[]): readonly Clause[] {
   const local = clauses.filter(({ kind }) => kind !== 'send');
   let labels: Labels = new Map(
     local.map(({ head }) => [head.relation.name, head.relation.columns.map(() => null)]),
   );
-  // Labels only move from nothing over a direction to `fixed`, so this ends.
+  // This terminates, because a label only moves from null to a direction and then to `fixed`.
   for (let changed = true; changed; ) {
     const next = relabel(local, labels);
     changed = JSON.stringify([...next]) !== JSON.stringify([...labels]);
@@ -32,7 +33,7 @@ export function inferGrowth(clauses: readonly Clause[]): readonly Clause[] {
   return clauses.map((clause) => withLabels(clause, labels));
 }
 
-/** One round: what the clauses say of their heads' columns, given the labels of what they read. */
+/** Runs one round, which labels each head from the labels of its body. */
 function relabel(clauses: readonly Clause[], labels: Labels): Labels {
   const next = new Map(labels);
   for (const clause of clauses) {
@@ -47,7 +48,7 @@ function relabel(clauses: readonly Clause[], labels: Labels): Labels {
 }
 
 function growthOf(arg: Term, clause: Clause, labels: Labels): Growth | null {
-  // A constant is as large in the larger state, whatever the direction.
+  // A constant is compatible with either direction.
   if (arg.kind === 'integer' || arg.kind === 'boolean') return null;
   if (arg.kind !== 'variable') return 'fixed';
   const key = termKey(arg);
@@ -74,7 +75,7 @@ function labelOf(relation: Relation, index: number, labels: Labels): Growth | nu
   return declared !== 'fixed' || inferred === undefined ? declared : (inferred[index] ?? null);
 }
 
-/** Columns that are filled in two ways at odds with each other stay as they are. */
+/** Joins two labels. Conflicting directions give `fixed`. */
 function join(one: Growth | null, other: Growth | null): Growth | null {
   if (one === null) return other;
   return other === null || one === other ? one : 'fixed';

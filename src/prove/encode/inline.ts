@@ -1,22 +1,24 @@
-/** Reading a relation through the clauses that derive it: an atom stands for the body that gave its fact. */
+/** Unfolds clauses: replaces a body atom by the body of a clause that derives it. */
 
 import { defined } from '../../base/assert.ts';
 import { equalAll } from '../../smt/build.ts';
 import { type Clause, copyClause } from './relational.ts';
 
-/** The clause with one atom of its body replaced by the body of a clause that derives it, renamed apart. */
-export function inlineAtom(clause: Clause, index: number, definition: Clause): Clause {
+/**
+ * Replaces the body atom at `index` by the body of `definition`, with its variables renamed apart.
+ */
+function inlineAtom(clause: Clause, index: number, definition: Clause): Clause {
   const read = defined(clause.body[index], 'an atom of the clause');
-  const { head, ...made } = copyClause(definition, `${index}.${clause.body.length}`);
+  const { head, ...copy } = copyClause(definition, `${index}.${clause.body.length}`);
   const rest = clause.body.filter((_, at) => at !== index);
   return {
     ...clause,
-    variables: [...clause.variables, ...made.variables],
-    body: [...rest, ...made.body],
-    negated: [...clause.negated, ...made.negated],
+    variables: [...clause.variables, ...copy.variables],
+    body: [...rest, ...copy.body],
+    negated: [...clause.negated, ...copy.negated],
     conditions: [
       ...clause.conditions,
-      ...made.conditions,
+      ...copy.conditions,
       {
         formula: equalAll(read.args, head.args),
         text: `${read.relation.name} by ${definition.name}`,
@@ -26,14 +28,15 @@ export function inlineAtom(clause: Clause, index: number, definition: Clause): C
 }
 
 /**
- * All ways to derive the head of a clause without the relations of `through`, each of which only clauses of
- * `definitions` derive. Null when there are more than `most`, as there are of a recursive one.
+ * Unfolds all positive atoms of the relations in `through`, using `definitions`, which must contain
+ * all of their clauses. Returns null if the number of clauses or the length of a body exceeds
+ * `limit`, as it does for a recursive relation.
  */
-export function inlined(
+export function unfold(
   clause: Clause,
   through: ReadonlySet<string>,
   definitions: readonly Clause[],
-  most: number = 32,
+  limit: number = 32,
 ): readonly Clause[] | null {
   const done: Clause[] = [];
   const work = [clause];
@@ -43,10 +46,10 @@ export function inlined(
     if (index === -1) done.push(current);
     else {
       const read = current.body[index]?.relation.name;
-      const ways = definitions.filter(({ head }) => head.relation.name === read);
-      work.push(...ways.map((way) => inlineAtom(current, index, way)));
+      const alternatives = definitions.filter(({ head }) => head.relation.name === read);
+      work.push(...alternatives.map((definition) => inlineAtom(current, index, definition)));
     }
-    if (work.length + done.length > most || current.body.length > most) return null;
+    if (work.length + done.length > limit || current.body.length > limit) return null;
   }
   return done;
 }

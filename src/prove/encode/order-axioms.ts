@@ -1,4 +1,4 @@
-/** What the solver is told of the order of values that aren't integers. */
+/** Ground axioms for the total order on values that are not integers. */
 
 import * as smt from '../../smt/build.ts';
 import { type Formula, type Term, termKey, visit } from '../../smt/formula.ts';
@@ -6,8 +6,10 @@ import type { Hypothesis } from '../../smt/obligation.ts';
 import { sortKey } from '../../smt/sort.ts';
 import { less } from './sorts.ts';
 
-/** `<` on values that aren't integers orders them all: said of the values that the formulas compare. */
-export function ordersIn(formulas: readonly Formula[]): readonly Hypothesis[] {
+/**
+ * Instantiates asymmetry, totality and transitivity of `<` for the terms that the formulas compare.
+ */
+export function orderAxioms(formulas: readonly Formula[]): readonly Hypothesis[] {
   const compared = new Map<string, Term>();
   const note = (term: Term): void => {
     if (term.kind === 'compound' && term.operator.kind === 'ite') term.args.slice(1).forEach(note);
@@ -36,6 +38,7 @@ export function ordersIn(formulas: readonly Formula[]): readonly Hypothesis[] {
   return [{ name: 'order', formula: smt.and(laws), text: 'values are ordered one after another' }];
 }
 
+/** Checks whether a term applies the uninterpreted order `less`. */
 export function isOrder(term: Term): boolean {
   return (
     term.kind === 'compound' &&

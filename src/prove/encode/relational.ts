@@ -1,14 +1,14 @@
 /**
- * The vocabulary of relational lemmas: relations, atoms and clauses as plain data, and what follows from
- * having several instances of a clause in one state. A *clause instance* stands for one derivation: its
- * variables are constants of the obligation, renamed in every copy.
+ * Relations, atoms and clauses over SMT terms, and the ground hypotheses that relate several
+ * derivations in one state. A copy of a clause stands for one derivation. Its variables are
+ * constants of the obligation, and are renamed in each copy.
  */
 
 import { defined, invariant } from '../../base/assert.ts';
 import type { FoldName } from '../../ir/operator.ts';
 import { and, equal, equalAll, implies, not, variable } from '../../smt/build.ts';
 import type { Formula, Term, Variable } from '../../smt/formula.ts';
-import type { Hypothesis, Shown } from '../../smt/obligation.ts';
+import type { Hypothesis, ShownTerm } from '../../smt/obligation.ts';
 import { type Sort, sameSort } from '../../smt/sort.ts';
 import { type Substitution, substitute, substitution } from '../../smt/substitute.ts';
 
@@ -16,8 +16,8 @@ export interface Column {
   readonly name: string;
   readonly sort: Sort;
   /**
-   * How the column of a fact may change while the state grows: not at all, or up or down its order, when
-   * it holds a lattice value or an aggregate and a larger state replaces the fact.
+   * How the column may change as the state grows. It is `up` or `down` for a lattice value or an
+   * aggregate, where a larger state replaces the fact.
    */
   readonly growth: 'fixed' | 'up' | 'down';
 }
@@ -26,9 +26,9 @@ export interface Column {
 export interface Dependency {
   readonly from: readonly number[];
   readonly to: readonly number[];
-  /** Among the facts of all nodes and ticks, too. */
+  /** Whether the dependency also holds across all nodes and ticks. */
   readonly ever?: boolean;
-  /** How it is known, as a proof that uses it says. */
+  /** The provenance, which a proof that uses the dependency reports. */
   readonly how?: string;
 }
 
@@ -36,11 +36,11 @@ export interface Relation {
   readonly name: string;
   readonly columns: readonly Column[];
   readonly dependencies: readonly Dependency[];
-  /** Has the same facts at all times and on all nodes. */
+  /** Whether the relation is static: the same at all times and on all nodes. */
   readonly constant: boolean;
-  /** Read as it was in an earlier tick: what is on disk, what timed out. */
+  /** Whether this read sees an earlier tick, through `stable` or a timeout. */
   readonly earlier?: boolean;
-  /** Read as something that happens: what timed out in this tick. Nothing does in a tick without input. */
+  /** Whether this read is a timeout, which is empty in a tick without input. */
   readonly event?: boolean;
 }
 
@@ -49,7 +49,7 @@ export interface Atom {
   readonly args: readonly Term[];
 }
 
-/** No fact matches; null matches every value. */
+/** A negated atom. A null argument is a wildcard. */
 export interface NegatedAtom {
   readonly relation: Relation;
   readonly args: readonly (Term | null)[];
@@ -62,7 +62,7 @@ export interface Condition {
 
 export interface Aggregate {
   readonly operator: FoldName;
-  /** What is aggregated. */
+  /** The aggregated terms. */
   readonly of: readonly Term[];
   /** The derivations that agree on these terms are aggregated together. */
   readonly group: readonly Term[];
@@ -72,14 +72,16 @@ export interface Aggregate {
 
 export interface Clause {
   readonly name: string;
-  /** The head holds in the same tick, in the next one, or at some later time on another node. */
+  /** Whether the head holds in the same tick, in the next tick, or later on another node. */
   readonly kind: 'now' | 'next' | 'send';
-  /** Every variable of the clause, results of aggregates included; any other one is a parameter. */
+  /**
+   * All variables of the clause, including aggregate results. Any other variable is a parameter.
+   */
   readonly variables: readonly Variable[];
   readonly head: Atom;
   readonly body: readonly Atom[];
   readonly negated: readonly NegatedAtom[];
-  /** Variables bound by an equation are replaced by their value before. */
+  /** Bindings do not appear here, because their values are already substituted. */
   readonly conditions: readonly Condition[];
   readonly aggregates: readonly Aggregate[];
 }
@@ -102,20 +104,24 @@ export function relation(
 export function atom(of: Relation, args: readonly Term[]): Atom {
   invariant(
     args.length === of.columns.length &&
-      args.every((arg, i) => sameSort(arg.sort, defined(of.columns[i], 'of one length').sort)),
-    `${of.name} takes one argument a column, of its sort`,
+      args.every((arg, i) =>
+        sameSort(arg.sort, defined(of.columns[i], 'the lists have the same length').sort),
+      ),
+    `${of.name} takes one argument per column, of that column's sort`,
   );
   return { relation: of, args };
 }
 
-/** The clause with all its variables renamed: another derivation by the same clause. */
+/**
+ * Renames all variables with the suffix `copy`, to represent another derivation by the same clause.
+ */
 export function copyClause(clause: Clause, copy: string): Clause {
   const renamed = (from: Variable): Variable => variable(`${from.name}.${copy}`, from.sort);
   const renaming = substitution(clause.variables.map((from) => [from, renamed(from)]));
   return mapClause(clause, renaming, clause.variables.map(renamed));
 }
 
-/** The clause with its variables replaced by terms over `variables`. */
+/** Applies a substitution to a clause. `variables` are the variables of the result. */
 export function mapClause(
   clause: Clause,
   replacements: Substitution,
@@ -150,12 +156,12 @@ export function mapClause(
   };
 }
 
-/** The columns at `indexes` of an atom. */
+/** Returns the arguments of an atom at `indexes`. */
 export function columnsOf({ args }: Atom, indexes: readonly number[]): readonly Term[] {
   return indexes.map((index) => defined(args[index], 'a dependency names columns of the relation'));
 }
 
-/** The dependency in the words of the program: `vote: slot, ballot -> value`. */
+/** Prints a dependency with column names, as in `vote: slot, ballot -> value`. */
 export function printDependency(of: Relation, { from, to }: Dependency): string {
   const names = (indexes: readonly number[]): string =>
     indexes.map((index) => of.columns[index]?.name ?? `${index}`).join(', ');
@@ -163,15 +169,14 @@ export function printDependency(of: Relation, { from, to }: Dependency): string 
 }
 
 /**
- * Every instance of a declared dependency among facts of one state: where two atoms of a relation agree
- * on the left side, they agree on the right side. Complete without a quantifier, for nothing but these
- * atoms is known to hold.
+ * Instantiates each functional dependency for each pair of atoms of one state. No quantifier is
+ * needed, because these atoms are the only facts known to hold.
  */
 export function fdInstances(atoms: readonly Atom[]): readonly Hypothesis[] {
   const instances: Named[] = [];
   for (const [first, second] of pairs(atoms)) {
     if (first.relation.name !== second.relation.name) continue;
-    // Facts of two ticks agree on no more than what is the same for ever.
+    // Facts of different ticks satisfy only the dependencies that hold across ticks.
     const apart = first.relation.earlier === true || second.relation.earlier === true;
     for (const dependency of first.relation.dependencies) {
       if (apart && dependency.ever !== true) continue;
@@ -185,10 +190,10 @@ export function fdInstances(atoms: readonly Atom[]): readonly Hypothesis[] {
       });
     }
   }
-  return merge(instances);
+  return conjoinByName(instances);
 }
 
-/** A fact that is there is none of those that are absent from the same state. */
+/** States that no positive atom matches a negated atom of the same state. */
 export function absenceInstances(
   atoms: readonly Atom[],
   negated: readonly NegatedAtom[],
@@ -201,10 +206,10 @@ export function absenceInstances(
         formula: not(matches(present, absent)),
       })),
   );
-  return merge(instances);
+  return conjoinByName(instances);
 }
 
-/** An aggregate has one result a group and state; ranks also tell apart what they rank. */
+/** States that an aggregate has one result per group and state, and that `index` is injective. */
 export function aggregateInstances(first: Clause, second: Clause): readonly Hypothesis[] {
   const instances = first.aggregates.flatMap((left, index) => {
     const right = defined(second.aggregates[index], 'copies of one clause');
@@ -217,23 +222,25 @@ export function aggregateInstances(first: Clause, second: Clause): readonly Hypo
     const sameRank = and([equalAll(left.group, right.group), sameResult]);
     return [{ name, formula: and([implies(same, sameResult), implies(sameRank, same)]) }];
   });
-  return merge(instances);
+  return conjoinByName(instances);
 }
 
-/** What the conditions of the given derivations say. */
+/** Returns the conditions of the given derivations as hypotheses. */
 export function conditionHypotheses(clauses: readonly Clause[]): readonly Hypothesis[] {
-  return merge(
+  return conjoinByName(
     clauses.flatMap((clause) =>
       clause.conditions.map(({ formula, text }) => ({ name: `${clause.name}: ${text}`, formula })),
     ),
   );
 }
 
-/** The terms that show atoms in a counterexample; `printCounterexample` reads the labels. */
+/**
+ * Returns the terms that show atoms in a counterexample. `printCounterexample` parses their labels.
+ */
 export function showAtoms(
   atoms: readonly (Atom | NegatedAtom)[],
   prefix: string,
-): readonly Shown[] {
+): readonly ShownTerm[] {
   return atoms.flatMap(({ relation: of, args }, number) =>
     args.flatMap((term, index) =>
       term === null
@@ -246,12 +253,14 @@ export function showAtoms(
 interface Named {
   readonly name: string;
   readonly formula: Formula;
-  /** The name, if nothing more is to be said. */
+  /** Defaults to the name. */
   readonly text?: string;
 }
 
-/** One hypothesis a name: all instances of one fact about the program stand or fall together. */
-export function merge(instances: readonly Named[]): readonly Hypothesis[] {
+/**
+ * Conjoins formulas with the same name into one hypothesis, so that an unsat core lists it once.
+ */
+export function conjoinByName(instances: readonly Named[]): readonly Hypothesis[] {
   const byName = new Map<string, { readonly text: string; readonly formulas: Formula[] }>();
   for (const { name, formula, text = name } of instances) {
     const known = byName.get(name);
@@ -261,6 +270,7 @@ export function merge(instances: readonly Named[]): readonly Hypothesis[] {
   return [...byName].map(([name, { text, formulas }]) => ({ name, formula: and(formulas), text }));
 }
 
+/** Returns all unordered pairs of items. */
 export function pairs<T>(items: readonly T[]): readonly (readonly [T, T])[] {
   return items.flatMap((first, index) =>
     items.slice(index + 1).map((second) => [first, second] as const),
@@ -270,7 +280,9 @@ export function pairs<T>(items: readonly T[]): readonly (readonly [T, T])[] {
 function matches(present: Atom, absent: NegatedAtom): Formula {
   return and(
     absent.args.flatMap((arg, index) =>
-      arg === null ? [] : [equal(defined(present.args[index], 'of one length'), arg)],
+      arg === null
+        ? []
+        : [equal(defined(present.args[index], 'the lists have the same length'), arg)],
     ),
   );
 }

@@ -1,4 +1,4 @@
-/** Types of the program as sorts of the solver, and terms that need to know both. */
+/** Maps the language's types to SMT sorts, and builds the uninterpreted terms that connect them. */
 
 import type { BinaryOperator } from '../../ir/expression.ts';
 import { printType, type Type } from '../../ir/type.ts';
@@ -14,6 +14,7 @@ import {
   tupleSort,
 } from '../../smt/sort.ts';
 
+/** Returns the sort of a type. A `max` or `min` lattice has the sort of its elements. */
 export function sortOf(type: Type): Sort {
   switch (type.kind) {
     case 'int':
@@ -32,24 +33,28 @@ export function sortOf(type: Type): Sort {
   }
 }
 
-/** How a column of the type may move while facts are merged into it. */
+/** Returns the direction in which merges move a column of this type. */
 export function growthOf(type: Type): 'fixed' | 'up' | 'down' {
   if (type.kind !== 'lattice') return 'fixed';
   return type.lattice.kind === 'min' ? 'down' : 'up';
 }
 
-/** What a lattice column holds has the type of its elements, which the sorts of columns don't show. */
-export function fitted(of: Term, sort: Sort): Term {
-  return sameSort(of.sort, sort) ? of : applied('as', [of], sort);
+/**
+ * Coerces a term to a sort through an uninterpreted function, if the sorts differ. This is needed
+ * where a lattice column is used as a value of its element type.
+ */
+export function coerce(of: Term, sort: Sort): Term {
+  return sameSort(of.sort, sort) ? of : uninterpreted('as', [of], sort);
 }
 
-/** Null for comparisons, whose operands have any one sort. */
+/** Returns the sort of an operator's operands, or null for a comparison, which accepts any sort. */
 export function operandSort(operator: BinaryOperator): Sort | null {
   if (operator === '&&' || operator === '||') return boolSort;
   return ['+', '-', '*', '/', '%'].includes(operator) ? intSort : null;
 }
 
-export function applied(name: string, args: readonly Term[], result: Sort): Term {
+/** Applies an uninterpreted function, whose signature is taken from the arguments. */
+export function uninterpreted(name: string, args: readonly Term[], result: Sort): Term {
   return smt.apply(
     functionSymbol(
       name,
@@ -60,7 +65,7 @@ export function applied(name: string, args: readonly Term[], result: Sort): Term
   );
 }
 
-/** An order of values that aren't integers: known to be nothing but a relation. */
+/** Compares non-integers with an uninterpreted predicate. `orderAxioms` makes it a total order. */
 export function less(left: Term, right: Term): Formula {
-  return applied('less', [left, right], boolSort);
+  return uninterpreted('less', [left, right], boolSort);
 }

@@ -1,6 +1,6 @@
 /**
- * Finite sets and how many elements they have: what a count is of. Two majorities of the members of a role have a member in common, and
- * that is all that agreement by majorities rests on.
+ * Axioms for finite sets and their sizes, which give meaning to `count`. The central one is quorum
+ * intersection: two majorities of a role's members have a member in common.
  */
 
 import {
@@ -18,13 +18,13 @@ import {
 } from '../../smt/build.ts';
 import type { Formula, Term } from '../../smt/formula.ts';
 import { boolSort, intSort, namedSort, type Sort, sortKey, tupleSort } from '../../smt/sort.ts';
-import { applied } from '../encode/sorts.ts';
+import { uninterpreted } from '../encode/sorts.ts';
 
 export function setSort(element: Sort): Sort {
   return namedSort(`set of ${sortKey(element)}`);
 }
 
-/** What is counted, as one value. */
+/** Combines the counted terms into one value, using a tuple if there are several. */
 export function elementOf(terms: readonly Term[]): Term {
   const [only, ...others] = terms;
   if (only !== undefined && others.length === 0) return only;
@@ -32,15 +32,15 @@ export function elementOf(terms: readonly Term[]): Term {
 }
 
 export function isIn(element: Term, set: Term): Formula {
-  return applied('in', [element, set], boolSort);
+  return uninterpreted('in', [element, set], boolSort);
 }
 
 export function sizeOf(set: Term): Term {
-  return applied('size', [set], intSort);
+  return uninterpreted('size', [set], intSort);
 }
 
-/** Of sets of members of a role that has so many. */
-export function overlap(member: Sort, members: Term): Formula {
+/** States that two sets of members intersect if their sizes add up to more than `members`. */
+export function quorumIntersection(member: Sort, members: Term): Formula {
   const one = variable('one', setSort(member));
   const other = variable('other', setSort(member));
   const common = variable('common', member);
@@ -53,8 +53,11 @@ export function overlap(member: Sort, members: Term): Formula {
   );
 }
 
-/** A set has no fewer elements than one in it, and as many only if it is the same; of size 0 is what has no element. */
-export function inclusion(element: Sort): readonly Formula[] {
+/**
+ * States that a subset is smaller than its superset or equal to it, and that exactly the empty set
+ * has size 0.
+ */
+export function subsetAxioms(element: Sort): readonly Formula[] {
   const one = variable('one', setSort(element));
   const other = variable('other', setSort(element));
   const any = variable('any', element);

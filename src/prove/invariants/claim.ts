@@ -1,4 +1,7 @@
-/** What is to hold of a whole history: where these facts are, and this is so, there are those facts. */
+/**
+ * Claims about a whole history, for induction on derivations. A claim states that if the premise
+ * facts are in the history and their conditions hold, then the conclusion facts are in it too.
+ */
 
 import type { Clause } from '../../ir/clause.ts';
 import type { Invariant } from '../../ir/program.ts';
@@ -17,12 +20,12 @@ import { asClauses, type History } from './history.ts';
 
 export interface Claim {
   readonly name: string;
-  /** Stand for every value. */
+  /** The universally quantified variables. */
   readonly variables: readonly Variable[];
-  /** Of the conclusion alone: stand for some value. */
-  readonly some: readonly Variable[];
+  /** The existentially quantified variables, which occur only in the conclusion. */
+  readonly existentials: readonly Variable[];
   readonly premises: readonly Atom[];
-  /** Conditions on the premises, all of them. */
+  /** The conditions on the premises. */
   readonly given: readonly Formula[];
   readonly conclusion: Conclusion;
 }
@@ -32,15 +35,16 @@ export interface Conclusion {
   readonly formula: Formula;
 }
 
-/** One way in which a fact comes about, over variables of its own. */
-export interface Way {
+/** One way to derive a fact: a clause with freshly renamed variables. */
+export interface Derivation {
   readonly clause: string;
   readonly head: Atom;
-  /** What was there before. */
+  /** The earlier facts that the clause reads. */
   readonly body: readonly Atom[];
   readonly given: readonly Formula[];
 }
 
+/** Encodes a declared invariant as a claim. */
 export function claimOf(history: History, invariant: Invariant): Claim {
   const { scope } = history;
   const clauses = asClauses(scope, invariant);
@@ -51,7 +55,7 @@ export function claimOf(history: History, invariant: Invariant): Claim {
   return {
     name: invariant.name,
     variables: premise.variables,
-    some: whole.variables.slice(premise.variables.length),
+    existentials: whole.variables.slice(premise.variables.length),
     premises: premise.body.filter(isFact),
     given: premise.conditions.map(({ formula }) => formula),
     conclusion: {
@@ -61,13 +65,17 @@ export function claimOf(history: History, invariant: Invariant): Claim {
   };
 }
 
-/** Members of roles are no facts of a history: who is addressed, or asks for itself, is one. */
-export function isFact({ relation }: Atom): boolean {
+/** Excludes role membership atoms, which hold for every id and are not facts of a history. */
+function isFact({ relation }: Atom): boolean {
   return !relation.constant;
 }
 
-/** How a fact of the relation may have come about; what no clause derives may be any fact. */
-export function waysOf(history: History, relation: Relation, copy: string): readonly Way[] {
+/** Returns the derivations of a relation. A relation without clauses may hold any fact. */
+export function derivationsOf(
+  history: History,
+  relation: Relation,
+  copy: string,
+): readonly Derivation[] {
   const clauses = history.clauses.get(relation.name);
   if (clauses === undefined) {
     const args = relation.columns.map(({ sort }, at) => variable(`any${at}.${copy}`, sort));
@@ -77,7 +85,7 @@ export function waysOf(history: History, relation: Relation, copy: string): read
     .flatMap((clause) => encodeClauses(history.scope, clause, keysOfClients(history)))
     .map((encoded) => {
       const { name, head, body, conditions, aggregates } = copyClause(encoded, copy);
-      const picked = pickedBy(aggregates);
+      const picked = extremumSubstitution(aggregates);
       return {
         clause: name,
         head: { ...head, args: head.args.map((arg) => substitute(arg, picked)) },
@@ -87,16 +95,19 @@ export function waysOf(history: History, relation: Relation, copy: string): read
     });
 }
 
-/** Where one value of a group is taken, the body that is looked at may be that of this value. */
-export function pickedBy([only, ...others]: Encoded['aggregates']): Substitution {
+/**
+ * For a single `min` or `max`, maps its results to the aggregated terms. This is sound because the
+ * derivation can be chosen as the one that has the extreme value.
+ */
+export function extremumSubstitution([only, ...others]: Encoded['aggregates']): Substitution {
   if (only === undefined || others.length > 0) return new Map();
   const { operator, of, results } = only;
   if ((operator !== 'min' && operator !== 'max') || of.length !== results.length) return new Map();
   return substitution(results.map((result, at) => [result, of[at] ?? result] as const));
 }
 
-/** A client says one thing under one key, whenever and to whomever it says it. */
-function keysOfClients({ scope, promised }: History): DependenciesOf {
+/** Returns the declared keys of client channels. They hold across all times and destinations. */
+function keysOfClients({ scope, clientKeys: promised }: History): DependenciesOf {
   const width = (name: string): number =>
     scope.role.relations.find((each) => each.name === name)?.columns.length ?? 0;
   return (name) =>
@@ -112,24 +123,30 @@ function keysOfClients({ scope, promised }: History): DependenciesOf {
     );
 }
 
-/** The claim about these facts: its variables replaced, and what has to hold for the facts to be such. */
-export function applied(
+/**
+ * Instantiates a claim with one fact per premise. `given` includes the equations needed for the
+ * match.
+ */
+export function instantiate(
   claim: Claim,
   facts: readonly Atom[],
 ): { readonly given: readonly Formula[]; readonly conclusion: Conclusion } {
-  const fitting = new Fitting(claim.variables);
-  for (const [at, { args }] of claim.premises.entries()) fitting.add(args, facts[at]?.args ?? []);
-  const given = [...fitting.equations, ...claim.given.map((each) => fitting.of(each))];
+  const matcher = new Matcher(claim.variables);
+  for (const [at, { args }] of claim.premises.entries()) matcher.add(args, facts[at]?.args ?? []);
+  const given = [...matcher.equations, ...claim.given.map((each) => matcher.of(each))];
   const { atoms, formula } = claim.conclusion;
   const conclusion = {
-    atoms: atoms.map((atom) => ({ ...atom, args: atom.args.map((arg) => fitting.of(arg)) })),
-    formula: fitting.of(formula),
+    atoms: atoms.map((atom) => ({ ...atom, args: atom.args.map((arg) => matcher.of(arg)) })),
+    formula: matcher.of(formula),
   };
   return { given, conclusion };
 }
 
-/** Patterns over variables that are to be found, made equal to terms. */
-export class Fitting {
+/**
+ * Matches patterns against terms. An open variable is bound at its first occurrence, and every
+ * other position yields an equation.
+ */
+export class Matcher {
   readonly equations: Formula[] = [];
   readonly #open: Set<string>;
   readonly #found: Map<string, Term>;
@@ -155,18 +172,18 @@ export class Fitting {
   }
 }
 
-/** The claim with other names for its variables. */
-export function renamed(claim: Claim, copy: string): Claim {
+/** Renames the variables of a claim with the suffix `copy`. */
+export function renameClaim(claim: Claim, copy: string): Claim {
   const other = (from: Variable): Variable => variable(`${from.name}.${copy}`, from.sort);
   const names = substitution(
-    [...claim.variables, ...claim.some].map((from) => [from, other(from)] as const),
+    [...claim.variables, ...claim.existentials].map((from) => [from, other(from)] as const),
   );
   const atoms = (all: readonly Atom[]): readonly Atom[] =>
     all.map((atom) => ({ ...atom, args: atom.args.map((arg) => substitute(arg, names)) }));
   return {
     ...claim,
     variables: claim.variables.map(other),
-    some: claim.some.map(other),
+    existentials: claim.existentials.map(other),
     premises: atoms(claim.premises),
     given: claim.given.map((each) => substitute(each, names)),
     conclusion: {
@@ -176,8 +193,8 @@ export function renamed(claim: Claim, copy: string): Claim {
   };
 }
 
-/** Equal for claims that say the same. */
-export function textOf({ premises, given, conclusion }: Claim): string {
+/** Returns a key that is equal for claims with the same premises, conditions and conclusion. */
+export function claimKey({ premises, given, conclusion }: Claim): string {
   const text = ({ relation, args }: Atom): string =>
     `${relation.name}(${args.map(termKey).join()})`;
   return [

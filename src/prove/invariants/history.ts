@@ -1,7 +1,10 @@
 /**
- * The history of a run as a Datalog program: every fact that any node ever held, and every message that was ever sent, with
- * the node in front, comes about by one of the clauses given here. What a clause lacks (`!`) is left out, since it says
- * nothing of a whole history; so there are histories here that no run has, and what holds of all of them holds of every run.
+ * Over-approximates all runs of a program by one Datalog program (ADR 11). Its facts are every fact
+ * that a node ever held and every message ever sent, with the node as an extra first column. In
+ * this folder, "history" means that set of facts.
+ *
+ * Negated atoms are dropped, because absence in one tick implies nothing about a whole run. This
+ * admits histories that no run has, so a property of all histories holds for every run.
  */
 
 import { assertNever } from '../../base/assert.ts';
@@ -14,31 +17,32 @@ import { type Column, printType } from '../../ir/type.ts';
 import type { Scope } from '../encode/clause.ts';
 
 export interface History {
-  /** A role that has all relations and channels of the program, for the encoding of clauses. */
+  /** A synthetic role with all relations and channels of the program, used to encode clauses. */
   readonly scope: Scope;
-  /** How facts come about, by name; a name that isn't here stands for facts that may come from anywhere. */
+  /** The clauses that derive each name. A name without an entry may hold any fact. */
   readonly clauses: ReadonlyMap<string, readonly Clause[]>;
-  /** Of channels that clients send: the columns of declared keys. */
-  readonly promised: ReadonlyMap<string, readonly (readonly number[])[]>;
-  /** Names that are messages, and not what a node holds. */
+  /** The column indexes of the declared keys of each client channel. */
+  readonly clientKeys: ReadonlyMap<string, readonly (readonly number[])[]>;
+  /** The names of the channels. */
   readonly messages: ReadonlySet<string>;
-  /** What a relation of the role is called here. */
+  /** Returns the name that a role's relation has in the history. */
   readonly nameOf: (role: Role, name: string) => string;
 }
 
-/** Names of the program can't be these. */
+/** These cannot clash with names of the program. */
 const node = '@';
-const nothing = '=>';
+const emptyHead = '=>';
 
-const onDisk = 'stable ';
+const stablePrefix = 'stable ';
 
+/** Returns the history's name for the flushed facts of a durable relation. */
 export function stableName(relation: string): string {
-  return onDisk + relation;
+  return stablePrefix + relation;
 }
 
-/** Of what is on disk, the name under which it is held; null of everything else. */
-export function heldName(name: string): string | null {
-  return name.startsWith(onDisk) ? name.slice(onDisk.length) : null;
+/** The inverse of `stableName`. Returns null for any other name. */
+export function unstableName(name: string): string | null {
+  return name.startsWith(stablePrefix) ? name.slice(stablePrefix.length) : null;
 }
 
 export function historyOf(program: Program): History {
@@ -47,13 +51,14 @@ export function historyOf(program: Program): History {
   const clauses = new Map<string, Clause[]>();
   const declare = (name: string, columns: readonly Column[], role: string): void => {
     const at: Column = { name: node, type: { kind: 'id', role: baseRole(program, role) } };
-    // Of a name that several roles have no invariant asks where its facts are.
+    // If several roles share the name, any node type will do, because no invariant may locate its
+    // facts.
     const first = relations.get(name)?.columns[0] ?? at;
     relations.set(name, { name, columns: [first, ...columns], dependencies: [], durable: false });
   };
   const add = (clause: Clause): void => {
     const name = clause.head.relation;
-    // What a lattice merges is none of the values that were derived.
+    // A merged lattice value need not be any derived value, so the relation stays unconstrained.
     if (relations.get(name)?.columns.some(({ type }) => type.kind === 'lattice') === true) return;
     clauses.set(name, [...(clauses.get(name) ?? []), clause]);
   };
@@ -68,18 +73,19 @@ export function historyOf(program: Program): History {
   }
   for (const [name, { columns }] of relations) {
     const held = relations.get(stableName(name));
-    if (held !== undefined) add(flushed(name, columns.length));
+    if (held !== undefined) add(flushClause(name, columns.length));
   }
   for (const role of program.roles) {
-    const past = new Past(program, role, (name) => nameOf(role, name));
-    for (const clause of role.clauses) if (clause.written === 'clause') add(past.clause(clause));
+    const translator = new HistoryTranslator(program, role, (name) => nameOf(role, name));
+    for (const clause of role.clauses)
+      if (clause.written === 'clause') add(translator.clause(clause));
     for (const { relation, args } of role.initial) {
       const head = { relation, args: args.map(plain), destination: null };
       const id = `init ${relation}`;
-      add(past.clause({ id, kind: 'now', head, body: [], written: 'clause' }));
+      add(translator.clause({ id, kind: 'now', head, body: [], written: 'clause' }));
     }
   }
-  relations.set(nothing, { name: nothing, columns: [], dependencies: [], durable: false });
+  relations.set(emptyHead, { name: emptyHead, columns: [], dependencies: [], durable: false });
   const role: Role = {
     name: 'history',
     external: false,
@@ -94,10 +100,13 @@ export function historyOf(program: Program): History {
   };
   const scope = { program: { ...program, channels: [] }, role };
   const messages = new Set(program.channels.map(({ name }) => name));
-  return { scope, clauses, promised: promisedIn(program), messages, nameOf };
+  return { scope, clauses, clientKeys: clientKeysOf(program), messages, nameOf };
 }
 
-/** Two roles may give one name to relations of different columns; no invariant speaks of these. */
+/**
+ * Qualifies a name with its role if two roles use it with different columns. Invariants cannot
+ * mention such names.
+ */
 function namesByRole({ roles }: Program): (role: Role, name: string) => string {
   const columns = new Map<string, Set<string>>();
   for (const role of roles) {
@@ -109,8 +118,10 @@ function namesByRole({ roles }: Program): (role: Role, name: string) => string {
   return (role, name) => ((columns.get(name)?.size ?? 0) > 1 ? `${role.name}.${name}` : name);
 }
 
-/** A key is a dependency that gives all other columns. */
-function promisedIn({ channels, roles }: Program): History['promised'] {
+/**
+ * Collects the keys of client channels. A key is a dependency that determines all other columns.
+ */
+function clientKeysOf({ channels, roles }: Program): History['clientKeys'] {
   const clients = new Set(roles.filter((role) => role.external).map((role) => role.name));
   const sent = channels.filter(({ from }) => clients.has(from));
   return new Map(
@@ -124,8 +135,8 @@ function promisedIn({ channels, roles }: Program): History['promised'] {
   );
 }
 
-/** What is on disk was held before. */
-function flushed(relation: string, width: number): Clause {
+/** Builds the clause that derives a `stable` fact from the fact itself. */
+function flushClause(relation: string, width: number): Clause {
   const args = Array.from({ length: width }, (_, at) => variable(`x${at}`));
   return {
     id: `flush of ${relation}`,
@@ -136,8 +147,8 @@ function flushed(relation: string, width: number): Clause {
   };
 }
 
-/** The clauses of a role as clauses about histories: at what node a fact is stands in its first column. */
-class Past {
+/** Translates the clauses of a role to history clauses, in which the first column is the node. */
+class HistoryTranslator {
   readonly #role: Role;
   readonly #base: string;
   readonly #kinds: (name: string) => Visible['kind'];
@@ -153,7 +164,7 @@ class Past {
 
   clause(clause: Clause): Clause {
     const { destination, relation, args } = clause.head;
-    const at = destination === null ? variable('me') : fromMe(destination);
+    const at = destination === null ? variable('me') : meAsVariable(destination);
     const name = clause.kind === 'send' ? relation : this.#nameOf(relation);
     const head: Head = {
       relation: name,
@@ -169,33 +180,33 @@ class Past {
   #literal(literal: Literal): readonly Literal[] {
     switch (literal.kind) {
       case 'condition':
-        return [{ ...literal, expression: fromMe(literal.expression) }];
+        return [{ ...literal, expression: meAsVariable(literal.expression) }];
       case 'bind':
-        return [{ ...literal, value: fromMe(literal.value) }];
+        return [{ ...literal, value: meAsVariable(literal.value) }];
       case 'negated':
         return [];
       case 'stable':
-        return [stably(this.#placed(literal.atom))];
+        return [stableLiteral(this.#located(literal.atom))];
       case 'atom':
       case 'expired':
         return this.#kinds(literal.atom.relation) === 'timer'
           ? []
-          : [{ kind: 'atom', atom: this.#placed(literal.atom) }];
+          : [{ kind: 'atom', atom: this.#located(literal.atom) }];
       default:
         return assertNever(literal);
     }
   }
 
   #argument(arg: HeadArgument): HeadArgument {
-    if (arg.kind === 'plain') return plain(fromMe(arg.value));
-    const of = arg.of.map(fromMe);
+    if (arg.kind === 'plain') return plain(meAsVariable(arg.value));
+    const of = arg.of.map(meAsVariable);
     if (arg.kind === 'index' || arg.fallback === null) return { ...arg, of };
-    const over = this.#placed(arg.fallback.over);
-    return { ...arg, of, fallback: { value: fromMe(arg.fallback.value), over } };
+    const over = this.#located(arg.fallback.over);
+    return { ...arg, of, fallback: { value: meAsVariable(arg.fallback.value), over } };
   }
 
-  #placed(atom: Atom): Atom {
-    const args = atom.args.map(fromMe);
+  #located(atom: Atom): Atom {
+    const args = atom.args.map(meAsVariable);
     const kind = this.#kinds(atom.relation);
     if (kind === 'members') return { ...atom, args };
     const relation = kind === 'channel' ? atom.relation : this.#nameOf(atom.relation);
@@ -203,7 +214,7 @@ class Past {
   }
 }
 
-function stably(atom: Atom): Literal {
+function stableLiteral(atom: Atom): Literal {
   return { kind: 'atom', atom: { ...atom, relation: stableName(atom.relation) } };
 }
 
@@ -211,11 +222,14 @@ function plain(value: Expression): HeadArgument {
   return { kind: 'plain', value };
 }
 
-function fromMe(expression: Expression): Expression {
-  return expression.kind === 'me' ? variable('me') : mapSubexpressions(expression, fromMe);
+function meAsVariable(expression: Expression): Expression {
+  return expression.kind === 'me' ? variable('me') : mapSubexpressions(expression, meAsVariable);
 }
 
-/** An invariant as two clauses without a head: its premise, and its premise with its conclusion. */
+/**
+ * Translates an invariant to two clauses with an empty head: its premise, and its premise with its
+ * conclusion.
+ */
 export function asClauses(
   { program, role }: Scope,
   { name, body, conclusion }: Invariant,
@@ -225,19 +239,19 @@ export function asClauses(
       .get(relation)
       ?.columns.map((column) => column.name) ?? [];
   const parameters = new Set(program.parameters.map((parameter) => parameter.name));
-  const placed = (literal: Literal): Literal => {
+  const located = (literal: Literal): Literal => {
     if (literal.kind === 'condition' || literal.kind === 'bind') return literal;
     const { relation, args, at } = literal.atom;
     const isRole = program.roles.some((each) => each.name === relation);
     const atom: Atom = { relation, args: isRole ? args : [at ?? WILDCARD, ...args], at: null };
-    return literal.kind === 'stable' ? stably(atom) : { kind: 'atom', atom };
+    return literal.kind === 'stable' ? stableLiteral(atom) : { kind: 'atom', atom };
   };
-  const head: Head = { relation: nothing, args: [], destination: null };
+  const head: Head = { relation: emptyHead, args: [], destination: null };
   const clause = (literals: readonly Literal[]): Clause => {
     const written: Clause = { id: name, kind: 'now', head, body: literals, written: 'clause' };
     return { ...written, body: expandBody(written, columns, parameters) };
   };
-  // The premise first: what it takes apart doesn't depend on the conclusion.
-  const premise = clause(body.map(placed));
-  return { premise, whole: clause([...premise.body, ...conclusion.map(placed)]) };
+  // Expand the premise first, so that its variables do not depend on the conclusion.
+  const premise = clause(body.map(located));
+  return { premise, whole: clause([...premise.body, ...conclusion.map(located)]) };
 }

@@ -1,4 +1,7 @@
-/** How the facts came about that a node held at some time: out of other facts and messages of that time or before. */
+/**
+ * Provenance axioms for proofs by ticks: every fact in the history was derived by one of its
+ * clauses from facts and messages that are also in the history.
+ */
 
 import { atomOf } from '../../ir/clause.ts';
 import { and, equal, forall, implies, or, variable } from '../../smt/build.ts';
@@ -6,19 +9,22 @@ import { type Formula, type Term, termKey } from '../../smt/formula.ts';
 import { substitute } from '../../smt/substitute.ts';
 import { encodeClauses } from '../encode/clause.ts';
 import type { Atom, Clause, Relation } from '../encode/relational.ts';
-import { applied } from '../encode/sorts.ts';
+import { uninterpreted } from '../encode/sorts.ts';
 import { elementOf, isIn, setSort, sizeOf } from './cardinality.ts';
-import { Fitting, pickedBy } from './claim.ts';
+import { extremumSubstitution, Matcher } from './claim.ts';
 import type { History } from './history.ts';
 import { encodedRelation } from './role-clauses.ts';
-import { anyFact, type Said, someOf } from './tick.ts';
+import { columnVariables, existsOf, type NamedFormula } from './tick.ts';
 
-/** Names of the history, and how what nodes held of them came about. */
+/** A set of history relations, and the provenance axioms for them. */
 export class Origins {
   readonly names: ReadonlySet<string>;
   readonly #history: History;
 
-  /** Of the relations given, and of the messages that they came from; the less is said, the sooner the solver is through. */
+  /**
+   * Covers the given relations and the channels that they read. Fewer axioms make the solver
+   * faster.
+   */
   constructor(history: History, relations: Iterable<string>) {
     const all = new Set(relations);
     for (const name of [...all]) {
@@ -29,33 +35,37 @@ export class Origins {
     this.#history = history;
   }
 
-  said(holds: (atom: Atom) => Formula): readonly Said[] {
+  /** Returns the axioms. `holds` states that an atom is in the history. */
+  axioms(holds: (atom: Atom) => Formula): readonly NamedFormula[] {
     const { scope, clauses, messages } = this.#history;
     return scope.role.relations
       .filter(({ name }) => this.names.has(name) && clauses.has(name) && !messages.has(name))
-      .filter(({ name }) => !this.#restsOnItself(name))
+      .filter(({ name }) => !this.#isRecursive(name))
       .flatMap((each) => this.#origin(encodedRelation(each), holds));
   }
 
-  /** By relations alone: a message is a reason of its own, and a chain of reasons must end. */
-  #restsOnItself(name: string): boolean {
+  /**
+   * Checks for recursion through relations, for which instantiating the axioms would not terminate.
+   * Messages have no provenance axiom, so they end a chain.
+   */
+  #isRecursive(name: string): boolean {
     const history = this.#history;
-    const reasons = (of: string): readonly string[] =>
+    const sources = (of: string): readonly string[] =>
       readBy(history, of).filter((each) => this.names.has(each) && !history.messages.has(each));
-    const seen = new Set(reasons(name));
+    const seen = new Set(sources(name));
     for (const each of seen) {
       if (each === name) return true;
-      for (const next of reasons(each)) seen.add(next);
+      for (const next of sources(each)) seen.add(next);
     }
     return false;
   }
 
-  #origin(relation: Relation, holds: (atom: Atom) => Formula): readonly Said[] {
+  #origin(relation: Relation, holds: (atom: Atom) => Formula): readonly NamedFormula[] {
     const history = this.#history;
     const clauses = (history.clauses.get(relation.name) ?? []).flatMap((clause) =>
       encodeClauses(history.scope, clause, () => []),
     );
-    const args = anyFact(relation);
+    const args = columnVariables(relation);
     const body = ({ body: atoms, conditions }: Clause): Formula =>
       and([
         ...atoms.filter((atom) => this.names.has(atom.relation.name)).map(holds),
@@ -66,26 +76,27 @@ export class Origins {
       patterns: readonly Term[],
       terms: readonly Term[],
     ): Formula => {
-      const fitting = new Fitting(clause.variables);
-      fitting.add(patterns, terms);
-      return someOf(
+      const matcher = new Matcher(clause.variables);
+      matcher.add(patterns, terms);
+      return existsOf(
         clause,
-        and([...fitting.equations, body(clause)].map((each) => fitting.of(each))),
+        and([...matcher.equations, body(clause)].map((each) => matcher.of(each))),
       );
     };
     const laws: Formula[] = [];
-    const ways = clauses.map((clause) => {
-      const picked = pickedBy(clause.aggregates);
-      const way = derivation(
+    const alternatives = clauses.map((clause) => {
+      const picked = extremumSubstitution(clause.aggregates);
+      const derived = derivation(
         clause,
         clause.head.args.map((arg) => substitute(arg, picked)),
         args,
       );
       const [only, ...others] = clause.aggregates;
-      if (only?.operator !== 'count' || others.length > 0) return way;
-      // What was counted: of several moments at which the fact held, the first. Nothing, if it came about in another way.
+      if (only?.operator !== 'count' || others.length > 0) return derived;
+      // The set that was counted when the fact first held. It is empty if another clause derived
+      // the fact.
       const element = elementOf(only.of);
-      const counted = applied(`counted for ${clause.name}`, args, setSort(element.sort));
+      const counted = uninterpreted(`counted for ${clause.name}`, args, setSort(element.sort));
       const isCount = new Set(only.results.map(termKey));
       const at = clause.head.args.findIndex((arg) => isCount.has(termKey(arg)));
       const any = variable('any', element.sort);
@@ -101,9 +112,9 @@ export class Origins {
         ),
       );
       const count = args[at];
-      return count === undefined ? way : and([way, equal(count, sizeOf(counted))]);
+      return count === undefined ? derived : and([derived, equal(count, sizeOf(counted))]);
     });
-    const from = forall(args, implies(holds({ relation, args }), or(ways)));
+    const from = forall(args, implies(holds({ relation, args }), or(alternatives)));
     return [from, ...laws].map((formula, at) => ({
       name: `origin of ${relation.name}, ${at}`,
       formula,

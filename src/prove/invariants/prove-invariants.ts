@@ -1,51 +1,57 @@
 /**
- * Declared invariants, proved of every run, whatever its length, its faults and the number of its nodes: by induction on the ticks of a
- * run (by-ticks.ts), with the lemmas that are declared for it; else by induction on how facts come about (case.ts), with the claims that
- * they rest on found on the way (trace-back.ts). What isn't shown may hold all the same, and is for the judge.
+ * Proves declared invariants for every run, of any length, with any faults and any number of nodes.
+ *
+ * Induction on ticks is tried first, with the declared lemmas (`tick-induction.ts`). The fallback
+ * is induction on derivations (`derivation-induction.ts`), which finds its own auxiliary claims
+ * (`auxiliary-claims.ts`). Both are incomplete, so an unproved invariant may still hold and is left
+ * to the model checker.
  */
 
 import { defined } from '../../base/assert.ts';
 import type { Invariant, Program } from '../../ir/program.ts';
 import type { Obligation } from '../../smt/obligation.ts';
-import type { Answered } from '../../smt/recheck.ts';
+import type { ObligationResult } from '../../smt/recheck.ts';
 import type { Solver } from '../../smt/solver.ts';
-import { proveByTicks } from './by-ticks.ts';
-import { type Case, casesOf, questionOf } from './case.ts';
-import { type Claim, claimOf, textOf, waysOf } from './claim.ts';
+import { auxiliaryClaims } from './auxiliary-claims.ts';
+import { type Claim, claimKey, claimOf, derivationsOf } from './claim.ts';
+import { type Case, casesOf, obligationOf } from './derivation-induction.ts';
 import { type History, historyOf } from './history.ts';
-import { reasonsFor } from './trace-back.ts';
+import { proveByTicks } from './tick-induction.ts';
 
 export interface InvariantProof {
   readonly invariant: Invariant;
-  readonly outcome: Shown | NotShown;
+  readonly outcome: ProvedInvariant | UnprovedInvariant;
 }
 
-export interface Shown {
+export interface ProvedInvariant {
   readonly kind: 'proved';
-  /** By induction on the ticks of a run, or on how facts come about. */
+  /** The method: induction on ticks, or induction on derivations (`origins`). */
   readonly by: 'ticks' | 'origins';
-  /** Names of the claims that it rests on, without itself. */
+  /** The names of the other claims that the proof uses. */
   readonly restsOn: readonly string[];
-  /** What the solver was asked, all of it proved. */
-  readonly answered: readonly Answered[];
+  /** The obligations of the proof, all of them proved. */
+  readonly answered: readonly ObligationResult[];
 }
 
-export interface NotShown {
+export interface UnprovedInvariant {
   readonly kind: 'not shown';
   readonly reason: string;
 }
 
-/** Claims that are looked at for one invariant. */
+/** The maximum number of claims explored for one invariant. */
 const claimsMax = 60;
 
-/** By ticks, and what isn't shown so by origins: those about single facts first, since what is proved is used for the others. */
+/**
+ * Returns an outcome for each invariant and lemma, in program order. Induction on derivations takes
+ * invariants with fewer premises first, because later proofs can use them.
+ */
 export async function proveInvariants(
   program: Program,
   solver: Solver,
   signal?: AbortSignal,
 ): Promise<readonly InvariantProof[]> {
   const history = historyOf(program);
-  const outcomes = new Map<Invariant, Shown | NotShown>();
+  const outcomes = new Map<Invariant, ProvedInvariant | UnprovedInvariant>();
   for (const [invariant, found] of await proveByTicks(program, solver, signal)) {
     outcomes.set(invariant, { kind: 'proved', by: 'ticks', ...found });
   }
@@ -60,10 +66,12 @@ export async function proveInvariants(
     if (outcome.kind === 'proved') proved.push(claim);
     outcomes.set(invariant, outcome);
   }
-  const isLost = notShown('some tick may break it, as far as it is known what held before');
+  const notInductive = unproved(
+    'the declared invariants do not imply that every tick preserves it',
+  );
   return [...program.invariants, ...program.lemmas].map((invariant) => ({
     invariant,
-    outcome: outcomes.get(invariant) ?? isLost,
+    outcome: outcomes.get(invariant) ?? notInductive,
   }));
 }
 
@@ -71,114 +79,122 @@ interface Context {
   readonly history: History;
   readonly solver: Solver;
   readonly signal: AbortSignal | undefined;
-  /** Claims that hold. */
+  /** Claims that are already proved. */
   readonly proved: readonly Claim[];
 }
 
-/** A case of a claim's induction, and what would show it. */
-interface Part {
+/** One case of a claim's induction, and the state of the search for its proof. */
+interface CaseState {
   readonly found: Case;
-  /** Asked by itself, without another claim. */
-  readonly alone: Answer;
-  /** Claims that may show it, the one that does first; looked for when first needed. */
-  reasons: readonly Claim[] | null;
-  /** Asked with the first of them. */
-  withReason: Answer | null;
+  /** The result without any induction hypothesis. */
+  readonly alone: CaseResult;
+  /** The remaining candidate hypotheses, starting with the current one. Null until first needed. */
+  candidates: readonly Claim[] | null;
+  /** The result with the current candidate, or null if it was not checked yet. */
+  withCandidate: CaseResult | null;
 }
 
-interface Answer {
-  readonly isShown: boolean;
-  /** Null where nothing had to be asked. */
-  readonly answered: Answered | null;
+interface CaseResult {
+  readonly isProved: boolean;
+  /** Null if the case was trivial. */
+  readonly answered: ObligationResult | null;
 }
 
 /**
- * Looks for a set of claims each case of which is shown by itself or by another claim of the set. A claim that can't be one of
- * them is dead, and what was to rest on it looks for another reason.
+ * Searches for a set of claims in which every case is proved alone or from one claim of the set. A
+ * claim with an unprovable case is marked dead, and the cases that used it backtrack to their next
+ * candidate.
  */
 class Search {
   readonly #context: Context;
-  readonly #parts = new Map<string, readonly Part[]>();
+  readonly #cases = new Map<string, readonly CaseState[]>();
   readonly #dead = new Set<string>();
 
   constructor(context: Context) {
     this.#context = context;
   }
 
-  async prove(claim: Claim): Promise<Shown | NotShown> {
-    const root = textOf(claim);
+  async prove(claim: Claim): Promise<ProvedInvariant | UnprovedInvariant> {
+    const root = claimKey(claim);
     for (;;) {
       const found = await this.#attempt(claim);
       if (found !== null) return found;
-      if (this.#isAborted()) return notShown('interrupted');
-      if (this.#dead.has(root)) return notShown('it rests on more than how its facts come about');
-      if (this.#parts.size > claimsMax) return notShown(`more than ${claimsMax} claims to rest on`);
+      if (this.#isAborted()) return unproved('interrupted');
+      if (this.#dead.has(root))
+        return unproved('it does not follow from the derivations of its facts alone');
+      if (this.#cases.size > claimsMax)
+        return unproved(`the proof needs more than ${claimsMax} auxiliary claims`);
     }
   }
 
-  /** Null when a claim was found to be dead, or there are too many. */
-  async #attempt(root: Claim): Promise<Shown | null> {
-    const taken = new Map([[textOf(root), root]]);
-    const answered: Answered[] = [];
+  /**
+   * Tries to close the set. Returns null after marking a claim dead, at the claim limit, or on
+   * abort.
+   */
+  async #attempt(root: Claim): Promise<ProvedInvariant | null> {
+    const taken = new Map([[claimKey(root), root]]);
+    const answered: ObligationResult[] = [];
     for (const [text, claim] of taken) {
-      const parts = await this.#partsOf(text, claim);
-      if (this.#parts.size > claimsMax || this.#isAborted()) return null;
-      for (const part of parts) {
-        const answer = part.alone.isShown ? part.alone : await this.#reasonFor(part);
+      const states = await this.#casesOf(text, claim);
+      if (this.#cases.size > claimsMax || this.#isAborted()) return null;
+      for (const state of states) {
+        const answer = state.alone.isProved ? state.alone : await this.#findHypothesis(state);
         if (this.#isAborted()) return null;
         if (answer === null) {
           this.#dead.add(text);
           return null;
         }
         if (answer.answered !== null) answered.push(answer.answered);
-        const reason = part.alone.isShown ? undefined : part.reasons?.[0];
-        if (reason !== undefined) taken.set(textOf(reason), reason);
+        const reason = state.alone.isProved ? undefined : state.candidates?.[0];
+        if (reason !== undefined) taken.set(claimKey(reason), reason);
       }
     }
     const [, ...others] = taken.values();
     return { kind: 'proved', by: 'origins', restsOn: others.map(({ name }) => name), answered };
   }
 
-  /** Puts a claim first that shows the case and isn't dead; null if there is none. */
-  async #reasonFor(part: Part): Promise<Answer | null> {
-    part.reasons ??= reasonsFor(part.found);
+  /** Advances to the first live candidate that proves the case. Returns null if none is left. */
+  async #findHypothesis(state: CaseState): Promise<CaseResult | null> {
+    state.candidates ??= auxiliaryClaims(state.found);
     for (;;) {
-      const [reason] = part.reasons;
+      const [reason] = state.candidates;
       if (reason === undefined) return null;
-      if (!this.#dead.has(textOf(reason))) {
+      if (!this.#dead.has(claimKey(reason))) {
         const usable = { proved: this.#context.proved, assumed: [reason] };
-        part.withReason ??= (await this.#ask([questionOf(part.found, usable)]))[0] ?? null;
-        if (part.withReason?.isShown === true) return part.withReason;
+        state.withCandidate ??= (await this.#check([obligationOf(state.found, usable)]))[0] ?? null;
+        if (state.withCandidate?.isProved === true) return state.withCandidate;
       }
-      part.reasons = part.reasons.slice(1);
-      part.withReason = null;
+      state.candidates = state.candidates.slice(1);
+      state.withCandidate = null;
     }
   }
 
-  async #partsOf(text: string, claim: Claim): Promise<readonly Part[]> {
-    const known = this.#parts.get(text);
+  async #casesOf(text: string, claim: Claim): Promise<readonly CaseState[]> {
+    const known = this.#cases.get(text);
     if (known !== undefined) return known;
     const { history, proved } = this.#context;
-    const cases = casesOf(claim, (relation, copy) => waysOf(history, relation, copy));
-    const alone = await this.#ask(cases.map((each) => questionOf(each, { proved, assumed: [] })));
-    const parts = cases.map((found, at): Part => {
+    const cases = casesOf(claim, (relation, copy) => derivationsOf(history, relation, copy));
+    const alone = await this.#check(
+      cases.map((each) => obligationOf(each, { proved, assumed: [] })),
+    );
+    const states = cases.map((found, at): CaseState => {
       const answer = defined(alone[at], 'an answer for each case');
-      return { found, alone: answer, reasons: null, withReason: null };
+      return { found, alone: answer, candidates: null, withCandidate: null };
     });
-    this.#parts.set(text, parts);
-    return parts;
+    this.#cases.set(text, states);
+    return states;
   }
 
-  async #ask(questions: readonly (Obligation | null)[]): Promise<readonly Answer[]> {
+  async #check(obligations: readonly (Obligation | null)[]): Promise<readonly CaseResult[]> {
     const { solver, signal } = this.#context;
     const options = signal === undefined ? {} : { signal };
-    const asked = questions.flatMap((each) => each ?? []);
-    const verdicts = await solver.checkMany(asked, options);
-    const found = new Map(asked.map((each, at) => [each, verdicts[at]]));
-    return questions.map((obligation): Answer => {
-      if (obligation === null) return { isShown: true, answered: null };
+    const nontrivial = obligations.flatMap((each) => each ?? []);
+    const verdicts = await solver.checkMany(nontrivial, options);
+    const found = new Map(nontrivial.map((each, at) => [each, verdicts[at]]));
+    return obligations.map((obligation): CaseResult => {
+      if (obligation === null) return { isProved: true, answered: null };
       const verdict = found.get(obligation) ?? { kind: 'unknown', reason: 'not asked' };
-      return { isShown: verdict.kind === 'proved', answered: { obligation, verdict } };
+      return { isProved: verdict.kind === 'proved', answered: { obligation, verdict } };
     });
   }
 
@@ -187,6 +203,6 @@ class Search {
   }
 }
 
-function notShown(reason: string): NotShown {
+function unproved(reason: string): UnprovedInvariant {
   return { kind: 'not shown', reason };
 }

@@ -1,6 +1,9 @@
-/** The clauses of a role for the solver, by what they derive: in a tick, for the next one, or as messages. */
+/**
+ * The encoded clauses of one role, grouped by their heads. A send becomes a same-tick clause for a
+ * relation of outgoing messages.
+ */
 
-import { groupBy } from '../../base/order.ts';
+import { groupBy } from '../../base/collections.ts';
 import { atomOf, type Clause } from '../../ir/clause.ts';
 import type { InitialFact, Invariant, Program, Relation, Role } from '../../ir/program.ts';
 import { inboundChannels, outboundChannels, visibleIn } from '../../ir/schema.ts';
@@ -10,23 +13,32 @@ import * as smt from '../encode/relational.ts';
 import { sortOf } from '../encode/sorts.ts';
 import type { History } from './history.ts';
 
-/** Messages that leave in a tick, with the addressee in front; no name of the program has a blank in it. */
+/**
+ * Returns the name of the relation of outgoing messages. The space prevents a clash with program
+ * names.
+ */
 export function sentName(channel: string): string {
   return `sent ${channel}`;
 }
 
-/** A clause, for the values that another one has nothing for: what an aggregate gives to an empty group. */
+/**
+ * An encoded clause. The default case of an aggregate applies only to groups for which `unless` has
+ * no row.
+ */
 export interface RoleClause extends smt.Clause {
   readonly unless?: smt.Clause;
 }
 
 export class RoleClauses {
-  /** The role, with a relation for each channel that it sends. */
+  /**
+   * The role, extended by a relation for each outbound channel, with the destination as first
+   * column.
+   */
   readonly scope: Scope;
   readonly now: ReadonlyMap<string, readonly RoleClause[]>;
   readonly next: ReadonlyMap<string, readonly RoleClause[]>;
   readonly initial: readonly smt.Atom[];
-  /** That it reads. */
+  /** The inbound channels. */
   readonly channels: ReadonlySet<string>;
 
   constructor(program: Program, role: Role) {
@@ -51,8 +63,8 @@ export class RoleClauses {
     this.channels = new Set(inboundChannels(program, role.name).map(({ name }) => name));
   }
 
-  /** All that the invariant says of one tick may be said of a node of the role. */
-  has({ body, conclusion }: Invariant): boolean {
+  /** Checks that the role can read every single-tick atom of the invariant. */
+  canEvaluate({ body, conclusion }: Invariant): boolean {
     return [...body, ...conclusion].every((literal) => {
       const atom = atomOf(literal);
       return (
@@ -63,15 +75,15 @@ export class RoleClauses {
     });
   }
 
-  /** Relations that a tick leaves something of to the next one, as the history calls them. */
-  keptIn(history: History): readonly string[] {
+  /** Returns the history names of the relations that have next-tick clauses. */
+  carriedNames(history: History): readonly string[] {
     const { role } = this.scope;
     return role.relations
       .filter(({ name }) => this.next.has(name))
       .map(({ name }) => history.nameOf(role, name));
   }
 
-  /** The clause needs what it derives, within one tick. */
+  /** Checks whether the body of a clause depends on its head within one tick. */
   isRecursive({ head, body }: smt.Clause): boolean {
     const seen = new Set(body.map(({ relation }) => relation.name));
     for (const each of seen) {
@@ -83,12 +95,12 @@ export class RoleClauses {
     return false;
   }
 
-  /** What the name stands for in the role. */
+  /** Returns the kind of a name in the role, such as `relation`, `static` or `members`. */
   kindOf(name: string): string {
     return visibleIn(this.scope.program, this.scope.role).get(name)?.kind ?? 'relation';
   }
 
-  /** Columns of a channel in which every message says who sent it. */
+  /** Returns the columns of a channel that every sending clause fills with `me`. */
   senderColumns(channel: string): readonly number[] {
     const [first, ...others] = (this.now.get(sentName(channel)) ?? []).map(({ head }) =>
       head.args.map((arg) => arg.kind === 'variable' && arg.name === 'me'),
@@ -115,7 +127,7 @@ function asClause({ relation, args }: InitialFact): Clause {
   return { id: `init ${relation}`, kind: 'now', head, body: [], written: 'clause' };
 }
 
-/** A message is a fact of the tick that sends it. */
+/** Turns a send into a clause that derives the outgoing message in the same tick. */
 function asDerivation(clause: Clause): Clause {
   const { relation, args, destination } = clause.head;
   if (destination === null) return clause;

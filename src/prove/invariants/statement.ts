@@ -1,6 +1,7 @@
 /**
- * Declared invariants for the solver. What they say of other times and nodes is a fact with its place in front: every fact of an
- * invariant of all times is one, and in an invariant of one tick `ever r(..)`.
+ * Encodes declared invariants for proofs by ticks. An atom about other times or nodes becomes a
+ * history atom, with the node as its first column. That applies to every atom of a whole-run
+ * invariant, and to `ever r(..)` in a single-tick invariant.
  */
 
 import { atomOf, type Clause, type Atom as IrAtom, type Literal } from '../../ir/clause.ts';
@@ -11,57 +12,62 @@ import { visibleIn } from '../../ir/schema.ts';
 import { variable as smtVariable } from '../../smt/build.ts';
 import { freeVariables, type Term, termKey, type Variable } from '../../smt/formula.ts';
 import { intSort } from '../../smt/sort.ts';
-import { encodeClause, encodeIn, type Scope } from '../encode/clause.ts';
+import { encodeClause, encodeExpression, type Scope } from '../encode/clause.ts';
 import type { Atom, Clause as Encoded } from '../encode/relational.ts';
 import { elementOf } from './cardinality.ts';
 import { type History, stableName } from './history.ts';
 
-/** Where the premise holds, so does the conclusion, for some values of the variables that only it has. */
+/**
+ * An implication from premise to conclusion. Variables that occur only in the conclusion are
+ * existential.
+ */
 export interface Statement {
   readonly name: string;
-  readonly premise: Part;
-  readonly conclusion: Part;
+  readonly premise: Conjunction;
+  readonly conclusion: Conjunction;
   readonly counted: CountedFacts | null;
 }
 
-export interface Part extends Pick<Encoded, 'variables' | 'body' | 'negated' | 'conditions'> {
-  /** What was never held or sent. */
-  readonly never: readonly Never[];
+/** A conjunction of literals, with the variables that it introduces. */
+export interface Conjunction
+  extends Pick<Encoded, 'variables' | 'body' | 'negated' | 'conditions'> {
+  /** Facts that were never held or sent. */
+  readonly never: readonly NegatedHistoryAtom[];
 }
 
-/** No such fact, whatever its other columns are. */
-export interface Never {
+/** A negated history atom. `others` are its wildcards. */
+export interface NegatedHistoryAtom {
   readonly atom: Atom;
   readonly others: readonly Variable[];
 }
 
-/** The number of values of `element` that there are such facts of. */
+/** A count in an invariant: `number` is the number of values of `element` that satisfy `facts`. */
 export interface CountedFacts {
   readonly number: Variable;
   readonly element: Term;
-  readonly facts: Part;
-  /** Those variables that a set of facts is given by. */
+  readonly facts: Conjunction;
+  /** The outer variables on which the counted set depends. */
   readonly group: readonly Variable[];
 }
 
-/** Names of the program can't be these. */
+/** These cannot clash with names of the program. */
 const everPrefix = 'ever ';
 const neverPrefix = 'never ';
 const headName = '=>';
 
-/** Of a fact of any time, the name in the history; null of one of this tick. */
+/** Returns the history name of an `ever` atom, or null for an atom about the current tick. */
 export function everName(name: string): string | null {
   return name.startsWith(everPrefix) ? name.slice(everPrefix.length) : null;
 }
 
-/** `scope` is that of the nodes that an invariant of one tick speaks of. */
+/** Encodes an invariant. For a single-tick invariant, the scope is the role that it describes. */
 export function statementOf(
   { program, role }: Scope,
   history: History,
   invariant: Invariant,
 ): Statement {
   const { name, body, conclusion, counted } = invariant;
-  const nothing: Relation = { name: headName, columns: [], dependencies: [], durable: false };
+  const emptyHead: Relation = { name: headName, columns: [], dependencies: [], durable: false };
   const past = history.scope.role.relations
     .filter((each) => each.columns.length > 0)
     .flatMap((each): readonly Relation[] =>
@@ -69,7 +75,7 @@ export function statementOf(
     );
   const scope = {
     program,
-    role: { ...role, relations: [...role.relations, ...past, nothing] },
+    role: { ...role, relations: [...role.relations, ...past, emptyHead] },
   };
   const columns = (relation: string): readonly string[] =>
     visibleIn(program, scope.role)
@@ -78,19 +84,19 @@ export function statementOf(
   const parameters = new Set(program.parameters.map((parameter) => parameter.name));
   const isMembers = (relation: string): boolean =>
     program.roles.some((each) => each.name === relation);
-  const placed = (literals: readonly Literal[], when: Invariant['scope']): readonly Literal[] =>
+  const located = (literals: readonly Literal[], when: Invariant['scope']): readonly Literal[] =>
     literals.flatMap((literal) =>
-      isMembers(atomOf(literal)?.relation ?? '') ? [literal] : atPlace(literal, when),
+      isMembers(atomOf(literal)?.relation ?? '') ? [literal] : locate(literal, when),
     );
   const written = (literals: readonly Literal[]): Clause => {
     const head = { relation: headName, args: [], destination: null };
     const clause: Clause = { id: name, kind: 'now', head, body: literals, written: 'clause' };
     return { ...clause, body: expandBody(clause, columns, parameters).map(named) };
   };
-  const premise = placed(body, invariant.scope);
-  const whole = [...premise, ...placed(conclusion, invariant.scope)];
-  const all = [...whole, ...placed(counted?.body ?? [], 'ever')];
-  // A lemma may speak of values that only facts name which it counts, or that are absent.
+  const premise = located(body, invariant.scope);
+  const whole = [...premise, ...located(conclusion, invariant.scope)];
+  const all = [...whole, ...located(counted?.body ?? [], 'ever')];
+  // Infer types from all literals, because a variable may occur only in counted or negated atoms.
   const number: Literal[] =
     counted === undefined ? [] : [{ kind: 'bind', variable: counted.variable, value: int(0) }];
   const typed = [...written(all).body, ...number];
@@ -99,20 +105,20 @@ export function statementOf(
   const [given, stated, everything] = [encode(premise), encode(whole), encode(all)];
   return {
     name,
-    premise: partOf(given, null),
-    conclusion: partOf(stated, given),
+    premise: conjunctionOf(given, null),
+    conclusion: conjunctionOf(stated, given),
     counted:
       counted === undefined
         ? null
-        : countedFacts(counted.variable, partOf(everything, stated), {
-            element: elementOf(counted.of.map((each) => encodeIn(scope, each, typed))),
+        : countedFacts(counted.variable, conjunctionOf(everything, stated), {
+            element: elementOf(counted.of.map((each) => encodeExpression(scope, each, typed))),
             outer: stated.variables,
           }),
   };
 }
 
-/** What the clause has and `before` hasn't, of which it is the beginning. */
-function partOf(clause: Encoded, before: Encoded | null): Part {
+/** Returns the literals and variables that `clause` adds to its prefix `before`. */
+function conjunctionOf(clause: Encoded, before: Encoded | null): Conjunction {
   const body = clause.body.slice(before?.body.length ?? 0);
   const isNever = ({ relation }: Atom): boolean => relation.name.startsWith(neverPrefix);
   return {
@@ -125,7 +131,7 @@ function partOf(clause: Encoded, before: Encoded | null): Part {
         relation: { ...relation, name: everPrefix + relation.name.slice(neverPrefix.length) },
         args,
       },
-      // Columns without a name are called after the relation.
+      // The encoder names a wildcard after its relation.
       others: args.flatMap(freeVariables).filter((each) => each.name.startsWith(`_${neverPrefix}`)),
     })),
   };
@@ -133,7 +139,7 @@ function partOf(clause: Encoded, before: Encoded | null): Part {
 
 function countedFacts(
   variable: string,
-  facts: Part,
+  facts: Conjunction,
   { element, outer }: { readonly element: Term; readonly outer: readonly Variable[] },
 ): CountedFacts {
   const named = [
@@ -153,15 +159,20 @@ function countedFacts(
   };
 }
 
-/** What is absent from a history is looked for like what is there. */
+/**
+ * Encodes a negated history atom as a positive one. `conjunctionOf` recognizes it by its prefix.
+ */
 function named(literal: Literal): Literal {
   return literal.kind === 'negated' && literal.atom.relation.startsWith(neverPrefix)
     ? { kind: 'atom', atom: literal.atom }
     : literal;
 }
 
-/** A fact of this tick is at the node that ticks, one of any time has its place in front. */
-function atPlace(literal: Literal, scope: Invariant['scope']): readonly Literal[] {
+/**
+ * Locates a literal. A single-tick atom is at the ticking node, and a history atom gets a node
+ * column.
+ */
+function locate(literal: Literal, scope: Invariant['scope']): readonly Literal[] {
   if (literal.kind === 'condition' || literal.kind === 'bind') return [literal];
   const { relation, args, at, ever, stable } = literal.atom;
   if (scope === 'ever' || ever === true) {
@@ -185,8 +196,11 @@ function isHere(at: Expression): Literal {
     : { kind: 'condition', expression: { kind: 'binary', operator: '==', left: at, right: ME } };
 }
 
-/** The statement as several with one premise: what two parts of the conclusion say of one value stays together. */
-export function split(statement: Statement): readonly Statement[] {
+/**
+ * Splits a statement into several with the same premise. Literals of the conclusion that share an
+ * existential variable stay together.
+ */
+export function splitConclusion(statement: Statement): readonly Statement[] {
   const { variables, body, conditions } = statement.conclusion;
   const own = new Set(variables.map(termKey));
   const pieces = [
@@ -204,11 +218,11 @@ export function split(statement: Statement): readonly Statement[] {
   const groups: { keys: Set<string>; pieces: typeof pieces }[] = [];
   for (const piece of pieces) {
     const keys = new Set(piece.open.map(termKey).filter((key) => own.has(key)));
-    const met = groups.filter((group) => [...keys].some((key) => group.keys.has(key)));
-    for (const group of met) groups.splice(groups.indexOf(group), 1);
+    const overlapping = groups.filter((group) => [...keys].some((key) => group.keys.has(key)));
+    for (const group of overlapping) groups.splice(groups.indexOf(group), 1);
     groups.push({
-      keys: new Set([...keys, ...met.flatMap((group) => [...group.keys])]),
-      pieces: [...met.flatMap((group) => group.pieces), piece],
+      keys: new Set([...keys, ...overlapping.flatMap((group) => [...group.keys])]),
+      pieces: [...overlapping.flatMap((group) => group.pieces), piece],
     });
   }
   return groups.map((group) => ({
@@ -223,15 +237,18 @@ export function split(statement: Statement): readonly Statement[] {
   }));
 }
 
-/** Names of the history that the statement speaks of. */
-export function pastNames({ premise, conclusion, counted }: Statement): readonly string[] {
+/** Returns the history relations that a statement mentions. */
+export function historyNames({ premise, conclusion, counted }: Statement): readonly string[] {
   const parts = [premise, conclusion, ...(counted === null ? [] : [counted.facts])];
   return parts
     .flatMap(({ body, never }) => [...body, ...never.map(({ atom }) => atom)])
     .flatMap(({ relation }) => everName(relation.name) ?? []);
 }
 
-/** More facts may make it false, besides those of its premise. */
-export function isOfAbsence({ premise, counted }: Statement): boolean {
+/**
+ * Checks whether the statement negates or counts history facts. New facts outside its positive
+ * premises can then falsify it.
+ */
+export function dependsOnAbsence({ premise, counted }: Statement): boolean {
   return premise.never.length > 0 || counted !== null;
 }

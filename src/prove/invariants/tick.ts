@@ -1,10 +1,12 @@
 /**
- * What one tick of a node does, as formulas: which facts hold in it, what it sends, and what it leaves to the next one. Every relation
- * is a predicate, true of exactly what its clauses derive. What isn't said of a relation may be anything, so leaving out is sound.
+ * Encodes one tick of a node in first-order logic: the facts that hold, the messages that it sends,
+ * and the facts that it leaves for the next tick. Each relation is a predicate defined by the
+ * completion of its clauses (Clark, "Negation as Failure", 1978). Omitting an axiom only leaves a
+ * predicate less constrained, which is sound.
  */
 
 import { defined } from '../../base/assert.ts';
-import { sha256 } from '../../base/order.ts';
+import { sha256 } from '../../base/digest.ts';
 import {
   and,
   atMost,
@@ -29,27 +31,29 @@ import {
 import { boolSort, intSort, type Sort } from '../../smt/sort.ts';
 import { substitute, substitution } from '../../smt/substitute.ts';
 import type { Aggregate, Atom, Clause, NegatedAtom, Relation } from '../encode/relational.ts';
-import { applied, less as lessValue } from '../encode/sorts.ts';
+import { less as lessValue, uninterpreted } from '../encode/sorts.ts';
 import { elementOf, isIn, setSort, sizeOf } from './cardinality.ts';
-import { Fitting } from './claim.ts';
+import { Matcher } from './claim.ts';
 import type { RoleClause, RoleClauses } from './role-clauses.ts';
 
-export interface Said {
+export interface NamedFormula {
   readonly name: string;
   readonly formula: Formula;
 }
 
 export function predicate(name: string, args: readonly Term[]): Formula {
-  return applied(name, args, boolSort);
+  return uninterpreted(name, args, boolSort);
 }
 
-/** A fact of the relation, whatever its values are. */
-export function anyFact({ name, columns }: Relation): readonly Variable[] {
+/** Returns one variable for each column of a relation. */
+export function columnVariables({ name, columns }: Relation): readonly Variable[] {
   return columns.map(({ sort }, at) => variable(`${name}:${at}`, sort));
 }
 
-/** That a body holds; what it lacks, it lacks in the tick. */
-export function bodyOf(
+/**
+ * Translates a body. `holds` translates the positive atoms, and negated atoms are read in `tick`.
+ */
+export function bodyFormula(
   { body, negated, conditions }: Pick<Clause, 'body' | 'negated' | 'conditions'>,
   holds: (atom: Atom, at: number) => Formula,
   tick: Tick | null,
@@ -61,25 +65,26 @@ export function bodyOf(
   ]);
 }
 
-interface Open {
+interface HasVariables {
   readonly variables: readonly Variable[];
 }
 
-/** For all values of the clause's variables. */
-export function forAllOf(clause: Open, formula: Formula): Formula {
-  return forall(openIn(clause, formula), formula);
+/** Universally quantifies the clause's variables that occur in the formula. */
+export function forAllOf(clause: HasVariables, formula: Formula): Formula {
+  return forall(ownFreeVariables(clause, formula), formula);
 }
 
-/** For some values of the clause's variables. */
-export function someOf(clause: Open, formula: Formula): Formula {
-  return exists(openIn(clause, formula), formula);
+/** Existentially quantifies the clause's variables that occur in the formula. */
+export function existsOf(clause: HasVariables, formula: Formula): Formula {
+  return exists(ownFreeVariables(clause, formula), formula);
 }
 
-function openIn({ variables }: Open, formula: Formula): readonly Variable[] {
+function ownFreeVariables({ variables }: HasVariables, formula: Formula): readonly Variable[] {
   const own = new Set(variables.map(termKey));
   return freeVariables(formula).filter((each) => own.has(termKey(each)));
 }
 
+/** The predicates and axioms of one tick. `label` prefixes its symbols. */
 export class Tick {
   readonly #role: RoleClauses;
   readonly #label: string;
@@ -89,27 +94,27 @@ export class Tick {
     this.#label = label;
   }
 
-  /** That the fact holds, arrives, or leaves in this tick. */
+  /** States that the fact holds in this tick. For a channel, the message arrives or is sent. */
   holds(name: string, args: readonly Term[]): Formula {
     return predicate(`${this.#label} ${name}`, args);
   }
 
-  /** That the tick began with the fact: from the tick before, or from the disk. */
+  /** States that the tick starts with the fact, from the previous tick or from disk. */
   kept(name: string, args: readonly Term[]): Formula {
     return predicate(`${this.#label} kept ${name}`, args);
   }
 
-  /** That the tick leaves the fact to the next one. */
+  /** States that the tick derives the fact for the next tick. */
   leaves(name: string, args: readonly Term[]): Formula {
     return predicate(`${this.#label} leaves ${name}`, args);
   }
 
-  /** The first tick of the node. */
+  /** States that this is the node's first tick. */
   get isFirst(): Formula {
     return predicate(`${this.#label} is first`, []);
   }
 
-  /** The first tick after a restart. */
+  /** States that this is the first tick after a restart. */
   get isRestart(): Formula {
     return predicate(`${this.#label} is a restart`, []);
   }
@@ -117,7 +122,7 @@ export class Tick {
   atom({ relation, args }: Atom): Formula {
     const { name } = relation;
     const kind = this.#role.kindOf(name);
-    // An id is that of a member.
+    // Every value of a role's sort is a member.
     if (kind === 'members') return and([]);
     if (kind === 'static') return predicate(name, args);
     if (relation.event === true) return predicate(`${this.#label} expired ${name}`, args);
@@ -125,38 +130,38 @@ export class Tick {
   }
 
   body(clause: RoleClause): Formula {
-    const body = bodyOf(clause, (atom) => this.atom(atom), this);
+    const body = bodyFormula(clause, (atom) => this.atom(atom), this);
     const { unless } = clause;
     if (unless === undefined) return body;
     const group = new Set(freeVariables(body).map(termKey));
     const others = unless.variables.filter((each) => !group.has(termKey(each)));
-    return and([body, not(someOf({ variables: others }, this.body(unless)))]);
+    return and([body, not(existsOf({ variables: others }, this.body(unless)))]);
   }
 
   absent({ relation, args }: NegatedAtom): Formula {
-    const any = anyFact(relation);
-    const all = args.map((arg, at) => arg ?? defined(any[at], 'a variable a column'));
+    const any = columnVariables(relation);
+    const all = args.map((arg, at) => arg ?? defined(any[at], 'there is one variable per column'));
     return forall(
       any.filter((_, at) => args[at] === null),
       not(this.atom({ relation, args: all })),
     );
   }
 
-  /** All that is said of a relation, or of a channel that the role sends, in this tick. */
-  definition(relation: Relation): readonly Said[] {
+  /** Returns the axioms that define a relation or an outbound channel in this tick. */
+  definition(relation: Relation): readonly NamedFormula[] {
     const { name } = relation;
     const declared = this.#role.scope.role.relations.find((each) => each.name === name);
-    // What a lattice merges is none of the values that were derived.
+    // A merged lattice value need not be any derived value, so the relation stays unconstrained.
     if (declared === undefined || declared.columns.some(({ type }) => type.kind === 'lattice')) {
       return [];
     }
     const clauses = this.#role.now.get(name) ?? [];
-    const args = anyFact(relation);
+    const args = columnVariables(relation);
     const fact = this.holds(name, args);
     const starts = declared.durable ? this.isFirst : or([this.isFirst, this.isRestart]);
     const initial = this.#role.initial.filter((each) => each.relation.name === name);
     const isKept = this.#role.next.has(name);
-    const ways = [
+    const alternatives = [
       ...(isKept ? [this.kept(name, args)] : []),
       ...initial.map((each) => and([starts, equalAll(args, each.args)])),
       ...clauses.map((clause) =>
@@ -167,7 +172,7 @@ export class Tick {
     ];
     const held = isKept ? [implies(this.kept(name, args), fact)] : [];
     return [
-      { name: `${this.#label} ${name}`, formula: forall(args, implies(fact, or(ways))) },
+      { name: `${this.#label} ${name}`, formula: forall(args, implies(fact, or(alternatives))) },
       ...held.map((each) => ({
         name: `${this.#label} ${name}, kept`,
         formula: forall(args, each),
@@ -180,16 +185,16 @@ export class Tick {
     ];
   }
 
-  /** What the tick leaves of a relation. */
-  passage(relation: Relation): readonly Said[] {
+  /** Returns the axioms that define the facts which this tick leaves for the next one. */
+  nextTickDefinition(relation: Relation): readonly NamedFormula[] {
     const { name } = relation;
     const clauses = this.#role.next.get(name) ?? [];
-    const args = anyFact(relation);
-    const ways = clauses.map((clause) => this.#derivation(clause, clause.head.args, args));
+    const args = columnVariables(relation);
+    const alternatives = clauses.map((clause) => this.#derivation(clause, clause.head.args, args));
     return [
       {
         name: `${this.#label} leaves ${name}`,
-        formula: forall(args, implies(this.leaves(name, args), or(ways))),
+        formula: forall(args, implies(this.leaves(name, args), or(alternatives))),
       },
       ...clauses.map((clause) => ({
         name: `${this.#label} ${clause.name}`,
@@ -198,29 +203,34 @@ export class Tick {
     ];
   }
 
-  /** The body holds, for some values that make these patterns the terms. */
+  /** States that the body holds for some values under which `patterns` equal `terms`. */
   #derivation(clause: RoleClause, patterns: readonly Term[], terms: readonly Term[]): Formula {
-    const fitting = new Fitting(clause.variables);
-    fitting.add(patterns, terms);
-    const body = and([...fitting.equations, this.body(clause)].map((each) => fitting.of(each)));
-    return someOf(clause, body);
+    const matcher = new Matcher(clause.variables);
+    matcher.add(patterns, terms);
+    const body = and([...matcher.equations, this.body(clause)].map((each) => matcher.of(each)));
+    return existsOf(clause, body);
   }
 
-  /** What an aggregate of the clause gives; other clauses may have the same head. */
+  /**
+   * States that `args` is a result of this clause's aggregate. Other clauses may have the same
+   * head.
+   */
   #result(clause: RoleClause, args: readonly Term[]): Formula {
     return predicate(`${this.#label} result of ${clause.name}`, args);
   }
 
-  #derives(clause: RoleClause): readonly Said[] {
+  #derives(clause: RoleClause): readonly NamedFormula[] {
     const { head, aggregates } = clause;
     const name = `${this.#label} ${clause.name}`;
     const body = this.body(clause);
     const [only, ...others] = aggregates;
-    // The solver would go round for ever; that there are no other facts is said of the relation.
+    // A recursive clause would cause a matching loop. `definition` still states the converse
+    // direction.
     if (this.#role.isRecursive(clause)) return [];
     if (only === undefined) {
       const derives = implies(body, this.holds(head.relation.name, head.args));
-      // Where every member is addressed, one is named: of all of them the solver thinks only when it meets one.
+      // For a broadcast, add an instance with one named destination. E-matching would otherwise
+      // need an existing term for a member.
       const given = new Set(freeVariables(body).map(termKey));
       const addressed = clause.variables.filter((each) => !given.has(termKey(each)));
       const one = substitution(
@@ -233,9 +243,9 @@ export class Tick {
         substitute(this.#joined(clause, derived), one),
       ].map((formula) => ({ name, formula }));
     }
-    const args = anyFact(head.relation);
+    const args = columnVariables(head.relation);
     const given = implies(this.#result(clause, args), this.holds(head.relation.name, args));
-    const laws = others.length === 0 ? this.#laws(clause, only) : [];
+    const laws = others.length === 0 ? this.#aggregateAxioms(clause, only) : [];
     return [forall(args, given), ...laws].map((formula, at) => ({
       name: `${name}, ${at}`,
       formula,
@@ -243,13 +253,13 @@ export class Tick {
   }
 
   /**
-   * That the body derives this, one atom after the other: a solver that instantiates for terms at hand then begins with facts of the
-   * body, and not only where it knows the head already.
+   * States that the body implies `derived`, with one nested quantifier per atom. E-matching can
+   * then start from the body's facts, and not only from a known head.
    */
   #joined(clause: RoleClause, derived: Formula): Formula {
     const { body, unless } = clause;
     if (unless !== undefined) return and([]);
-    const rest = bodyOf({ ...clause, body: [] }, () => and([]), this);
+    const rest = bodyFormula({ ...clause, body: [] }, () => and([]), this);
     return this.#join(body, new Set(), clause, implies(rest, derived));
   }
 
@@ -269,8 +279,8 @@ export class Tick {
     return forall(distinct, implies(this.atom(first), next));
   }
 
-  /** What the aggregate says of its group, whose values the head has beside the results. */
-  #laws(clause: RoleClause, aggregate: Aggregate): readonly Formula[] {
+  /** Returns the axioms of an aggregate. Its group is the other arguments of the head. */
+  #aggregateAxioms(clause: RoleClause, aggregate: Aggregate): readonly Formula[] {
     const { head } = clause;
     const { operator, of, results } = aggregate;
     const isResult = new Set(results.map(termKey));
@@ -278,11 +288,11 @@ export class Tick {
       const found = substitution(results.map((each, at) => [each, values[at] ?? each] as const));
       return head.args.map((arg) => substitute(arg, found));
     };
-    const args = anyFact(head.relation);
+    const args = columnVariables(head.relation);
     const body = this.body(clause);
-    // Named after the group: a result without a name for each body would leave the solver with too many.
+    // Skolemize the result by group. An existential for each body would create too many terms.
     const named = results.map(({ sort }, at) =>
-      applied(
+      uninterpreted(
         `${this.#label} ${at} of ${clause.name}`,
         head.args.filter((arg) => !isResult.has(termKey(arg))),
         sort,
@@ -307,25 +317,25 @@ export class Tick {
       case 'count': {
         const { set, laws } = this.#setOf(clause, aggregate, (arg) => !isResult.has(termKey(arg)));
         const size = [sizeOf(set)];
-        // A group without anything has no count.
+        // An empty group has no count.
         const isSome = implies(this.#result(clause, head.args), atMost(integer(1), sizeOf(set)));
         return [gives(size), isOne(size), isOfSome(head.args), forAllOf(clause, isSome), ...laws];
       }
       case 'index': {
-        // Each of the values has a place of its own, below their number.
+        // Each value has a distinct rank below the number of values.
         const element = elementOf(of);
         const name = `${this.#label} place by ${clause.name}`;
-        const rank = applied(name, [element], intSort);
+        const rank = uninterpreted(name, [element], intSort);
         const { set, laws } = this.#setOf(clause, aggregate, () => false);
-        const isPlace = and([
-          equal(applied(`${name} of`, [rank], element.sort), element),
+        const isRank = and([
+          equal(uninterpreted(`${name} of`, [rank], element.sort), element),
           atMost(integer(0), rank),
           less(rank, sizeOf(set)),
         ]);
         return [
           gives([rank]),
           isOfSome(withResults([rank])),
-          forAllOf(clause, implies(body, isPlace)),
+          forAllOf(clause, implies(body, isRank)),
           ...laws,
         ];
       }
@@ -334,7 +344,7 @@ export class Tick {
     }
   }
 
-  /** What is aggregated, as a set for each group. */
+  /** Returns the set of aggregated values of a group, and the axioms for its members. */
   #setOf(
     clause: RoleClause,
     { of }: Aggregate,
@@ -343,12 +353,12 @@ export class Tick {
     const { args, relation } = clause.head;
     const element = elementOf(of);
     const group = args.filter(isGroup);
-    // Named after what is in it: a rank is below a count of the same.
+    // Name the set by its definition, so that an `index` and a `count` of the same values share it.
     const content = sha256([this.body(clause), element, ...group].map(termKey).join());
     const setBy = (by: readonly Term[]): Term =>
-      applied(`set of ${content.slice(0, 12)}`, by, setSort(element.sort));
+      uninterpreted(`set of ${content.slice(0, 12)}`, by, setSort(element.sort));
     const any = variable('any', element.sort);
-    const anyGroup = anyFact(relation).filter((_, at) => isGroup(args[at] ?? any));
+    const anyGroup = columnVariables(relation).filter((_, at) => isGroup(args[at] ?? any));
     const isAnyIn = isIn(any, setBy(anyGroup));
     const isSome = this.#derivation(clause, [...group, element], [...anyGroup, any]);
     const set = setBy(group);
@@ -362,7 +372,7 @@ export class Tick {
   }
 }
 
-/** In the order of tuples. */
+/** Compares two tuples lexicographically. */
 function precedes(left: readonly Term[], right: readonly Term[]): Formula {
   const [first, ...rest] = left;
   const [other, ...others] = right;

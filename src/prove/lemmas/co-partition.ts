@@ -1,18 +1,23 @@
 /**
- * Co-partitioning of a clause under a distribution policy: the facts that meet in one derivation live on
- * one partition. Positive and negated atoms, the head where it stays, and for an aggregate all
- * derivations of one group. The partition function is uninterpreted, so the proof holds for any.
+ * The co-partitioning lemma: under a partitioning policy, all facts of one derivation are on the
+ * same partition. This covers positive and negated atoms, a local head, and all derivations in one
+ * group of an aggregate. The partition function is uninterpreted, so the proof holds for any hash.
  *
- * A policy that replicates a relation (null) promises that every partition has all its facts; a clause
- * that derives a replicated fact from partitioned ones breaks that promise, and one that derives a
- * partitioned fact, or sends, from replicated ones alone would do so on every partition. Both are
- * refuted by comparing with an arbitrary partition.
+ * A replicated relation must have all of its facts on every partition. A clause must therefore not
+ * derive a replicated fact from partitioned ones. Nor may it derive a partitioned fact or a message
+ * from replicated facts alone, because every partition would do so. Both cases are refuted by a
+ * comparison with an arbitrary partition.
  */
 
 import { defined } from '../../base/assert.ts';
 import { and, apply, equal, equalAll, implies, variable } from '../../smt/build.ts';
 import type { Formula, Term, Variable } from '../../smt/formula.ts';
-import { type Hypothesis, type Obligation, obligation, type Shown } from '../../smt/obligation.ts';
+import {
+  type Hypothesis,
+  type Obligation,
+  obligation,
+  type ShownTerm,
+} from '../../smt/obligation.ts';
 import { functionSymbol, namedSort } from '../../smt/sort.ts';
 import { substitute, substitution } from '../../smt/substitute.ts';
 import {
@@ -20,24 +25,24 @@ import {
   absenceInstances,
   type Clause,
   conditionHypotheses,
+  conjoinByName,
   copyClause,
   fdInstances,
-  merge,
   type NegatedAtom,
   type Relation,
   showAtoms,
 } from '../encode/relational.ts';
 import { factsOfOneState, mergeHypotheses } from './functional-dependency.ts';
 
-/** A key is terms over `columnVariable`s; null replicates. */
+/** A key as terms over `columnVariable`s, or null for a replicated relation. */
 export type PartitionKey = readonly Term[] | null;
 
-/** In every fact of a relation, a column has a value that others determine. */
+/** An equation that gives one column of every fact as a function of other columns. */
 export interface RelationEquation {
   readonly column: number;
-  /** Over `columnVariable`s. */
+  /** A term over `columnVariable`s. */
   readonly value: Term;
-  /** In the words of the program. */
+  /** The equation as source text. */
   readonly text: string;
 }
 
@@ -46,24 +51,24 @@ export type EquationsOf = (relation: string) => readonly RelationEquation[];
 export interface CoPartitionLemma {
   readonly rule: string;
   readonly clause: Clause;
-  /** By relation: every relation of the component. A head that isn't mentioned is an output. */
+  /** The key of each relation of the component. A head without an entry is an output. */
   readonly keys: ReadonlyMap<string, PartitionKey>;
   readonly given?: readonly Hypothesis[];
   readonly equations?: EquationsOf;
 }
 
-/** Stands for a column in a partition key. */
+/** Returns the variable that stands for a column in keys and equations. */
 export function columnVariable(of: Relation, index: number): Variable {
   const column = defined(of.columns[index], 'a key names columns of the relation');
   return variable(`#${index}`, column.sort);
 }
 
-/** The equations of the facts that these atoms read. */
+/** Instantiates the equations of each relation for the given atoms. */
 export function equationInstances(
   atoms: readonly Atom[],
   equations: EquationsOf,
 ): readonly Hypothesis[] {
-  return merge(
+  return conjoinByName(
     atoms.flatMap((atom) =>
       equations(atom.relation.name).map((equation) => ({
         name: `${atom.relation.name}: ${equation.text}`,
@@ -82,13 +87,13 @@ export function coPartition(lemma: CoPartitionLemma): Obligation {
   const { rule, clause, keys, given = [], equations = () => [] } = lemma;
   const first = copyClause(clause, '1');
   const second = copyClause(clause, '2');
-  const places = placesOf(first, keys);
+  const partitions = partitionsOf(first, keys);
   const grouped = clause.aggregates.length > 0;
   return obligation({
     rule,
     lemma: 'co-partition',
     kind: 'instance',
-    title: `the facts that meet in ${clause.name} live on one partition`,
+    title: `the facts of each derivation by ${clause.name} are on one partition`,
     hypotheses: mergeHypotheses([
       ...given,
       ...equationInstances(grouped ? [...first.body, ...second.body] : first.body, equations),
@@ -98,51 +103,56 @@ export function coPartition(lemma: CoPartitionLemma): Obligation {
         : [...fdInstances(first.body), ...absenceInstances(first.body, first.negated)]),
     ]),
     goal: and([
-      ...sameAsFirst(places.map((place) => place.term)),
+      ...sameAsFirst(partitions.map(({ term }) => term)),
       ...first.aggregates.map((aggregate, index) => {
         const other = defined(second.aggregates[index], 'copies of one clause');
-        // A rank counts the facts of its group wherever they are, as every other aggregate does.
+        // `index` is treated like any other aggregate: its whole group must be on one partition.
         return implies(
           equalAll(aggregate.group, other.group),
-          samePlaces(places, placesOf(second, keys)),
+          samePartition(partitions, partitionsOf(second, keys)),
         );
       }),
     ]),
     show: [
       ...showAtoms([...first.body, first.head], ''),
       ...(grouped ? showAtoms([...second.body, second.head], 'same group: ') : []),
-      ...places.map(({ label, term }) => ({ label: `partition of ${label}`, term })),
+      ...partitions.map(({ label, term }) => ({ label: `partition of ${label}`, term })),
     ],
   });
 }
 
 const partition = namedSort('Partition');
 
-/** Where the facts of one derivation are, and where it happens first of all. */
-function placesOf(clause: Clause, keys: ReadonlyMap<string, PartitionKey>): readonly Shown[] {
+/**
+ * Returns the partitions of the facts of one derivation. The first is where the derivation happens.
+ */
+function partitionsOf(
+  clause: Clause,
+  keys: ReadonlyMap<string, PartitionKey>,
+): readonly ShownTerm[] {
   const { head, body, negated, kind } = clause;
-  const stays = kind !== 'send' && keys.has(head.relation.name);
-  const spreads = stays && keys.get(head.relation.name) === null;
-  const positive = body.flatMap((atom) => placeOf(atom, keys));
-  const rest = [...negated, ...(stays ? [head] : [])].flatMap((atom) => placeOf(atom, keys));
-  // Without a partitioned atom the derivation happens on every partition, so on any two.
-  if (positive.length === 0) return [anywhere, ...rest, ...(stays ? [] : [elsewhere])];
-  return [...positive, ...rest, ...(spreads ? [anywhere] : [])];
+  const isLocal = kind !== 'send' && keys.has(head.relation.name);
+  const isReplicated = isLocal && keys.get(head.relation.name) === null;
+  const positive = body.flatMap((atom) => partitionOf(atom, keys));
+  const rest = [...negated, ...(isLocal ? [head] : [])].flatMap((atom) => partitionOf(atom, keys));
+  // Without a partitioned positive atom, the derivation happens on any two partitions.
+  if (positive.length === 0) return [anywhere, ...rest, ...(isLocal ? [] : [elsewhere])];
+  return [...positive, ...rest, ...(isReplicated ? [anywhere] : [])];
 }
 
-const anywhere: Shown = { label: 'any', term: variable('anywhere', partition) };
-const elsewhere: Shown = { label: 'another', term: variable('elsewhere', partition) };
+const anywhere: ShownTerm = { label: 'any', term: variable('anywhere', partition) };
+const elsewhere: ShownTerm = { label: 'another', term: variable('elsewhere', partition) };
 
-function placeOf(
+function partitionOf(
   { relation, args }: NegatedAtom,
   keys: ReadonlyMap<string, PartitionKey>,
-): readonly Shown[] {
+): readonly ShownTerm[] {
   const key = keys.get(relation.name);
   if (key === null || key === undefined) return [];
   const columns = substitution(
     args.map((arg, index) => [
       columnVariable(relation, index),
-      // Any value at all: the key of what is absent must not depend on it.
+      // A wildcard is an arbitrary value, so the key must not depend on it.
       arg ?? variable(`any ${relation.name}.${index}`, columnVariable(relation, index).sort),
     ]),
   );
@@ -160,7 +170,9 @@ function sameAsFirst(terms: readonly Term[]): readonly Formula[] {
   return first === undefined ? [] : rest.map((term) => equal(first, term));
 }
 
-/** Both derivations happen on one partition. */
-function samePlaces(places: readonly Shown[], others: readonly Shown[]): Formula {
-  return and(sameAsFirst([...places.slice(0, 1), ...others.slice(0, 1)].map(({ term }) => term)));
+/** States that two derivations happen on the same partition. */
+function samePartition(partitions: readonly ShownTerm[], others: readonly ShownTerm[]): Formula {
+  return and(
+    sameAsFirst([...partitions.slice(0, 1), ...others.slice(0, 1)].map(({ term }) => term)),
+  );
 }

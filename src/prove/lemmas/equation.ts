@@ -1,4 +1,7 @@
-/** An equation between columns holds of every fact that a clause derives, if equations hold of the facts that it reads. */
+/**
+ * The induction step for an equation between columns: it holds for the head of a clause if the
+ * known equations hold for the body.
+ */
 
 import { type Obligation, obligation } from '../../smt/obligation.ts';
 import { type Clause, conditionHypotheses, showAtoms } from '../encode/relational.ts';

@@ -1,21 +1,24 @@
-/** Existence dependency: with empty inputs a relation is empty. One half of what makes a state machine. */
+/**
+ * The existence dependency lemma: a relation is empty when the inputs are empty
+ * (docs/theory.md#batching).
+ */
 
 import { and, not, variable } from '../../smt/build.ts';
 import { type Hypothesis, type Obligation, obligation } from '../../smt/obligation.ts';
 import { boolSort } from '../../smt/sort.ts';
-import { type Clause, merge, showAtoms } from '../encode/relational.ts';
+import { type Clause, conjoinByName, showAtoms } from '../encode/relational.ts';
 
 export interface ExistenceLemma {
   readonly rule: string;
   readonly clause: Clause;
-  /** Inputs, and relations already shown to be empty when these are. */
+  /** The inputs, and the relations already known to be empty without input. */
   readonly silent: ReadonlySet<string>;
   readonly given?: readonly Hypothesis[];
 }
 
 /**
- * With nothing in the silent relations the clause derives nothing in this tick. A head of the next tick
- * answers for facts of this one, of which nothing is known, so it is refuted.
+ * Builds the obligation that a clause derives nothing while the `silent` relations are empty. A
+ * next-tick clause reads the previous tick, about which nothing is assumed, so it is refuted.
  */
 export function existenceDependency({
   rule,
@@ -38,7 +41,7 @@ export function existenceDependency({
     lemma: 'existence dependency',
     kind: 'instance',
     title: `${clause.name} derives nothing without input`,
-    hypotheses: [...given, ...merge(empty)],
+    hypotheses: [...given, ...conjoinByName(empty)],
     goal: not(
       and([
         ...present.map(({ holds }) => holds),

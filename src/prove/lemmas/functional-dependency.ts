@@ -1,11 +1,11 @@
 /**
- * A functional dependency of a derived relation: two derivations whose heads agree on the left side agree
- * on the right side. One obligation a pair of clauses with that head, a clause with itself included.
+ * The functional dependency lemma: two derivations whose heads agree on the left side also agree on
+ * the right side. There is one obligation per pair of clauses, including each clause with itself.
  *
- * The dependency may be assumed of body atoms while it is proved of heads (induction over ticks and
- * stages), so put it among the relation's own dependencies. Two bodies lie in one state only when both
- * heads hold in the same tick, or both in the next: what was sent arrives together with what was sent in
- * another tick by another node, and facts of `r(t+1) :- ..` meet those of `r :+ ..` one tick apart.
+ * The proof is by induction over ticks and stages, so the dependency may be assumed of body atoms.
+ * The caller lists it among the relation's own dependencies for that purpose. Two bodies share a
+ * state only if both clauses are `:-` or both are `:+`. Messages can come from different nodes and
+ * ticks, and the bodies of a `:-` and a `:+` clause are one tick apart.
  */
 
 import { and, equalAll, implies } from '../../smt/build.ts';
@@ -16,10 +16,10 @@ import {
   type Clause,
   columnsOf,
   conditionHypotheses,
+  conjoinByName,
   copyClause,
   type Dependency,
   fdInstances,
-  merge,
   printDependency,
   showAtoms,
 } from '../encode/relational.ts';
@@ -28,21 +28,21 @@ export interface FunctionalDependencyLemma {
   readonly rule: string;
   /** All clauses whose head is the relation. */
   readonly clauses: readonly Clause[];
-  /** Facts of the first tick, as clauses without a body: they never meet what a tick hands to the next. */
+  /** Initial facts, as clauses without a body. They never coexist with facts from `:+` clauses. */
   readonly initial?: readonly Clause[];
   readonly dependency: Dependency;
-  /** Further facts that the user declared. */
+  /** Additional declared hypotheses. */
   readonly given?: readonly Hypothesis[];
 }
 
 export function functionalDependency(lemma: FunctionalDependencyLemma): readonly Obligation[] {
   const { clauses, initial = [] } = lemma;
   const first = [...initial, ...clauses.filter(({ kind }) => kind === 'now')];
-  const meetings = [
+  const clausePairs = [
     ...initial.flatMap((one, at) => first.slice(at).map((other) => [one, other] as const)),
     ...clauses.flatMap((one, at) => clauses.slice(at).map((other) => [one, other] as const)),
   ];
-  return meetings.map(([one, other]) => dependencyOfPair(lemma, one, other));
+  return clausePairs.map(([one, other]) => dependencyOfPair(lemma, one, other));
 }
 
 function dependencyOfPair(
@@ -64,7 +64,7 @@ function dependencyOfPair(
       ...given,
       ...(together ? dependenciesOfOneState(left, right) : factsOfTwoStates(left, right)),
     ]),
-    // That both bodies hold is no hypothesis: clauses that exclude each other would make any proof vacuous.
+    // The bodies belong in the goal. As hypotheses, mutually exclusive bodies would give `vacuous`.
     goal: implies(
       and([
         ...[
@@ -82,7 +82,7 @@ function dependencyOfPair(
   });
 }
 
-/** What two derivations in one state have to do with each other. */
+/** Returns the hypotheses that relate two derivations in the same state. */
 export function factsOfOneState(left: Clause, right: Clause): readonly Hypothesis[] {
   return [...dependenciesOfOneState(left, right), ...absencesOf(left, right)];
 }
@@ -94,7 +94,7 @@ function dependenciesOfOneState(left: Clause, right: Clause): readonly Hypothesi
   ];
 }
 
-/** Of clauses in one state: what is there is not absent. */
+/** States that no positive atom of these clauses matches one of their negated atoms. */
 function absencesOf(...clauses: readonly Clause[]): readonly Hypothesis[] {
   return absenceInstances(
     clauses.flatMap(({ body }) => body),
@@ -102,11 +102,14 @@ function absencesOf(...clauses: readonly Clause[]): readonly Hypothesis[] {
   );
 }
 
-/** Of two states, only the relations that never change are the same, and what holds of facts for ever. */
+/**
+ * Returns the hypotheses for derivations in different states. Only static relations and
+ * dependencies that hold across ticks relate them.
+ */
 function factsOfTwoStates(left: Clause, right: Clause): readonly Hypothesis[] {
   const all = [...left.body, ...right.body];
   const constants = all.filter((atom) => atom.relation.constant);
-  const lasting = all.map((atom) => ({
+  const acrossTicks = all.map((atom) => ({
     ...atom,
     relation: {
       ...atom.relation,
@@ -114,13 +117,13 @@ function factsOfTwoStates(left: Clause, right: Clause): readonly Hypothesis[] {
     },
   }));
   const each = [left, right].flatMap(({ body }) => fdInstances(body));
-  return [...each, ...fdInstances(constants), ...fdInstances(lasting)];
+  return [...each, ...fdInstances(constants), ...fdInstances(acrossTicks)];
 }
 
-/** Hypotheses of one name become one. */
+/** Conjoins hypotheses that have the same name. */
 export function mergeHypotheses(hypotheses: readonly Hypothesis[]): readonly Hypothesis[] {
   const texts = new Map(hypotheses.map(({ name, text }) => [name, text]));
-  return merge(hypotheses).map(({ name, formula }) => ({
+  return conjoinByName(hypotheses).map(({ name, formula }) => ({
     name,
     formula: and([formula]),
     text: texts.get(name) ?? name,

@@ -1,7 +1,7 @@
 /**
- * Laws of user-defined functions: a merge is a lattice join when it is commutative, associative and
- * idempotent; a fold may see its inputs in any order when steps commute, and twice when they are
- * idempotent. Sets and maps are proved pointwise, by the merge of one membership or of one key.
+ * Algebraic laws of user-defined functions. A merge is a semilattice join if it is commutative,
+ * associative and idempotent. A fold tolerates reordering if its steps commute, and duplicates if
+ * they are idempotent. Sets and maps are proved pointwise, for one element or one key.
  */
 
 import { and, equal, variable } from '../../smt/build.ts';
@@ -11,19 +11,19 @@ import type { Sort } from '../../smt/sort.ts';
 
 export interface LatticeLemma {
   readonly rule: string;
-  /** What the user calls the merge. */
+  /** The name of the merge in the program. */
   readonly name: string;
   readonly sort: Sort;
   readonly merge: (left: Term, right: Term) => Term;
   /**
-   * A declared invariant of values that meet. The larger of two ballots with its value is commutative only
-   * where equal ballots have equal values.
+   * A declared invariant of any two merged values. For example, taking the value of the higher
+   * ballot is commutative only if equal ballots have equal values.
    */
   readonly compatible?: (left: Term, right: Term) => Formula;
   readonly given?: readonly Hypothesis[];
 }
 
-/** Commutative, associative, idempotent, in this order. */
+/** Returns the obligations for commutativity, associativity and idempotence, in that order. */
 export function latticeLaws(lemma: LatticeLemma): readonly Obligation[] {
   const { merge, sort } = lemma;
   const a = variable('a', sort);
@@ -46,7 +46,7 @@ export interface FoldLemma {
   readonly given?: readonly Hypothesis[];
 }
 
-/** Steps commute; a repeated step changes nothing. */
+/** Returns the obligations that steps commute and that a repeated step changes nothing. */
 export function foldLaws(lemma: FoldLemma): readonly Obligation[] {
   const { step } = lemma;
   const s = variable('s', lemma.state);

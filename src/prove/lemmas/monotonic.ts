@@ -1,10 +1,10 @@
 /**
- * Monotonicity of a clause: in a larger state the same derivation succeeds, with the same head or a
- * larger one. Relations may only gain facts, and columns that hold lattice values or aggregates may only
- * grow. Sound and incomplete: the larger state must derive by the same bindings.
+ * The monotonicity lemma: a derivation still succeeds in a larger state, with the same or a larger
+ * head. A larger state has more facts, and larger values in lattice and aggregate columns. The
+ * lemma is sound but incomplete, because the larger state must use the same bindings.
  *
- * Proved: `count >= q`, `max >= t`. Refuted: `count = q`, negation, `b = max` (argmax), a raw count in a
- * column that must not change.
+ * It proves `count >= q` and `max >= t`. It refutes `count == q`, negation, `b == max` (argmax),
+ * and a count in a column that must not change.
  */
 
 import { defined, invariant } from '../../base/assert.ts';
@@ -50,7 +50,7 @@ export interface MonotonicLemma {
 }
 
 export function monotonic({ rule, clause: written, given = [] }: MonotonicLemma): Obligation {
-  const { clause, growing } = separate(written);
+  const { clause, growing } = separateGrowingColumns(written);
   const larger = mapClause(
     clause,
     substitution(growing.map((from) => [from, variable(`${from.name} later`, from.sort)])),
@@ -60,7 +60,7 @@ export function monotonic({ rule, clause: written, given = [] }: MonotonicLemma)
     rule,
     lemma: 'monotonic',
     kind: 'instance',
-    title: `${clause.name} derives no less from more`,
+    title: `${clause.name} is monotonic`,
     hypotheses: [
       ...given,
       ...clause.body.map((atom, index) => ({
@@ -93,11 +93,10 @@ export function monotonic({ rule, clause: written, given = [] }: MonotonicLemma)
 type State = 'now' | 'later';
 
 /**
- * Gives every growing column of the body a variable of its own, equated with what was written there: each
- * such column grows by itself, so `p(x), q(x)` that held for equal counts need not hold for larger ones.
- * What stands at a column that stays, stays.
+ * Gives each growing column of the body its own variable, equated with the original argument.
+ * Columns grow independently, so `p(x), q(x)` may hold for two counts now and fail for larger ones.
  */
-function separate(clause: Clause): {
+function separateGrowingColumns(clause: Clause): {
   readonly clause: Clause;
   readonly growing: readonly Variable[];
 } {
@@ -135,7 +134,7 @@ function isVariableOf({ variables }: Clause, term: Variable): boolean {
   return variables.some((own) => termKey(own) === termKey(term));
 }
 
-/** The fact is in the larger state as well, with its growing columns grown. */
+/** States that the fact is also in the larger state, where its growing columns may have grown. */
 function keeps(atom: Atom, index: number, larger: Clause): Formula {
   const later = larger.body[index];
   invariant(later !== undefined, 'both states run the same clause');
@@ -163,14 +162,14 @@ function isPresent(atom: Atom, index: number, state: State): Formula {
     : variable(`${atom.relation.name} (${index}) ${state}`, boolSort);
 }
 
-/** That there *is* a fact which the negated atom excludes. */
+/** States that some fact matches the negated atom. */
 function excluded(atom: NegatedAtom, index: number, state: State): Formula {
   return atom.relation.constant
     ? constantFact(atom)
     : variable(`!${atom.relation.name} (${index}) ${state}`, boolSort);
 }
 
-/** A fact of a relation that is the same in both states: a predicate over the columns that matter. */
+/** Encodes a static fact as a predicate over its non-wildcard columns, which both states share. */
 function constantFact({ relation, args }: NegatedAtom): Formula {
   const known = args.filter((arg) => arg !== null);
   const pattern = args.map((arg) => (arg === null ? '_' : '.')).join('');
@@ -183,8 +182,8 @@ function constantFact({ relation, args }: NegatedAtom): Formula {
 }
 
 /**
- * What is known of the results over more facts; nothing of those that may change either way. Of several
- * columns, ordered lexicographically, only the first is known to grow.
+ * States how the result of an aggregate changes with more facts, if its direction is known. Of
+ * several lexicographically ordered columns, only the first is monotonic.
  */
 function aggregateGrows(aggregate: Aggregate, larger: Aggregate): Formula {
   const fold = folds[aggregate.operator];
@@ -193,7 +192,10 @@ function aggregateGrows(aggregate: Aggregate, larger: Aggregate): Formula {
   return implies(aggregatesMore(aggregate, larger), grows(fold.grows, result, larger.results[0]));
 }
 
-/** The larger state aggregates at least the same values, in the same group; a sum needs natural numbers. */
+/**
+ * States that the larger state aggregates at least the same values in the same group. A sum also
+ * needs non-negative values.
+ */
 function aggregatesMore(aggregate: Aggregate, larger: Aggregate): Formula {
   const fold = folds[aggregate.operator];
   const moves = fold.values === 'move' && fold.grows !== 'mixed';
@@ -201,7 +203,7 @@ function aggregatesMore(aggregate: Aggregate, larger: Aggregate): Formula {
   const values = ordered.map((value, index) =>
     grows(moves ? fold.grows : 'fixed', value, larger.of[index]),
   );
-  const natural = fold.natural ? aggregate.of.map(isNatural) : [];
+  const natural = fold.needsNonNegative ? aggregate.of.map(isNatural) : [];
   return and([equalAll(aggregate.group, larger.group), ...values, ...natural]);
 }
 
@@ -223,6 +225,6 @@ function grows(growth: Column['growth'], now: Term | undefined, later: Term | un
   const [lower, upper] = growth === 'up' ? [now, later] : [later, now];
   if (lower.sort.kind === 'int') return atMost(lower, upper);
   if (lower.sort.kind === 'bool') return implies(lower, upper);
-  // The order of a lattice of which nothing else is known.
+  // Any other lattice has an uninterpreted order.
   return apply(functionSymbol('below', [lower.sort, upper.sort], boolSort), [lower, upper]);
 }

@@ -1,15 +1,19 @@
 /**
- * No-change dependency: with empty inputs a relation has the facts of the previous tick. The other half of
- * what makes a state machine. A counter of ticks, `n(k+1) :+ n(k)`, is refuted.
+ * The no-change dependency lemma: without input, a relation has the same facts as in the previous
+ * tick (docs/theory.md#batching). A tick counter such as `n(k + 1) :+ n(k)` is refuted.
  *
- * Write r0 for the relation in the previous tick, `kept` for the part of it that came from the tick before,
- * next(y) for what the clauses of the next tick make of r0, and now[R](y) for what those of the same tick
- * make of R. By induction over stages, r1 = r0 follows from three facts about an arbitrary y:
- * next(y) or now1[r0](y) implies r0(y), as r0 then contains the least fixpoint r1; kept(y) implies next(y);
- * and now0[R](y) implies next(y) or now1[R](y) for any R, so that r1 contains each stage of r0.
+ * Let r0 and r1 be the relation in the previous and the current tick, and `kept` the part of r0
+ * that was carried over. Let next(y) mean that the `:+` clauses derive y from r0. Let now0[R](y)
+ * and now1[R](y) mean that the `:-` clauses derive y from R in the two ticks. By induction over
+ * stages, r1 = r0 follows from three statements about an arbitrary y:
  *
- * A body that projects or aggregates is a predicate of its head, the same one in both ticks when all that
- * it reads is the same. So there is no quantifier, at the price of refusing some clauses.
+ * - next(y) or now1[r0](y) implies r0(y). So r0 contains the least fixpoint r1.
+ * - kept(y) implies next(y).
+ * - now0[R](y) implies next(y) or now1[R](y), for any R. So r1 contains each stage of r0.
+ *
+ * A body that projects or aggregates becomes an uninterpreted predicate of its head. Both ticks
+ * share the predicate if everything that it reads is unchanged. This avoids quantifiers, but
+ * rejects some correct clauses.
  */
 
 import { and, apply, equal, falsity, implies, not, or, variable } from '../../smt/build.ts';
@@ -37,13 +41,13 @@ export interface NoChangeLemma {
   readonly relation: Relation;
   /** All clauses whose head is the relation. */
   readonly clauses: readonly Clause[];
-  /** Inputs, and relations already shown to be empty when these are. */
+  /** The inputs, and the relations already known to be empty without input. */
   readonly silent: ReadonlySet<string>;
-  /** Relations already shown to stay as they were when the inputs are empty. */
+  /** The relations already known to be unchanged without input. */
   readonly unchanged: ReadonlySet<string>;
   /**
-   * `tick`: the inputs are empty in this tick. `settled`: they were empty in the previous one as well, as
-   * on a node that ticks until it is settled; `r :+ in` changes one tick after its input, so it needs this.
+   * With `tick`, the inputs are empty in this tick. With `settled`, they were also empty in the
+   * previous tick. `r :+ in` needs `settled`, because it changes one tick after its input.
    */
   readonly quiet: 'tick' | 'settled';
   readonly given?: readonly Hypothesis[];
@@ -53,7 +57,7 @@ export function noChangeDependency(lemma: NoChangeLemma): Obligation {
   const { rule, relation, given = [] } = lemma;
   const columns = relation.columns.map(({ name, sort }) => variable(name, sort));
   const fact: Atom = { relation, args: columns };
-  const made = (kind: Clause['kind'], state: State): Formula =>
+  const derivedBy = (kind: Clause['kind'], state: State): Formula =>
     or(lemma.clauses.filter((c) => c.kind === kind).map((c) => derives(c, columns, state)));
   const previous: State = { lemma, tick: 'previous', self: `${relation.name} before` };
   const current: State = { lemma, tick: 'current', self: `${relation.name} before` };
@@ -61,7 +65,7 @@ export function noChangeDependency(lemma: NoChangeLemma): Obligation {
   const before = predicate(previous.self, fact);
   const carries = lemma.clauses.some(({ kind }) => kind === 'next');
   const kept = carries ? predicate(`${relation.name} kept`, fact) : falsity;
-  const next = made('next', previous);
+  const next = derivedBy('next', previous);
   return obligation({
     rule,
     lemma: 'no-change dependency',
@@ -71,23 +75,23 @@ export function noChangeDependency(lemma: NoChangeLemma): Obligation {
       ...given,
       {
         name: 'the previous tick was complete',
-        formula: implies(or([kept, made('now', previous)]), before),
+        formula: implies(or([kept, derivedBy('now', previous)]), before),
         text: `${relation.name} held what its clauses derive`,
       },
     ],
     goal: and([
-      implies(or([next, made('now', current)]), before),
+      implies(or([next, derivedBy('now', current)]), before),
       implies(kept, next),
       implies(
-        made('now', { ...previous, self: anything }),
-        or([next, made('now', { ...current, self: anything })]),
+        derivedBy('now', { ...previous, self: anything }),
+        or([next, derivedBy('now', { ...current, self: anything })]),
       ),
     ]),
     show: [
       ...showAtoms([fact], ''),
       { label: 'held in the previous tick', term: before },
       { label: 'derived by what holds in the next tick', term: next },
-      { label: 'derived in this tick', term: made('now', current) },
+      { label: 'derived in this tick', term: derivedBy('now', current) },
     ],
   });
 }
@@ -99,7 +103,7 @@ interface State {
   readonly self: string;
 }
 
-/** That the clause derives the head with these columns. */
+/** States that the clause derives a head with these columns. */
 function derives(clause: Clause, columns: readonly Variable[], state: State): Formula {
   if (clause.body.some(({ relation }) => isEmpty(relation, state))) return falsity;
   const onHead = new Map<string, Variable>();
@@ -124,7 +128,7 @@ function derives(clause: Clause, columns: readonly Variable[], state: State): Fo
   ]);
 }
 
-/** A predicate of the head: what the clause derives, whatever that is. */
+/** Abstracts a clause as an uninterpreted predicate of its head. */
 function opaque(clause: Clause, columns: readonly Variable[], state: State): Formula {
   const { relation, silent, unchanged, quiet } = state.lemma;
   const reads = [...clause.body, ...clause.negated].map((atom) => atom.relation);
@@ -151,7 +155,7 @@ function isEmpty(relation: Relation, { lemma, tick }: State): boolean {
   return silent && (tick === 'current' || lemma.quiet === 'settled');
 }
 
-/** Over the known columns; which ones these are is part of the name. */
+/** Applies a predicate to the non-wildcard columns. The wildcard pattern is part of its name. */
 function predicate(name: string, { args }: NegatedAtom): Formula {
   const known = args.filter((arg): arg is Term => arg !== null);
   const pattern =

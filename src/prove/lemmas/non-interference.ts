@@ -1,9 +1,9 @@
 /**
- * Non-interference of a clause: two states that share some facts give the same derivations from them.
+ * The non-interference lemma: a clause derives the same in any two states that share certain facts.
  *
- * - *functional*: they share one fact and what is constant. A clause that joins a second fact, negates or
- *   aggregates is refuted, for its outcome depends on what else is there.
- * - *independent*: they share all facts of given relations. A clause that reads any other is refuted.
+ * - Functional: the states share one fact and the static relations. This refutes a join, a negation
+ *   or an aggregate.
+ * - Independent: the states share the given relations. This refutes a read of any other relation.
  */
 
 import { and, equal, equalAll, implies, not, variable } from '../../smt/build.ts';
@@ -28,7 +28,7 @@ export interface NonInterferenceLemma {
   readonly given?: readonly Hypothesis[];
 }
 
-/** The clause yields the same from the one fact of its input, whatever else the two states hold. */
+/** Builds the obligation that the clause's result depends only on its first non-static fact. */
 export function functional(rule: string, clause: Clause): Obligation {
   const atom = clause.body.findIndex(({ relation }) => !relation.constant);
   return nonInterference({
@@ -64,7 +64,7 @@ export function nonInterference(lemma: NonInterferenceLemma): Obligation {
   });
 }
 
-/** The same bindings in one of the two states. */
+/** Evaluates the clause in one of the two states, under the same bindings. */
 function stateOf(
   { clause, shared }: NonInterferenceLemma,
   state: string,

@@ -1,15 +1,16 @@
 /**
- * Coming to rest: ticks without input stop changing some relations. Each step without input gives a fact that was
- * there before, or one that is nearer to the end by a measure that all facts it came from have, and that is not
- * below zero for these. `s(n + 1) :+ s(n), n < 10` is, by `10 - n`; `n(k + 1) :+ n(k), k != 7` is refuted.
+ * The settling lemma: ticks without input eventually stop changing a set of relations. The proof
+ * uses a ranking function, called a measure here. Each step must either keep an existing fact, or
+ * derive one whose measure is below the non-negative measures of all facts that it reads. The
+ * measure `10 - n` proves `s(n + 1) :+ s(n), n < 10`, while `n(k + 1) :+ n(k), k != 7` is refuted.
  *
- * Why that is enough: of a finite state only finitely many levels of the measure are at or above zero. From the top
- * level down, what steps make of the levels above is the same in every tick from some tick on; whatever else a
- * level has was there before, so it only gets less. Absent facts count as those that are read: an absence of a
- * fact further down could come and go.
+ * This suffices because a finite state has finitely many non-negative levels. By induction from the
+ * top level, the facts derived from higher levels eventually become constant. The other facts of a
+ * level existed before, so they can only decrease. Negated atoms count as reads, because a fact at
+ * a lower level could otherwise appear and disappear.
  *
- * Sound and incomplete: the measures are guessed from the comparisons in the clauses (`measuresOf`), and one that fits
- * all steps is enough. So a refutation says that none of them fits, and shows a step for the first.
+ * The lemma is sound but incomplete. `measuresOf` guesses measures from the comparisons in the
+ * clauses. A refutation means that no guess fits all steps, and shows a step for the first guess.
  */
 
 import {
@@ -44,16 +45,16 @@ import {
 import { columnVariable } from './co-partition.ts';
 import { mergeHypotheses } from './functional-dependency.ts';
 
-/** How far facts are from the end: a term over `columnVariable`s, by relation. */
+/** A ranking function: an integer term over `columnVariable`s for each relation. */
 export type Measure = ReadonlyMap<string, Term>;
 
 export interface SettlesLemma {
   readonly rule: string;
-  /** The relations that are to come to rest: what one tick hands to the next. */
+  /** The relations that must settle, all of which are carried between ticks. */
   readonly relations: ReadonlySet<string>;
   /**
-   * Every clause of the next tick that derives one of them from one of them without input, with what holds within
-   * a tick only replaced by what it is derived from. No heads that fold, no columns that are merged.
+   * All next-tick clauses that derive one of these relations from another without input, with
+   * transient relations unfolded. They must have no aggregates or lattice columns.
    */
   readonly steps: readonly Clause[];
 }
@@ -69,14 +70,15 @@ export function settles({ rule, relations, steps }: SettlesLemma): Obligation {
     rule,
     lemma: 'settles',
     kind: 'instance',
-    title: `every tick without input brings ${[...relations].join(', ')} nearer to rest`,
+    title: `ticks without input eventually stop changing ${[...relations].join(', ')}`,
     hypotheses: mergeHypotheses(
       copies.flatMap((copy) => copy.steps.flatMap((step) => fdInstances(step.body))),
     ),
-    // Each measure is tried on steps of its own: so one of them fits all steps, or each fails at some step.
+    // Each measure has its own copy of the steps, so the disjunction is valid only if one measure
+    // fits all steps.
     goal: or(
       copies.map(({ measure, steps: tried }) =>
-        and(tried.map((step) => isNearer(step, relations, measure))),
+        and(tried.map((step) => decreases(step, relations, measure))),
       ),
     ),
     show: (first?.steps ?? []).flatMap((step) => [
@@ -86,7 +88,7 @@ export function settles({ rule, relations, steps }: SettlesLemma): Obligation {
   });
 }
 
-function isNearer(step: Clause, relations: ReadonlySet<string>, measure: Measure): Formula {
+function decreases(step: Clause, relations: ReadonlySet<string>, measure: Measure): Formula {
   const { head, body, negated, conditions } = step;
   const same = body.filter(({ relation }) => relation.name === head.relation.name);
   const read = [...body, ...negated].filter(({ relation }) => relations.has(relation.name));
@@ -103,32 +105,33 @@ function isNearer(step: Clause, relations: ReadonlySet<string>, measure: Measure
   );
 }
 
-/** The measure of a fact; of an absent one, of whatever fact it might be. */
-function levelOf({ relation, args }: NegatedAtom, measure: Measure, place: string): Term | null {
+/**
+ * Returns the measure of an atom, with fresh variables for wildcards. Null if its relation has
+ * none.
+ */
+function levelOf({ relation, args }: NegatedAtom, measure: Measure, site: string): Term | null {
   const term = measure.get(relation.name);
   if (term === undefined) return null;
   const columns = relation.columns.map(
     (column, index) =>
       [
         columnVariable(relation, index),
-        args[index] ?? variable(`any ${relation.name}.${column.name} (${place})`, column.sort),
+        args[index] ?? variable(`any ${relation.name}.${column.name} (${site})`, column.sort),
       ] as const,
   );
   return substitute(term, substitution(columns));
 }
 
-/** Beyond this many guesses the rest is left out: each is a copy of all steps. */
+/** The maximum number of guessed measures. Each one needs a copy of all steps. */
 const MEASURES_MAX = 12;
 
 /**
- * What is compared in the steps, as distances: of `l < r` and `l <= r` the distance `r - l`, over the columns of an atom
- * that has all its variables. Several relations that hand facts round take turns, so their distances are doubled
- * and one of them is ahead by one. There is always one guess, if only that facts come back as they are.
+ * Guesses measures from the comparisons in the steps. `l < r` and `l <= r` give the distances
+ * `r - l` and `l - r`, over the columns of an atom that binds all their variables. With several
+ * relations, distances are doubled and optionally offset by one, so that passing a fact between
+ * them can count as progress. The result always has at least one measure, which may be empty.
  */
-export function measuresOf(
-  steps: readonly Clause[],
-  relations: ReadonlySet<string>,
-): readonly Measure[] {
+function measuresOf(steps: readonly Clause[], relations: ReadonlySet<string>): readonly Measure[] {
   const distances = new Map([...relations].map((name) => [name, distancesOf(steps, name)]));
   const shapes = distinctTerms([...distances.values()].flat());
   let measures: readonly Measure[] = [new Map()];
@@ -170,7 +173,7 @@ function distancesOf(steps: readonly Clause[], name: string): readonly Term[] {
   return distinctTerms(found);
 }
 
-/** `r - l` for each `l < r` and `l <= r` in a formula, whatever its polarity. */
+/** Returns `r - l` and `l - r` for each `l < r` and `l <= r` in a formula. */
 function comparedIn(formula: Formula): readonly Term[] {
   const found: Term[] = [];
   visit(formula, (term) => {
@@ -183,7 +186,10 @@ function comparedIn(formula: Formula): readonly Term[] {
   return found;
 }
 
-/** The distances of another relation, for one that is compared with nothing: column by column, if they have one. */
+/**
+ * For a relation without comparisons, applies other relations' single-column distances to each of
+ * its integer columns.
+ */
 function transferred(
   steps: readonly Clause[],
   name: string,
@@ -204,12 +210,12 @@ function transferred(
   });
 }
 
-/** Each integer column by itself, for relations of which nothing is compared. */
+/** Returns the integer columns themselves, as a last resort. */
 function integersOf(steps: readonly Clause[], name: string): readonly Term[] {
   const heads = steps.map(({ head }) => head).filter(({ relation }) => relation.name === name);
   const [first] = heads;
   return (first?.relation.columns ?? []).flatMap(({ sort }, index) => {
-    // A column that a step copies tells nothing apart.
+    // A column that every step merely copies cannot decrease.
     const moves = heads.some(({ args }) => args[index]?.kind !== 'variable');
     if (first === undefined || sort.kind !== 'int' || !moves) return [];
     return [columnVariable(first.relation, index)];

@@ -1,4 +1,7 @@
-/** The few things that the log asks of a folder. Tests put a disk in its place that fills up, fails, or forgets. */
+/**
+ * The file system operations that the log needs. Tests substitute a disk that fills up, fails or
+ * loses writes.
+ */
 import {
   closeSync,
   fdatasync,
@@ -9,7 +12,6 @@ import {
   readFileSync,
   renameSync,
   rmSync,
-  truncateSync,
   write,
   writeSync,
 } from 'node:fs';
@@ -17,32 +19,32 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { makeFolder } from '../make-folder.ts';
 
-/** A file that is written at its end. Every call may throw or reject with an error of the system. */
+/** An append-only file. Every operation may throw or reject with a system error. */
 export interface DiskFile {
   readonly append: (bytes: Uint8Array) => Promise<void>;
-  /** What was appended is on disk when this is done. */
+  /** Resolves when all appended bytes are durable. */
   readonly sync: () => Promise<void>;
-  readonly appendNow: (bytes: Uint8Array) => void;
-  readonly syncNow: () => void;
+  readonly appendBlocking: (bytes: Uint8Array) => void;
+  readonly syncBlocking: () => void;
   readonly close: () => void;
 }
 
+/** One folder of files. */
 export interface Disk {
-  /** How messages call it. */
+  /** The name used in error messages. */
   readonly name: string;
   readonly list: () => readonly string[];
   readonly read: (file: string) => Buffer;
-  /** Empty, in the place of one of that name. */
+  /** Creates an empty file, replacing any file of that name. */
   readonly create: (file: string) => DiskFile;
-  readonly truncate: (file: string, length: number) => void;
-  /** The new name is on disk when this is done. */
+  /** Renames a file. The new name is durable on return. */
   readonly rename: (from: string, to: string) => void;
   readonly remove: (file: string) => void;
-  /** Names that were made or removed are on disk when this is done. */
+  /** Makes earlier creations and removals of files durable. */
   readonly syncFolder: () => void;
 }
 
-/** Makes the folder when it isn't there. */
+/** Returns the disk backed by `folder`, which is created if necessary. */
 export function folderDisk(folder: string): Disk {
   makeFolder(folder);
   const syncFolder = (): void => {
@@ -57,8 +59,7 @@ export function folderDisk(folder: string): Disk {
     name: folder,
     list: () => readdirSync(folder),
     read: (file) => readFileSync(join(folder, file)),
-    create: (file) => fileAt(openSync(join(folder, file), 'w')),
-    truncate: (file, length) => truncateSync(join(folder, file), length),
+    create: (file) => openedFile(openSync(join(folder, file), 'w')),
     rename: (from, to) => {
       renameSync(join(folder, from), join(folder, to));
       syncFolder();
@@ -68,23 +69,23 @@ export function folderDisk(folder: string): Disk {
   };
 }
 
-const writeLater = promisify(write);
-const syncLater = promisify(fdatasync);
+const writeAsync = promisify(write);
+const fdatasyncAsync = promisify(fdatasync);
 
-function fileAt(handle: number): DiskFile {
+function openedFile(handle: number): DiskFile {
   return {
     append: async (bytes) => {
-      // A disk that is nearly full takes a part, and fails at the rest.
+      // A nearly full disk accepts some of the bytes and fails on the rest.
       for (let at = 0; at < bytes.length; ) {
-        const { bytesWritten } = await writeLater(handle, bytes, at, bytes.length - at);
+        const { bytesWritten } = await writeAsync(handle, bytes, at, bytes.length - at);
         at += bytesWritten;
       }
     },
-    sync: () => syncLater(handle),
-    appendNow: (bytes) => {
+    sync: () => fdatasyncAsync(handle),
+    appendBlocking: (bytes) => {
       for (let at = 0; at < bytes.length; ) at += writeSync(handle, bytes, at, bytes.length - at);
     },
-    syncNow: () => fdatasyncSync(handle),
+    syncBlocking: () => fdatasyncSync(handle),
     close: () => closeSync(handle),
   };
 }

@@ -1,12 +1,10 @@
 /**
- * The log of one process. `append` takes what a tick changes on disk; `onFlushed` says up to which tick all is safe.
+ * The write-ahead log of one process. `append` takes the durable changes of a tick, and `onFlushed`
+ * reports the last tick that is durable. A long log is compacted into a snapshot.
  *
- * - `group`: while one write is on its way to the disk, ticks gather, and leave as one record.
- * - `each`: everything that is appended is a record of its own, on disk before the next one.
- * - `none`: written to the system and not to the disk: survives a killed process, not a power cut.
- *
- * After a failed write or flush nothing is safe any more and nothing is tried again: what the system says after a
- * failed flush can't be trusted. The process stops, and whoever starts it again reads what is there into a new snapshot.
+ * A failed write or flush is final and is never retried, because the state of the file is unknown
+ * after a failed fsync. The process stops, and the next start copies whatever is readable into a
+ * new snapshot.
  */
 import { ok, type Result } from '../../base/result.ts';
 import type { DiskChange } from '../../exec/node-state.ts';
@@ -26,30 +24,45 @@ import {
 } from './log-files.ts';
 import { recover } from './recovery.ts';
 
+/**
+ * When a tick counts as durable:
+ *
+ * - `group`: group commit. Ticks accumulate while one flush is in progress, and are written as one
+ *   record.
+ * - `each`: every commit is its own record, and is flushed before the next one.
+ * - `none`: records are written but not flushed. They survive a process crash but not a power
+ *   failure.
+ */
 export type Durability = 'none' | 'group' | 'each';
 
 export interface LogOptions {
   readonly disk: Disk;
   readonly owner: LogOwner;
-  /** By durable relation. */
+  /** One codec per durable relation. */
   readonly codecs: readonly FactCodec[];
   readonly durability: Durability;
-  /** A longer log is replaced by a snapshot, unless the last snapshot is more than half as long. */
+  /**
+   * The log is replaced by a snapshot once it exceeds both this size and twice the last snapshot.
+   */
   readonly bytesMax: number;
 }
 
 export interface LogEvents {
-  /** All ticks up to this one are as safe as the durability asks for. */
+  /** Called when all ticks up to `tick` are durable. */
   readonly onFlushed: (tick: number) => void;
   readonly onFailed: (problem: string) => void;
-  /** What a snapshot holds: by durable relation, all facts after the tick that was appended last. */
+  /**
+   * Returns the contents for a snapshot: the facts of each durable relation after the last appended
+   * tick.
+   */
   readonly image: () => readonly (readonly Fact[])[];
 }
 
+/** An open log, with the results of recovery; see `Recovered`. */
 export interface OpenLog {
   readonly log: DurableLog;
   readonly image: readonly (readonly Fact[])[] | null;
-  readonly cut: string | null;
+  readonly truncated: string | null;
 }
 
 export class DurableLog {
@@ -75,37 +88,40 @@ export class DurableLog {
     this.#file = file;
   }
 
-  /** The error is a sentence for the user. Errors of the system are thrown. */
+  /**
+   * Recovers from disk and starts a new log file. Returns an error message for the user if the
+   * files are unusable. Throws system errors.
+   */
   static open(options: LogOptions): Result<OpenLog, string> {
     const { disk, owner, codecs } = options;
     const recovered = recover(disk, owner, codecs);
     if (recovered.kind === 'err') return recovered;
-    const { image, tick, cut } = recovered.value;
+    const { image, tick, truncated } = recovered.value;
     let snapshotBytes = 0;
     if (image !== null) {
-      // Written anew, so that all of it is on this disk whatever happened to the writes before the crash.
-      const bytes = snapshotOf(options, image);
+      // Recovery may have read data that was never flushed, so write all of it again.
+      const bytes = encodeSnapshot(options, image);
       const name = fileName('snapshot', tick);
       const file = disk.create(`${name}.tmp`);
-      file.appendNow(bytes);
-      if (options.durability !== 'none') file.syncNow();
+      file.appendBlocking(bytes);
+      if (options.durability !== 'none') file.syncBlocking();
       file.close();
       disk.rename(`${name}.tmp`, name);
       snapshotBytes = bytes.length;
     }
-    // The old log of this name has no tick that the snapshot hasn't, so it may be begun again.
-    const log = new DurableLog(options, tick, DurableLog.#begin(options, tick));
+    // An old log with this name holds no tick that the snapshot lacks, so it can be overwritten.
+    const log = new DurableLog(options, tick, DurableLog.#createLogFile(options, tick));
     log.#snapshotBytes = snapshotBytes;
     log.#removeOld(tick);
-    return ok({ log, image, cut });
+    return ok({ log, image, truncated });
   }
 
-  static #begin({ disk, owner, durability }: LogOptions, tick: number): DiskFile {
+  static #createLogFile({ disk, owner, durability }: LogOptions, tick: number): DiskFile {
     const header = new ByteWriter();
     writeFileHeader(header, owner);
     const file = disk.create(fileName('log', tick));
-    file.appendNow(header.written());
-    if (durability !== 'none') file.syncNow();
+    file.appendBlocking(header.written());
+    if (durability !== 'none') file.syncBlocking();
     disk.syncFolder();
     return file;
   }
@@ -115,7 +131,7 @@ export class DurableLog {
     this.#events = events;
   }
 
-  /** Ticks that are safe. */
+  /** The number of the last durable tick. */
   get flushed(): number {
     return this.#flushed;
   }
@@ -128,17 +144,17 @@ export class DurableLog {
     return this.#pendingTicks === 0 && !this.#isFlushing;
   }
 
-  /** Bytes that wait to be written. */
-  get waiting(): number {
+  /** Bytes that have not been written yet. */
+  get pendingBytes(): number {
     return this.#pending.at;
   }
 
-  /** Writes to disk so far. */
+  /** The number of completed flushes. */
   get flushes(): number {
     return this.#flushes;
   }
 
-  /** The tick's number. It is written by the next `commit`. */
+  /** Buffers the changes of a tick until the next `commit`, and returns the tick's number. */
   append(changes: readonly DiskChange[]): number {
     const to = this.#pending;
     if (this.#pendingTicks === 0) {
@@ -153,17 +169,17 @@ export class DurableLog {
   }
 
   /**
-   * Writes what was appended, or begins to: with `each` and `none` it is safe when this returns, unless the disk failed. To be
-   * called when the image has the last appended tick, and no other.
+   * Writes the appended ticks: asynchronously with `group`, and before returning otherwise. This
+   * may take a snapshot, so `image` must reflect exactly the last appended tick.
    */
   commit(): void {
     if (this.#isBroken || this.#isFlushing) return;
     const { durability } = this.#options;
-    if (durability === 'group') void this.#flushLater();
+    if (durability === 'group') void this.#flushAsync();
     else {
       const until = durability === 'each' ? 'sync' : 'written';
-      if (this.#pendingTicks > 0) this.#flushNow(until);
-      if (this.#isLong()) this.#snapshotNow(until);
+      if (this.#pendingTicks > 0) this.#flushBlocking(until);
+      if (this.#needsSnapshot()) this.#snapshotBlocking(until);
     }
   }
 
@@ -172,28 +188,28 @@ export class DurableLog {
     this.#file.close();
   }
 
-  #flushNow(until: 'sync' | 'written'): void {
+  #flushBlocking(until: 'sync' | 'written'): void {
     if (this.#isBroken) return;
     try {
       const bytes = this.#seal();
-      this.#file.appendNow(bytes);
-      if (until === 'sync') this.#file.syncNow();
+      this.#file.appendBlocking(bytes);
+      if (until === 'sync') this.#file.syncBlocking();
       this.#fileBytes += bytes.length;
       this.#pending.reset();
       this.#pendingTicks = 0;
-      this.#done(this.#appended);
+      this.#markFlushed(this.#appended);
     } catch (thrown) {
       this.#fail(thrown);
     }
   }
 
-  async #flushLater(): Promise<void> {
+  async #flushAsync(): Promise<void> {
     this.#isFlushing = true;
     try {
       while (this.#pendingTicks > 0) {
         const tick = this.#appended;
-        if (this.#isLong()) {
-          await this.#snapshotLater(tick);
+        if (this.#needsSnapshot()) {
+          await this.#snapshotAsync(tick);
         } else {
           const bytes = this.#seal();
           this.#swap();
@@ -201,7 +217,7 @@ export class DurableLog {
           await this.#file.sync();
           this.#fileBytes += bytes.length;
         }
-        this.#done(tick);
+        this.#markFlushed(tick);
       }
       this.#isFlushing = false;
     } catch (thrown) {
@@ -209,7 +225,7 @@ export class DurableLog {
     }
   }
 
-  /** The finished record of all ticks that wait. */
+  /** Finishes and returns the record that holds all pending ticks. */
   #seal(): Buffer {
     const { view, bytes, at } = this.#pending;
     const countAt = this.#recordStart + 12 + 8;
@@ -226,13 +242,13 @@ export class DurableLog {
     this.#pendingTicks = 0;
   }
 
-  #isLong(): boolean {
+  #needsSnapshot(): boolean {
     return this.#fileBytes > Math.max(this.#options.bytesMax, 2 * this.#snapshotBytes);
   }
 
-  /** The image has the ticks that wait as well, so they need no record. */
-  async #snapshotLater(tick: number): Promise<void> {
-    const bytes = snapshotOf(this.#options, this.#events?.image() ?? []);
+  /** The snapshot includes the pending ticks, so their record is discarded. */
+  async #snapshotAsync(tick: number): Promise<void> {
+    const bytes = encodeSnapshot(this.#options, this.#events?.image() ?? []);
     this.#pending.reset();
     this.#pendingTicks = 0;
     const { disk } = this.#options;
@@ -241,10 +257,10 @@ export class DurableLog {
     await file.append(bytes);
     await file.sync();
     file.close();
-    this.#continueAfter(name, tick, bytes.length);
+    this.#installSnapshot(name, tick, bytes.length);
   }
 
-  #snapshotNow(until: 'sync' | 'written'): void {
+  #snapshotBlocking(until: 'sync' | 'written'): void {
     if (this.#isBroken) return;
     try {
       this.#writeSnapshot(until);
@@ -254,19 +270,19 @@ export class DurableLog {
   }
 
   #writeSnapshot(until: 'sync' | 'written'): void {
-    const bytes = snapshotOf(this.#options, this.#events?.image() ?? []);
+    const bytes = encodeSnapshot(this.#options, this.#events?.image() ?? []);
     const name = fileName('snapshot', this.#appended);
     const file = this.#options.disk.create(`${name}.tmp`);
-    file.appendNow(bytes);
-    if (until === 'sync') file.syncNow();
+    file.appendBlocking(bytes);
+    if (until === 'sync') file.syncBlocking();
     file.close();
-    this.#continueAfter(name, this.#appended, bytes.length);
+    this.#installSnapshot(name, this.#appended, bytes.length);
   }
 
-  #continueAfter(name: string, tick: number, bytes: number): void {
+  #installSnapshot(name: string, tick: number, bytes: number): void {
     this.#options.disk.rename(`${name}.tmp`, name);
     this.#file.close();
-    this.#file = DurableLog.#begin(this.#options, tick);
+    this.#file = DurableLog.#createLogFile(this.#options, tick);
     this.#fileBytes = 0;
     this.#snapshotBytes = bytes;
     this.#removeOld(tick);
@@ -280,7 +296,7 @@ export class DurableLog {
     }
   }
 
-  #done(tick: number): void {
+  #markFlushed(tick: number): void {
     this.#flushes += 1;
     this.#flushed = tick;
     this.#events?.onFlushed(tick);
@@ -293,7 +309,10 @@ export class DurableLog {
   }
 }
 
-function snapshotOf({ owner, codecs }: LogOptions, image: readonly (readonly Fact[])[]): Buffer {
+function encodeSnapshot(
+  { owner, codecs }: LogOptions,
+  image: readonly (readonly Fact[])[],
+): Buffer {
   const to = new ByteWriter();
   writeFileHeader(to, owner);
   const start = beginRecord(to);

@@ -1,6 +1,7 @@
 /**
- * What the files of a log say: `log-N` holds the ticks after the N-th, `snapshot-N` all facts after the N-th tick, and both
- * begin with who they belong to. A tick is, for each durable relation, the facts that came and those that went.
+ * The contents of log and snapshot files. `log-N` holds the ticks after tick N, and `snapshot-N`
+ * holds all facts as of tick N. Both start with a magic string and a record that names their owner.
+ * A tick is stored as the removed and added facts of each durable relation.
  */
 
 import type { DiskChange } from '../../exec/node-state.ts';
@@ -12,17 +13,17 @@ import { RECORD_HEADER, sealRecord } from './record.ts';
 
 export const LOG_MAGIC: Buffer = Buffer.from('compart1');
 
-/** Of whom the files are. Another plan keeps other facts, so its files can't be read. */
+/** The owner of the files. Another plan stores other relations, so its files cannot be read. */
 export interface LogOwner {
   readonly plan: string;
-  /** Name of the node. */
+  /** The node name. */
   readonly node: string;
 }
 
 export interface LogFile {
   readonly kind: 'log' | 'snapshot';
   readonly file: string;
-  /** Ticks before the first that it holds; for a snapshot, ticks that it holds. */
+  /** The N in the file name. */
   readonly tick: number;
 }
 
@@ -30,6 +31,7 @@ export function fileName(kind: LogFile['kind'], tick: number): string {
   return `${kind}-${String(tick).padStart(16, '0')}`;
 }
 
+/** Returns null if the name is not that of a log or snapshot. */
 export function parseFileName(file: string): LogFile | null {
   const [, kind, digits] = /^(log|snapshot)-(\d{16})$/.exec(file) ?? [];
   if (kind === undefined || digits === undefined) return null;
@@ -43,6 +45,7 @@ export function writeFileHeader(to: ByteWriter, owner: LogOwner): void {
   endRecord(to, start);
 }
 
+/** Reserves a record header, and returns its offset for `endRecord`. */
 export function beginRecord(to: ByteWriter): number {
   to.ensure(RECORD_HEADER);
   const start = to.at;
@@ -65,7 +68,7 @@ export function writeTick(
   }
 }
 
-/** The payload of the snapshot's record. */
+/** Writes the payload of a snapshot record. */
 export function writeImage(
   to: ByteWriter,
   codecs: readonly FactCodec[],
@@ -78,17 +81,19 @@ function writeFacts(to: ByteWriter, codec: FactCodec, facts: readonly Fact[]): v
   to.varint(facts.length);
   for (const fact of facts) {
     codec.encode(fact, to);
-    // A fact without columns takes a byte too, so that counts are bounded by bytes.
+    // A terminator makes even a fact without columns take a byte, which `ByteReader.count` relies
+    // on.
     to.u8(0);
   }
 }
 
+/** The payload of a log record: consecutive ticks, starting with number `first`. */
 export interface TickRecord {
   readonly first: number;
   readonly ticks: readonly (readonly DiskChange[])[];
 }
 
-/** Throws `WireFault`. */
+/** Decodes the payload of a log record. Throws `WireFault`. */
 export function readTicks(payload: Buffer, codecs: readonly FactCodec[]): TickRecord {
   const from = new ByteReader();
   from.open(payload);
@@ -107,7 +112,7 @@ export function readTicks(payload: Buffer, codecs: readonly FactCodec[]): TickRe
   return { first, ticks };
 }
 
-/** Throws `WireFault`. */
+/** Decodes the payload of a snapshot record. Throws `WireFault`. */
 export function readImage(payload: Buffer, codecs: readonly FactCodec[]): readonly Fact[][] {
   const from = new ByteReader();
   from.open(payload);

@@ -1,19 +1,25 @@
 /**
- * Records of a log file: `[u32 length][u32 crc of the payload][u32 crc of those eight bytes][payload]`.
+ * Checksummed records, and the distinction between a torn write and corruption.
  *
- * One record is one write, and the next is written after the last is on disk. So only the last one can be torn: a
- * damaged record with a whole one behind it has been on disk before, and so has one whose bytes are all there and
- * wrong. Those are corruption, which must not be cut: something may have been answered because of them.
+ *     [u32 length][u32 CRC of the payload][u32 CRC of the preceding 8 bytes][payload]
+ *
+ * Each record is one write, and the next starts only after it is durable, so only the last record
+ * can be torn. A damaged record was once durable if an intact record follows it, or if all of its
+ * bytes are present. That is corruption and must not be truncated, because a reply may already
+ * depend on the record.
  */
 import { viewOf } from '../../wire/byte-writer.ts';
 import { crc32c } from './crc32c.ts';
 
 export const RECORD_HEADER = 12;
-const sector = 512;
-/** Bytes that the search for records behind a damaged one may check; more is refused as well. */
+const sectorBytes = 512;
+/**
+ * Maximum bytes to checksum when searching past a damaged record. Exceeding it counts as
+ * corruption.
+ */
 const searchBytesMax = 1 << 30;
 
-/** Fills in the header of a record that begins at `start`; its payload ends at `end`. */
+/** Fills in the header of the record that occupies [start, end). */
 export function sealRecord(bytes: Uint8Array, start: number, end: number): void {
   const view = viewOf(bytes);
   view.setUint32(start, end - start - RECORD_HEADER, true);
@@ -23,7 +29,7 @@ export function sealRecord(bytes: Uint8Array, start: number, end: number): void 
 
 export type ScanEnd =
   | { readonly kind: 'whole' }
-  /** What a crash leaves of the record that was being written. */
+  /** A crash interrupted the write of the last record. */
   | { readonly kind: 'torn'; readonly at: number }
   | { readonly kind: 'corrupt'; readonly at: number; readonly reason: string };
 
@@ -32,58 +38,66 @@ export interface Scan {
   readonly end: ScanEnd;
 }
 
+/** Reads records from offset `from` up to the end of the file or the first damaged record. */
 export function scanRecords(bytes: Buffer, from: number): Scan {
   const payloads: Buffer[] = [];
   const view = viewOf(bytes);
   let at = from;
   while (at < bytes.length) {
     const found = recordAt(view, at);
-    if (found.kind !== 'record') return { payloads, end: judge(bytes, at, found.kind) };
+    if (found.kind !== 'record') return { payloads, end: classifyDamage(bytes, at, found.kind) };
     payloads.push(bytes.subarray(at + RECORD_HEADER, found.end));
     at = found.end;
   }
   return { payloads, end: { kind: 'whole' } };
 }
 
-type Found =
+type RecordCheck =
   | { readonly kind: 'record'; readonly end: number }
   | { readonly kind: 'short' | 'header' | 'payload' };
 
-function recordAt(view: DataView, at: number): Found {
+function recordAt(view: DataView, at: number): RecordCheck {
   if (at + RECORD_HEADER > view.byteLength) return { kind: 'short' };
   if (view.getUint32(at + 8, true) !== crc32c(view, at, at + 8)) return { kind: 'header' };
   const end = at + RECORD_HEADER + view.getUint32(at, true);
   if (end > view.byteLength) return { kind: 'short' };
-  const isGood = view.getUint32(at + 4, true) === crc32c(view, at + RECORD_HEADER, end);
-  return isGood ? { kind: 'record', end } : { kind: 'payload' };
+  const isIntact = view.getUint32(at + 4, true) === crc32c(view, at + RECORD_HEADER, end);
+  return isIntact ? { kind: 'record', end } : { kind: 'payload' };
 }
 
-function judge(bytes: Buffer, at: number, kind: 'short' | 'header' | 'payload'): ScanEnd {
-  const behind = recordBehind(viewOf(bytes), at);
-  if (behind !== null) return { kind: 'corrupt', at, reason: behind };
+function classifyDamage(bytes: Buffer, at: number, kind: 'short' | 'header' | 'payload'): ScanEnd {
+  const evidence = findLaterRecord(viewOf(bytes), at);
+  if (evidence !== null) return { kind: 'corrupt', at, reason: evidence };
   if (kind === 'short' || hasEmptySector(bytes, at)) return { kind: 'torn', at };
-  return { kind: 'corrupt', at, reason: 'all of its bytes are there and its checksum is wrong' };
+  return { kind: 'corrupt', at, reason: 'the record is complete but its checksum is wrong' };
 }
 
-function recordBehind(view: DataView, at: number): string | null {
+/**
+ * Looks for an intact record after a damaged one. Returns the evidence of corruption, or null if
+ * there is none.
+ */
+function findLaterRecord(view: DataView, at: number): string | null {
   let checked = 0;
-  for (let place = at + 1; place + RECORD_HEADER <= view.byteLength; place++) {
+  for (let offset = at + 1; offset + RECORD_HEADER <= view.byteLength; offset++) {
     checked += RECORD_HEADER;
-    if (view.getUint32(place + 8, true) === crc32c(view, place, place + 8)) {
-      const found = recordAt(view, place);
-      if (found.kind === 'record') return `a whole record follows it at byte ${place}`;
-      if (found.kind === 'payload') checked += view.getUint32(place, true);
+    if (view.getUint32(offset + 8, true) === crc32c(view, offset, offset + 8)) {
+      const found = recordAt(view, offset);
+      if (found.kind === 'record') return `an intact record follows at byte ${offset}`;
+      if (found.kind === 'payload') checked += view.getUint32(offset, true);
     }
-    if (checked > searchBytesMax) return 'what follows it is too long to be the end of one write';
+    if (checked > searchBytesMax) return 'too much data follows for this to be a torn write';
   }
   return null;
 }
 
-/** A file may have grown before all of its sectors were written: those are zeros. */
+/**
+ * A crash can leave a file extended before all of its sectors were written. Those sectors read as
+ * zeros.
+ */
 function hasEmptySector(bytes: Buffer, at: number): boolean {
   for (let start = at; start < bytes.length; ) {
-    const end = Math.min(bytes.length, start - (start % sector) + sector);
-    const isWhole = end - start === sector || end === bytes.length;
+    const end = Math.min(bytes.length, start - (start % sectorBytes) + sectorBytes);
+    const isWhole = end - start === sectorBytes || end === bytes.length;
     if (isWhole && bytes.subarray(start, end).every((byte) => byte === 0)) return true;
     start = end;
   }

@@ -1,6 +1,7 @@
 /**
- * Reads back what a process had on disk. The end of the last write may be missing, and is cut off; anything else that is
- * wrong is refused with its place: going on with less than was once on disk could contradict what was answered.
+ * Crash recovery: loads the latest snapshot and replays the logs. A torn last write is discarded.
+ * Any other damage is an error, because continuing with less than was once durable could contradict
+ * earlier replies.
  */
 import { err, ok, type Result } from '../../base/result.ts';
 import { type Fact, keyOfFact } from '../../exec/value.ts';
@@ -18,16 +19,18 @@ import {
 import { type Scan, scanRecords } from './record.ts';
 
 export interface Recovered {
-  /** By durable relation; null when nothing was ever written. */
+  /** The facts of each durable relation, or null if nothing was ever written. */
   readonly image: readonly (readonly Fact[])[] | null;
-  /** Ticks that it is made of. */
+  /** The number of the last recovered tick. */
   readonly tick: number;
-  /** What was cut off, for the reader of the node's own log. */
-  readonly cut: string | null;
-  readonly files: readonly LogFile[];
+  /** Describes the torn write that was discarded, or null if there was none. */
+  readonly truncated: string | null;
 }
 
-/** The error is a sentence: what is wrong, where, and what to do. */
+/**
+ * Reads the durable state. An error is a message that states the problem, its location and the
+ * remedy.
+ */
 export function recover(
   disk: Disk,
   owner: LogOwner,
@@ -45,15 +48,15 @@ export function recover(
     const read = readSnapshot(recovery, snapshot);
     if (read.kind === 'err') return read;
   }
-  let cut: string | null = null;
+  let truncated: string | null = null;
   for (const log of logs) {
     const read = readLog(recovery, log, log === logs.at(-1));
     if (read.kind === 'err') return read;
-    cut ??= read.value;
+    truncated ??= read.value;
   }
   const isEmpty = snapshot === null && recovery.tick === 0;
   const image = isEmpty ? null : recovery.image.map((facts) => [...facts.values()]);
-  return ok({ image, tick: recovery.tick, cut, files });
+  return ok({ image, tick: recovery.tick, truncated });
 }
 
 interface Recovery {
@@ -65,84 +68,95 @@ interface Recovery {
 }
 
 function readSnapshot(recovery: Recovery, file: LogFile): Result<null, string> {
-  const scan = recordsOf(recovery, file);
+  const scan = scanFile(recovery, file);
   if (scan.kind === 'err') return scan;
   const [, payload] = scan.value?.payloads ?? [];
   const { end } = scan.value ?? { end: { kind: 'whole' } };
-  // It got its name after it was on disk, so it can't be torn.
+  // A snapshot is renamed only after it is durable, so it cannot be torn.
   if (payload === undefined || end.kind !== 'whole') {
-    return refuse(recovery, file, end.kind === 'whole' ? 0 : end.at, 'the snapshot is damaged');
+    return corruptionError(
+      recovery,
+      file,
+      end.kind === 'whole' ? 0 : end.at,
+      'the snapshot is damaged',
+    );
   }
   try {
     for (const [at, facts] of readImage(payload, recovery.codecs).entries()) {
       for (const fact of facts) recovery.image[at]?.set(keyOfFact(fact), fact);
     }
   } catch (thrown) {
-    return unreadable(recovery, file, thrown);
+    return decodingError(recovery, file, thrown);
   }
   recovery.tick = file.tick;
   return ok(null);
 }
 
-/** What was cut off, if anything. */
+/** Replays one log file. Returns a description of its torn tail, or null if it is intact. */
 function readLog(
   recovery: Recovery,
   file: LogFile,
   isLast: boolean,
 ): Result<string | null, string> {
-  const scan = recordsOf(recovery, file);
+  const scan = scanFile(recovery, file);
   if (scan.kind === 'err') return scan;
   if (scan.value === null) {
-    if (isLast) return ok(`${file.file} was never begun`);
-    return refuse(recovery, file, 0, 'the beginning of the log is missing');
+    if (isLast) return ok(`${file.file} has no header`);
+    return corruptionError(recovery, file, 0, 'the header of the log is missing');
   }
   const { payloads, end } = scan.value;
-  if (end.kind === 'corrupt') return refuse(recovery, file, end.at, end.reason);
+  if (end.kind === 'corrupt') return corruptionError(recovery, file, end.at, end.reason);
   if (end.kind === 'torn' && !isLast) {
-    return refuse(recovery, file, end.at, 'the record is cut off, and another log follows');
+    return corruptionError(
+      recovery,
+      file,
+      end.at,
+      'the record is truncated, but another log follows',
+    );
   }
   for (const payload of payloads.slice(1)) {
-    const applied = apply(recovery, file, payload);
+    const applied = replayRecord(recovery, file, payload);
     if (applied.kind === 'err') return applied;
   }
   return ok(end.kind === 'torn' ? `the last record of ${file.file}, at byte ${end.at}` : null);
 }
 
-function apply(recovery: Recovery, file: LogFile, payload: Buffer): Result<null, string> {
+function replayRecord(recovery: Recovery, file: LogFile, payload: Buffer): Result<null, string> {
   try {
     const { first, ticks } = readTicks(payload, recovery.codecs);
     for (const [at, changes] of ticks.entries()) {
       const tick = first + at;
-      // Older ones are in the snapshot already.
+      // The snapshot already includes older ticks.
       if (tick <= recovery.tick) continue;
       if (tick !== recovery.tick + 1) {
-        const gap = `tick ${tick} follows tick ${recovery.tick}: something between them is missing`;
-        return refuse(recovery, file, payload.byteOffset, gap);
+        const gap = `tick ${tick} follows tick ${recovery.tick}, so ticks are missing`;
+        return corruptionError(recovery, file, payload.byteOffset, gap);
       }
       recovery.tick = tick;
-      for (const [place, { removed, added }] of changes.entries()) {
-        for (const fact of removed) recovery.image[place]?.delete(keyOfFact(fact));
-        for (const fact of added) recovery.image[place]?.set(keyOfFact(fact), fact);
+      for (const [relation, { removed, added }] of changes.entries()) {
+        for (const fact of removed) recovery.image[relation]?.delete(keyOfFact(fact));
+        for (const fact of added) recovery.image[relation]?.set(keyOfFact(fact), fact);
       }
     }
     return ok(null);
   } catch (thrown) {
-    return unreadable(recovery, file, thrown);
+    return decodingError(recovery, file, thrown);
   }
 }
 
-/** The records of a file that is this owner's; null when not even its beginning was written. */
-function recordsOf(recovery: Recovery, file: LogFile): Result<Scan | null, string> {
+/** Scans a file and checks its owner. Returns null if not even the header was written. */
+function scanFile(recovery: Recovery, file: LogFile): Result<Scan | null, string> {
   const bytes = recovery.disk.read(file.file);
   if (bytes.every((byte) => byte === 0)) return ok(null);
   const start = bytes.subarray(0, LOG_MAGIC.length);
   if (!start.equals(LOG_MAGIC.subarray(0, start.length))) {
-    return refuse(recovery, file, 0, 'the file doesn\u2019t begin as a log does');
+    return corruptionError(recovery, file, 0, 'the file does not start with a log header');
   }
   const scan = scanRecords(bytes, LOG_MAGIC.length);
   const [header] = scan.payloads;
   if (header === undefined) {
-    if (scan.end.kind === 'corrupt') return refuse(recovery, file, scan.end.at, scan.end.reason);
+    if (scan.end.kind === 'corrupt')
+      return corruptionError(recovery, file, scan.end.at, scan.end.reason);
     return ok(null);
   }
   if (header.toString() !== JSON.stringify(recovery.owner)) {
@@ -153,22 +167,22 @@ function recordsOf(recovery: Recovery, file: LogFile): Result<Scan | null, strin
   return ok(scan);
 }
 
-function unreadable(recovery: Recovery, file: LogFile, thrown: unknown): Result<never, string> {
+function decodingError(recovery: Recovery, file: LogFile, thrown: unknown): Result<never, string> {
   if (!(thrown instanceof WireFault)) throw thrown;
-  return refuse(
+  return corruptionError(
     recovery,
     file,
     0,
-    `a record has the right checksum and reads as nothing (${thrown.problem})`,
+    `a record has a valid checksum but cannot be decoded (${thrown.problem})`,
   );
 }
 
-function refuse(
+function corruptionError(
   { disk }: Recovery,
   file: LogFile,
   at: number,
   reason: string,
 ): Result<never, string> {
-  const what = `${disk.name}/${file.file} is corrupt at byte ${at}: ${reason}`;
-  return err(`${what}; restore the folder from a copy`);
+  const problem = `${disk.name}/${file.file} is corrupt at byte ${at}: ${reason}`;
+  return err(`${problem}; restore the folder from a copy`);
 }

@@ -1,33 +1,34 @@
-/** Sums of what the processes of a run did, for a load profile. */
+/** Accumulates the messages, derived facts and flushes of each process for a load profile. */
 import { defined } from '../../base/assert.ts';
-import { groupBy, sortedBy } from '../../base/order.ts';
+import { groupBy } from '../../base/collections.ts';
+import { sortedBy } from '../../base/order.ts';
 import type { TickStats } from '../../exec/node-state.ts';
 import { type Fact, keyOfValue, sizeOfFact } from '../../exec/value.ts';
 import { type KeySketch, keySketch } from '../../plan/key-sketch.ts';
-import type { KeySpread, RoleLoad, Traffic } from '../../plan/load-profile.ts';
+import type { KeyDistribution, RoleLoad, Traffic } from '../../plan/load-profile.ts';
 import type { Deployment, Process } from '../deployment.ts';
 
-interface Sum {
+interface TrafficTotal {
   messages: number;
   bytes: number;
 }
 
-interface Sums {
-  readonly received: Map<string, Sum>;
-  readonly sent: Map<string, Sum>;
-  /** Facts by clause, in the order of the role. */
+interface ProcessTotals {
+  readonly received: Map<string, TrafficTotal>;
+  readonly sent: Map<string, TrafficTotal>;
+  /** Derived facts per clause, in the role's clause order. */
   readonly derived: number[];
   syncs: number;
 }
 
 export class LoadCounter {
   readonly #deployment: Deployment;
-  readonly #sums: readonly Sums[];
+  readonly #totals: readonly ProcessTotals[];
   readonly #keys = new Map<string, KeySketch>();
 
   constructor(deployment: Deployment) {
     this.#deployment = deployment;
-    this.#sums = deployment.processes.map(({ code }) => ({
+    this.#totals = deployment.processes.map(({ code }) => ({
       received: new Map(),
       sent: new Map(),
       derived: code.clauseIds.map(() => 0),
@@ -35,25 +36,25 @@ export class LoadCounter {
     }));
   }
 
-  received(process: number, channel: string, fact: Fact): void {
-    addTo(this.#of(process).received, channel, { messages: 1, bytes: sizeOfFact(fact) });
+  recordReceive(process: number, channel: string, fact: Fact): void {
+    addTo(this.#totalsOf(process).received, channel, { messages: 1, bytes: sizeOfFact(fact) });
   }
 
-  sent(process: number, channel: string, clause: string, fact: Fact): void {
+  recordSend(process: number, channel: string, clause: string, fact: Fact): void {
     const flow = { messages: 1, bytes: sizeOfFact(fact) };
-    addTo(this.#of(process).sent, clause, flow);
-    this.message(channel, fact);
+    addTo(this.#totalsOf(process).sent, clause, flow);
+    this.recordKeys(channel, fact);
   }
 
-  /** A message to anyone: what its columns hold counts for how they spread. */
-  message(channel: string, fact: Fact): void {
+  /** Records a message's column values for the key distributions of its channel. */
+  recordKeys(channel: string, fact: Fact): void {
     const sketch = this.#keys.get(channel) ?? keySketch();
     this.#keys.set(channel, sketch);
     sketch.add(fact.map(keyOfValue));
   }
 
-  ticked(process: Process, ticks: readonly { readonly stats: TickStats | null }[]): void {
-    const sums = this.#of(process.index);
+  recordTicks(process: Process, ticks: readonly { readonly stats: TickStats | null }[]): void {
+    const sums = this.#totalsOf(process.index);
     for (const { stats } of ticks) {
       if (stats === null) continue;
       if (stats.flushed) sums.syncs += 1;
@@ -63,17 +64,17 @@ export class LoadCounter {
     }
   }
 
-  /** Of each role the process that did most, in the order of the program. */
+  /** Returns the load per command of each role's busiest process, in program order. */
   roles(commands: number): readonly RoleLoad[] {
     return [...groupBy(this.processes(commands), (load) => load.role).values()].map((group) =>
       group.reduce((a, b) => (workOf(b) > workOf(a) ? b : a)),
     );
   }
 
-  /** Every process, per command. */
+  /** Returns the load per command of every process. */
   processes(commands: number): readonly RoleLoad[] {
     return this.#deployment.processes.map(({ index, name, role, code }) => {
-      const { received, sent, derived, syncs } = this.#of(index);
+      const { received, sent, derived, syncs } = this.#totalsOf(index);
       const sends = new Set(code.sends);
       const facts = code.clauseIds
         .map((clause, at) => [clause, derived[at] ?? 0] as const)
@@ -81,8 +82,8 @@ export class LoadCounter {
       return {
         role,
         process: name,
-        received: traffic(received, commands),
-        sent: traffic(sent, commands),
+        received: trafficPerCommand(received, commands),
+        sent: trafficPerCommand(sent, commands),
         derived: Object.fromEntries(
           sortedBy(facts, ([clause]) => clause).map(([clause, count]) => [
             clause,
@@ -94,31 +95,33 @@ export class LoadCounter {
     });
   }
 
-  keys(): Readonly<Record<string, readonly KeySpread[]>> {
+  keys(): Readonly<Record<string, readonly KeyDistribution[]>> {
     const sketches = sortedBy(this.#keys, ([channel]) => channel);
-    return Object.fromEntries(sketches.map(([channel, sketch]) => [channel, sketch.spread()]));
+    return Object.fromEntries(
+      sketches.map(([channel, sketch]) => [channel, sketch.distributions()]),
+    );
   }
 
-  #of(process: number): Sums {
-    return defined(this.#sums[process], 'a process of the deployment');
+  #totalsOf(process: number): ProcessTotals {
+    return defined(this.#totals[process], 'a process of the deployment');
   }
 }
 
-/** Messages and derived facts together: enough to tell a leader from a follower. */
+/** A rough measure of work, messages plus derived facts. It suffices to find a role's leader. */
 function workOf(load: RoleLoad): number {
   const flows = [...Object.values(load.received), ...Object.values(load.sent)];
   const derived = Object.values(load.derived).reduce((sum, count) => sum + count, 0);
   return flows.reduce((sum, { messages }) => sum + messages, derived);
 }
 
-function addTo(sums: Map<string, Sum>, name: string, { messages, bytes }: Traffic): void {
+function addTo(sums: Map<string, TrafficTotal>, name: string, { messages, bytes }: Traffic): void {
   const sum = sums.get(name) ?? { messages: 0, bytes: 0 };
   sums.set(name, sum);
   sum.messages += messages;
   sum.bytes += bytes;
 }
 
-function traffic(
+function trafficPerCommand(
   sums: ReadonlyMap<string, Traffic>,
   commands: number,
 ): Readonly<Record<string, Traffic>> {

@@ -1,36 +1,38 @@
-/** What a command of the declared workload costs, counted in a simulated run that is long enough for the program. */
+/** Profiles a program's declared workload, with size limits and diagnostics around the profiler. */
 
 import type { Diagnostic } from '../../base/diagnostic.ts';
 import { err, ok, type Result } from '../../base/result.ts';
-import { inTurns } from '../../base/turns.ts';
+import { runTimeSliced } from '../../base/time-slice.ts';
 import type { ExternalFunctions } from '../../exec/functions.ts';
 import type { Program } from '../../ir/program.ts';
 import { planMessages } from '../../plan/messages.ts';
+import { nominalLoad } from './nominal-load.ts';
 import {
   defaultLoadOptions,
   describeLoadFault,
   type MeasuredLoad,
-  measureInTurns,
   measureLoad,
-} from './load-profile.ts';
-import { nominalLoad } from './nominal-load.ts';
+  measureLoadTimeSliced,
+} from './profiler.ts';
 
 interface MeasureOptions {
   readonly seed: number;
   readonly functions: ExternalFunctions;
-  /** When it fires, one command is enough. */
+  /** Once it aborts, each phase of the run stops after one command. */
   readonly signal?: AbortSignal;
 }
 
-/** Clauses of a program that is measured: its roles become code of about 16 kB of memory a clause. */
-export const measuredClausesMax = 40_000;
+/**
+ * The most clauses that a profiled program may have. Compiled code takes about 16 kB per clause.
+ */
+const measuredClausesMax = 40_000;
 
-/** And of one of its roles: a role is compiled at once, and until that is over no signal is heard. */
+/** The most clauses in one role. Compiling a role cannot be interrupted. */
 export const measuredRoleClausesMax = 5_000;
 
 /**
- * A program that is too long to be run costs what `nominalLoad` says, and all commands count as left out. The errors: no
- * workload, a fault of the program, a command that is never answered.
+ * Profiles the workload. A program that is too large to run gets `nominalLoad` instead. The errors
+ * are PL0001 (no workload), PL0002 (a runtime fault) and PL0003 (an unanswered command).
  */
 export async function measureWorkload(
   program: Program,
@@ -43,22 +45,22 @@ export async function measureWorkload(
   const isTooLong = clauses > measuredClausesMax || Math.max(...sizes) > measuredRoleClausesMax;
   const options = { ...defaultLoadOptions, seed, functions };
   if (isTooLong) return ok(nominalLoad(program, options.commands));
-  const profile = await inTurns(measureInTurns(program, options), signal);
+  const profile = await runTimeSliced(measureLoadTimeSliced(program, options), signal);
   if (profile.kind === 'err') {
     const fault = describeLoadFault(profile.error);
     return err([planMessages.report('PL0002', undefined, { program: name, fault })]);
   }
   const { commands, answered } = profile.value;
-  // The run ends at such a command: what it counted is no cost of a command.
+  // The run ends at an unanswered command, so its counts would not be costs per command.
   if (answered === commands) return profile;
   return err([planMessages.report('PL0003', undefined, { program: name, answered })]);
 }
 
 /**
- * The same where commands come so slowly that whatever takes a second has its time between them: ten a second. Null when the
- * program can't be measured.
+ * Profiles 30 commands at 10 per second, so that timers of about a second fire during the run.
+ * Returns null after a runtime fault.
  */
-export function measureSlowly(
+export function measureAtLowRate(
   program: Program,
   { seed, functions }: Omit<MeasureOptions, 'signal'>,
 ): MeasuredLoad | null {
@@ -67,7 +69,7 @@ export function measureSlowly(
   return profile.kind === 'ok' ? profile.value : null;
 }
 
-/** The first error of any of them. */
+/** Profiles each program in order, and stops at the first error. */
 export async function measureEach(
   programs: readonly Program[],
   options: MeasureOptions,

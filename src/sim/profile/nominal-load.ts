@@ -1,18 +1,21 @@
 /**
- * What a program that is too long to be run is taken to cost: every clause fires once a command, on every process of its
- * role. It says nothing of which role is the busiest in truth, and whoever uses it has to say so.
+ * The fallback profile of a program that is too large to run: every clause fires once per command
+ * on every process of its role. It does not identify the real bottleneck, so reports must mention
+ * it.
  */
 
 import type { Program, Role } from '../../ir/program.ts';
 import type { RoleLoad, Traffic } from '../../plan/load-profile.ts';
-import type { MeasuredLoad } from './load-profile.ts';
+import type { MeasuredLoad } from './profiler.ts';
 
-/** Bytes of a message whose columns nobody has seen. */
+/** The assumed size of every message, in bytes. */
 const MESSAGE_BYTES = 16;
 
-/** No command was issued: all of them were left out. */
+/** Returns the nominal profile. `commandsLeftOut` is the number of commands that would have run. */
 export function nominalLoad(program: Program, commandsLeftOut: number): MeasuredLoad {
-  const roles = program.roles.filter((role) => !role.external).map((role) => loadOf(program, role));
+  const roles = program.roles
+    .filter((role) => !role.external)
+    .map((role) => nominalRoleLoad(program, role));
   const path = null;
   return {
     commands: 1,
@@ -26,7 +29,7 @@ export function nominalLoad(program: Program, commandsLeftOut: number): Measured
   };
 }
 
-function loadOf({ channels }: Program, { name, clauses, relations }: Role): RoleLoad {
+function nominalRoleLoad({ channels }: Program, { name, clauses, relations }: Role): RoleLoad {
   const once: Traffic = { messages: 1, bytes: MESSAGE_BYTES };
   const received = channels.flatMap((channel) =>
     channel.to === name ? [[channel.name, once] as const] : [],

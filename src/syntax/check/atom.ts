@@ -1,20 +1,29 @@
-/** Atoms: what their name means where they stand, their number of arguments, and the types of these. */
+/** Checks atoms: the relation must be in scope, and the arguments must match its columns. */
 
 import type { Span } from '../../base/source.ts';
 import { nearestName } from '../../base/suggest.ts';
 import { isBuiltin } from '../../ir/builtins.ts';
 import type { Atom } from '../../ir/clause.ts';
 import type { Expression } from '../../ir/expression.ts';
-import { printExpression } from '../../ir/print-expression.ts';
+import { printExpression } from '../../ir/print/expression.ts';
 import type { Role } from '../../ir/program.ts';
 import type { Visible, VisibleNames } from '../../ir/schema.ts';
 import type { Column } from '../../ir/type.ts';
 import { syntaxMessages } from '../messages.ts';
-import { type Context, localPlace, place, spanOf, termOfType } from './context.ts';
+import {
+  type Context,
+  declarationSpan,
+  localDeclarationSpan,
+  spanOf,
+  termOfType,
+} from './context.ts';
 import { type Environment, type Expectation, expectType, infer } from './infer.ts';
-import { constructed, describeTerm, hole, type Term, unify } from './term.ts';
+import { constructed, describeTerm, hole, type Term, unify } from './unification.ts';
 
-/** The meaning of a name at the start of `node`, or null after a report. */
+/**
+ * Resolves a relation name in a role. If it is not in scope, reports an error at `node` and returns
+ * null.
+ */
 export function lookUp(
   name: string,
   node: object,
@@ -23,17 +32,17 @@ export function lookUp(
   context: Context,
 ): Visible | null {
   const found = visible.get(name);
-  if (found === undefined) reportInvisible(name, node, role, visible, context);
+  if (found === undefined) reportNotInScope(name, node, role, visible, context);
   return found ?? null;
 }
 
-/** The name alone: an atom's place starts with it. */
+/** Returns the span of the name at the start of an atom or head. */
 export function nameSpan(context: Context, node: object, name: string): Span | undefined {
   const span = spanOf(context, node);
   return span && { start: span.start, end: Math.min(span.end, span.start + name.length) };
 }
 
-function reportInvisible(
+function reportNotInScope(
   name: string,
   node: object,
   role: Role,
@@ -41,18 +50,18 @@ function reportInvisible(
   context: Context,
 ): void {
   const { program, scope, diagnostics } = context;
-  if (scope.broken.has(name)) return;
+  if (scope.unparsedNames.has(name)) return;
   const span = nameSpan(context, node, name);
   const channel = context.channels.get(name);
   if (channel !== undefined) {
-    const declared = place(context, 'channel', name) ?? null;
+    const declared = declarationSpan(context, 'channel', name) ?? null;
     const parameters = { name, role: role.name, to: channel.to, from: channel.from, declared };
     diagnostics.push(syntaxMessages.report('IR0504', span, parameters));
     return;
   }
   const owner = program.roles.find((each) => scope.locals.get(each.name)?.has(name) === true);
   if (owner !== undefined) {
-    const declared = localPlace(context, owner.name, name) ?? null;
+    const declared = localDeclarationSpan(context, owner.name, name) ?? null;
     const columns = owner.relations.find((each) => each.name === name)?.columns ?? [];
     const parameters = { name, role: role.name, owner: owner.name, columns, declared };
     diagnostics.push(syntaxMessages.report('IR0503', span, parameters));
@@ -64,16 +73,19 @@ function reportInvisible(
   const declared =
     nearest === null
       ? null
-      : (localPlace(context, role.name, nearest) ??
-        place(context, 'channel', nearest) ??
-        place(context, 'role', nearest) ??
+      : (localDeclarationSpan(context, role.name, nearest) ??
+        declarationSpan(context, 'channel', nearest) ??
+        declarationSpan(context, 'role', nearest) ??
         null);
   diagnostics.push(
     syntaxMessages.report('IR0201', span, { name, role: role.name, builtin, nearest, declared }),
   );
 }
 
-/** Number and types of the arguments. `visible` null: the name was reported, any arguments do. */
+/**
+ * Checks the number and types of an atom's arguments. `visible` is null if the relation is unknown;
+ * any arguments are then accepted.
+ */
 export function checkArguments(
   atom: Atom,
   visible: Visible | null,
@@ -103,6 +115,7 @@ export function checkArguments(
   }
 }
 
+/** Returns the expectation that a value has the type of `column`. */
 export function columnExpectation(
   column: Column,
   relation: string,
@@ -113,12 +126,8 @@ export function columnExpectation(
   return { type: termOfType(context, column.type), of, declared };
 }
 
-/** As `expectType`, with `_` allowed as the argument and inside of tuples. */
-export function expectPattern(
-  arg: Expression,
-  expected: Expectation,
-  environment: Environment,
-): void {
+/** Like `expectType`, but allows `_` as the argument and inside tuples. */
+function expectPattern(arg: Expression, expected: Expectation, environment: Environment): void {
   if (arg.kind === 'wildcard') return;
   if (arg.kind !== 'tuple') {
     expectType(arg, expected, environment);
@@ -138,7 +147,7 @@ export function expectPattern(
   );
 }
 
-export function inferPattern(arg: Expression, environment: Environment): Term {
+function inferPattern(arg: Expression, environment: Environment): Term {
   if (arg.kind === 'wildcard') return hole();
   if (arg.kind !== 'tuple') return infer(arg, environment);
   return constructed(
@@ -147,14 +156,14 @@ export function inferPattern(arg: Expression, environment: Environment): Term {
   );
 }
 
-/** Where the name of a visible relation, channel or role is declared. */
+/** Returns the span of the name in the declaration of a relation, channel or role. */
 export function declaredAt(context: Context, role: Role, visible: Visible): Span | null {
   switch (visible.kind) {
     case 'channel':
-      return place(context, 'channel', visible.name) ?? null;
+      return declarationSpan(context, 'channel', visible.name) ?? null;
     case 'members':
-      return place(context, 'role', visible.name) ?? null;
+      return declarationSpan(context, 'role', visible.name) ?? null;
     default:
-      return localPlace(context, role.name, visible.name) ?? null;
+      return localDeclarationSpan(context, role.name, visible.name) ?? null;
   }
 }

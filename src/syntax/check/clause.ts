@@ -1,17 +1,17 @@
-/** One clause: placement of its head, meaning of its literals, types, and that every variable has a value. */
+/** Checks one clause: its literals, its head, their types, and range restriction. */
 
 import type { Atom, Clause, Literal } from '../../ir/clause.ts';
 import type { Expression } from '../../ir/expression.ts';
 import type { Role } from '../../ir/program.ts';
 import type { Visible, VisibleNames } from '../../ir/schema.ts';
 import { syntaxMessages } from '../messages.ts';
-import { requirePeriod } from './amount.ts';
 import { checkArguments, declaredAt, lookUp } from './atom.ts';
+import { requirePeriod } from './bounds.ts';
 import { type Context, spanOf } from './context.ts';
 import { checkHead } from './head.ts';
 import { type Environment, expectType, infer, variableTerm } from './infer.ts';
-import { checkSafety } from './safety.ts';
-import { BOOL_TERM, describeTerm, idTerm, unify } from './term.ts';
+import { checkRangeRestriction } from './range-restriction.ts';
+import { BOOL_TERM, describeTerm, idTerm, unify } from './unification.ts';
 
 export function checkClause(
   clause: Clause,
@@ -24,14 +24,14 @@ export function checkClause(
     variables: new Map(),
     me: idTerm(context.program, role.name),
   };
-  // Facts first: they say most about the types of variables, wherever they stand in the body.
-  for (const literal of clause.body) checkFacts(literal, role, visible, environment);
+  // Atoms come first, because their columns determine the types of most variables.
+  for (const literal of clause.body) checkAtom(literal, role, visible, environment);
   for (const literal of clause.body) checkExpressions(literal, environment);
   checkHead(clause, role, visible, environment);
-  checkSafety(clause, context);
+  checkRangeRestriction(clause, context);
 }
 
-function checkFacts(
+function checkAtom(
   literal: Literal,
   role: Role,
   visible: VisibleNames,
@@ -54,22 +54,22 @@ function checkFacts(
   if (found !== null && literal.kind === 'expired') checkExpired(literal, found, context);
   const declared = found === null ? null : declaredAt(context, role, found);
   checkArguments(atom, found, declared, environment);
-  if (literal.kind === 'negated') for (const arg of atom.args) refusePattern(arg, context);
+  if (literal.kind === 'negated') for (const arg of atom.args) rejectTupleWildcards(arg, context);
 }
 
-/** `!r((a, _))` can't be taken apart by components, as positive atoms are. */
-function refusePattern(arg: Expression, context: Context): void {
+/** Rejects `!r((a, _))`. Tuple patterns are desugared in positive atoms only. */
+function rejectTupleWildcards(arg: Expression, context: Context): void {
   if (arg.kind !== 'tuple') return;
   for (const item of arg.items) {
-    if (item.kind === 'tuple') refusePattern(item, context);
+    if (item.kind === 'tuple') rejectTupleWildcards(item, context);
     if (item.kind !== 'wildcard') continue;
     context.diagnostics.push(syntaxMessages.report('IR0318', spanOf(context, item), {}));
   }
 }
 
 function checkStable(atom: Atom, role: Role, found: Visible, context: Context): void {
-  const member = context.scope.locals.get(role.name)?.get(found.name);
-  if (member?.kind === 'relation' && member.durable) return;
+  const statement = context.scope.locals.get(role.name)?.get(found.name);
+  if (statement?.kind === 'relation' && statement.durable) return;
   const declared = found.kind === 'relation' ? declaredAt(context, role, found) : null;
   context.diagnostics.push(
     syntaxMessages.report('IR0404', spanOf(context, atom), { name: atom.relation, declared }),
@@ -94,7 +94,7 @@ function checkExpressions(literal: Literal, environment: Environment): void {
   const { context } = environment;
   switch (literal.kind) {
     case 'condition': {
-      const of = 'a condition of the body';
+      const of = 'a condition';
       expectType(literal.expression, { type: BOOL_TERM, of, declared: null }, environment);
       break;
     }

@@ -1,16 +1,16 @@
-/** What all checks share: the program, where its parts stand, and what has been found. */
+/** The state that all checks share: the program, its source spans and the diagnostics so far. */
 
 import type { Diagnostic } from '../../base/diagnostic.ts';
 import type { Span } from '../../base/source.ts';
 import type { Channel, FunctionDeclaration, Program } from '../../ir/program.ts';
 import type { Type } from '../../ir/type.ts';
-import type { Lowering } from '../lower/lowering.ts';
+import type { Lowering } from '../lower/context.ts';
 import type { Scope } from '../lower/scope.ts';
-import { type Term, termOf } from './term.ts';
+import { type Term, termOf } from './unification.ts';
 
 export interface Context {
   readonly program: Program;
-  /** The channels and functions of the program by name. */
+  /** The program's channels and functions, by name. */
   readonly channels: ReadonlyMap<string, Channel>;
   readonly functions: ReadonlyMap<string, FunctionDeclaration>;
   readonly scope: Scope;
@@ -18,22 +18,26 @@ export interface Context {
   readonly diagnostics: Diagnostic[];
 }
 
-/** Where a node stands. */
+/** Returns the source span of an IR node, or undefined if it has none. */
 export function spanOf(context: Context, node: object): Span | undefined {
   return context.lowering.names.spans.get(node);
 }
 
-/** Where a name is declared: `place(c, 'relation', 'leader', 'votes')`. */
-export function place(context: Context, ...key: readonly string[]): Span | undefined {
-  return context.lowering.places.get(key.join(' '));
+/** Returns the span of a declared name: `declarationSpan(c, 'relation', 'leader', 'votes')`. */
+export function declarationSpan(context: Context, ...key: readonly string[]): Span | undefined {
+  return context.lowering.declarations.get(key.join(' '));
 }
 
-/** Where a relation, static relation or timer of a role is declared. */
-export function localPlace(context: Context, role: string, name: string): Span | undefined {
+/** Returns the span of the name of a role's relation, static relation or timer. */
+export function localDeclarationSpan(
+  context: Context,
+  role: string,
+  name: string,
+): Span | undefined {
   return (
-    place(context, 'relation', role, name) ??
-    place(context, 'static', role, name) ??
-    place(context, 'timer', role, name)
+    declarationSpan(context, 'relation', role, name) ??
+    declarationSpan(context, 'static', role, name) ??
+    declarationSpan(context, 'timer', role, name)
   );
 }
 

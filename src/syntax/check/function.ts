@@ -1,13 +1,13 @@
-/** Functions and lattices of the program. */
+/** Checks the declarations of functions and lattices. */
 
 import { stronglyConnected } from '../../base/graph.ts';
 import { type Expression, subexpressions } from '../../ir/expression.ts';
 import type { FunctionDeclaration, LatticeDeclaration } from '../../ir/program.ts';
 import { syntaxMessages } from '../messages.ts';
-import { type Context, place, spanOf, termOfType } from './context.ts';
+import { type Context, declarationSpan, spanOf, termOfType } from './context.ts';
 import { type Environment, expectType } from './infer.ts';
-import { requireBound } from './safety.ts';
-import { mentionsDeclared } from './term.ts';
+import { requireBound } from './range-restriction.ts';
+import { mentionsDeclared } from './unification.ts';
 
 export function checkFunctions(context: Context): void {
   const { functions, lattices } = context.program;
@@ -26,13 +26,13 @@ function checkFunction(declaration: FunctionDeclaration, context: Context): void
   requireBound(body, new Set(parameters.map(([name]) => name)), 'function', context);
   const type = termOfType(context, declaration.result);
   const of = `the result of \`${declaration.name}\``;
-  const declared = place(context, 'function', declaration.name) ?? null;
+  const declared = declarationSpan(context, 'function', declaration.name) ?? null;
   expectType(body, { type, of, declared }, environment);
 }
 
 function checkLattice(declaration: LatticeDeclaration, context: Context): void {
   const { name, element, parameters, merge } = declaration;
-  const declared = place(context, 'lattice', name) ?? null;
+  const declared = declarationSpan(context, 'lattice', name) ?? null;
   if (mentionsDeclared(element)) {
     context.diagnostics.push(
       syntaxMessages.report('IR0313', spanOf(context, declaration), { name }),
@@ -43,23 +43,23 @@ function checkLattice(declaration: LatticeDeclaration, context: Context): void {
   const variables = new Map(parameters.map((parameter) => [parameter, type]));
   const environment: Environment = { context, variables, me: null };
   requireBound(merge, new Set(parameters), 'function', context);
-  expectType(merge, { type, of: `elements of \`${name}\``, declared }, environment);
+  expectType(merge, { type, of: `an element of \`${name}\``, declared }, environment);
 }
 
-/** A function that calls itself might not end, and the solver would know nothing of it. */
+/** Rejects recursive functions, which might not terminate and cannot be inlined for the solver. */
 function checkRecursion(functions: readonly FunctionDeclaration[], context: Context): void {
   const byName = new Map(functions.map((each) => [each.name, each]));
   const calls = (name: string): readonly string[] => {
     const body = byName.get(name)?.body ?? null;
     return body === null ? [] : calledIn(body);
   };
-  for (const knot of stronglyConnected([...byName.keys()], calls)) {
-    if (!knot.cyclic) continue;
-    const [first] = knot.nodes;
+  for (const component of stronglyConnected([...byName.keys()], calls)) {
+    if (!component.cyclic) continue;
+    const [first] = component.nodes;
     if (first === undefined) continue;
-    const parameters = { kind: 'function', cycle: [...knot.nodes, first] } as const;
+    const parameters = { kind: 'function', cycle: [...component.nodes, first] } as const;
     context.diagnostics.push(
-      syntaxMessages.report('IR0215', place(context, 'function', first), parameters),
+      syntaxMessages.report('IR0215', declarationSpan(context, 'function', first), parameters),
     );
   }
 }

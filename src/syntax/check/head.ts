@@ -1,18 +1,21 @@
-/** Heads: what may be derived where, what is sent to whom, aggregates and ranks. */
+/** Checks clause heads: the target relation or channel, the destination, aggregates and ranks. */
 
+import { sum } from '../../base/collections.ts';
 import type { Clause, HeadArgument } from '../../ir/clause.ts';
+import { isMinOrMax, widthOf } from '../../ir/clause.ts';
 import { type Expression, variablesOf } from '../../ir/expression.ts';
 import { boundBy } from '../../ir/pattern.ts';
-import { printAtom } from '../../ir/print-clause.ts';
+import { printAtom } from '../../ir/print/clause.ts';
 import type { Channel, Role } from '../../ir/program.ts';
 import type { VisibleNames } from '../../ir/schema.ts';
 import type { Column } from '../../ir/type.ts';
 import { syntaxMessages } from '../messages.ts';
 import { checkArguments, columnExpectation, declaredAt, lookUp, nameSpan } from './atom.ts';
-import { place, spanOf } from './context.ts';
+import { declarationSpan, spanOf } from './context.ts';
 import { type Environment, type Expectation, expectType, infer } from './infer.ts';
-import { constructed, describeTerm, INT_TERM, idTerm, type Term, unify } from './term.ts';
+import { constructed, describeTerm, INT_TERM, idTerm, type Term, unify } from './unification.ts';
 
+/** The relation or channel that a head derives or sends on. */
 interface Target {
   readonly name: string;
   readonly columns: readonly Column[];
@@ -47,14 +50,14 @@ function sendTarget(
   const channel = context.channels.get(relation);
   if (channel === undefined) {
     if (destination !== null) infer(destination, environment);
-    if (scope.broken.has(relation)) return null;
+    if (scope.unparsedNames.has(relation)) return null;
     const known = visible.get(relation);
     const isOwn = known?.kind === 'relation';
     const parameters = { name: relation, isOwn, channels: program.channels.map((c) => c.name) };
     diagnostics.push(syntaxMessages.report('IR0508', span, parameters));
     return null;
   }
-  const declared = place(context, 'channel', relation) ?? null;
+  const declared = declarationSpan(context, 'channel', relation) ?? null;
   if (channel.from !== role.name && channel.from !== role.of) {
     const parameters = { name: relation, role: role.name, from: channel.from, declared };
     diagnostics.push(syntaxMessages.report('IR0505', span, parameters));
@@ -75,7 +78,7 @@ function checkDestination(clause: Clause, channel: Channel, environment: Environ
   }
   const type = idTerm(context.program, channel.to);
   const of = `the destination of \`${head.relation}\``;
-  const declared = place(context, 'channel', channel.name) ?? null;
+  const declared = declarationSpan(context, 'channel', channel.name) ?? null;
   expectType(head.destination, { type, of, declared }, environment);
 }
 
@@ -92,7 +95,7 @@ function derivedTarget(
   if (destination !== null) infer(destination, environment);
   const channel = context.channels.get(relation);
   if (channel !== undefined) {
-    const declared = place(context, 'channel', relation) ?? null;
+    const declared = declarationSpan(context, 'channel', relation) ?? null;
     diagnostics.push(
       syntaxMessages.report('IR0502', span, { name: relation, kind: clause.kind, declared }),
     );
@@ -114,17 +117,10 @@ function derivedTarget(
   return { name: relation, columns: found.columns, declared };
 }
 
-/** The number of columns that an argument fills. */
-export function widthOf(argument: HeadArgument): number {
-  const isLexicographic =
-    argument.kind === 'aggregate' && (argument.aggregate === 'min' || argument.aggregate === 'max');
-  return isLexicographic ? argument.of.length : 1;
-}
-
 function checkHeadArguments(clause: Clause, target: Target | null, environment: Environment): void {
   const { context } = environment;
   const { head } = clause;
-  const given = head.args.reduce((sum, argument) => sum + widthOf(argument), 0);
+  const given = sum(head.args.map(widthOf));
   if (target !== null && given !== target.columns.length) {
     context.diagnostics.push(
       syntaxMessages.report('IR0302', spanOf(context, head), {
@@ -160,7 +156,7 @@ function checkHeadArgument(
     return;
   }
   const width = widthOf(argument);
-  if (isExtreme(argument)) {
+  if (isMinOrMax(argument)) {
     for (const [index, of] of argument.of.entries()) {
       const expected = expectations[index];
       if (expected === undefined) infer(of, environment);
@@ -168,7 +164,7 @@ function checkHeadArgument(
     }
     const fallback = argument.kind === 'aggregate' ? argument.fallback : null;
     if (fallback !== null && first !== undefined) {
-      // The default of a lexicographic aggregate is a tuple of as many values as it fills.
+      // The default of a lexicographic aggregate is a tuple with one value per column.
       const whole = constructed(
         'tuple',
         expectations.map((each) => each.type),
@@ -182,13 +178,9 @@ function checkHeadArgument(
   if (first !== undefined && !unify(result, first.type))
     reportResult(argument, result, first, environment);
   if (argument.kind === 'aggregate' && argument.fallback !== null) {
-    const of = 'the other groups';
+    const of = 'the aggregate';
     expectType(argument.fallback.value, first ?? { type: result, of, declared: null }, environment);
   }
-}
-
-function isExtreme(argument: HeadArgument): boolean {
-  return argument.kind === 'aggregate' && ['min', 'max'].includes(argument.aggregate);
 }
 
 function resultOf(
@@ -235,7 +227,10 @@ function reportResult(
   );
 }
 
-/** The groups of `default .. over d(..)` are the facts of `d`, so `d` must give every group its values. */
+/**
+ * Checks `default .. over d(..)`. The facts of `d` define the groups, so `d` must bind every
+ * variable of the group key and of the default.
+ */
 function checkFallbacks(
   clause: Clause,
   role: Role,
@@ -275,7 +270,10 @@ function checkFallbacks(
   }
 }
 
-/** A rank is one number for each value ranked: what else stands in the head must follow from that value. */
+/**
+ * Checks `index<..>`. Each ranked value gets one number, so the rest of the head must be determined
+ * by that value.
+ */
 function checkIndex(clause: Clause, environment: Environment): void {
   const { context } = environment;
   const { args } = clause.head;

@@ -1,4 +1,4 @@
-/** Types of expressions: what each is, and reports of what does not fit. */
+/** Type inference for expressions, by unification. Reports type errors and then continues. */
 
 import type { Span } from '../../base/source.ts';
 import { nearestName } from '../../base/suggest.ts';
@@ -11,9 +11,9 @@ import {
   type Signature,
 } from '../../ir/builtins.ts';
 import type { BinaryOperator, Expression } from '../../ir/expression.ts';
-import { printExpression } from '../../ir/print-expression.ts';
+import { printExpression } from '../../ir/print/expression.ts';
 import { syntaxMessages } from '../messages.ts';
-import { type Context, place, spanOf, termOfType } from './context.ts';
+import { type Context, declarationSpan, spanOf, termOfType } from './context.ts';
 import {
   BOOL_TERM,
   constructed,
@@ -24,25 +24,27 @@ import {
   STRING_TERM,
   type Term,
   unify,
-} from './term.ts';
+} from './unification.ts';
 
 export interface Environment {
   readonly context: Context;
-  /** Types of variables; a variable that is new gets one when it is first seen. */
+  /** The types of variables. A variable gets a fresh hole at its first use. */
   readonly variables: Map<string, Term>;
-  /** The type of `me`; null where it has no meaning. */
+  /** The type of `me`, or null where `me` is not allowed. */
   readonly me: Term | null;
 }
 
-/** Why a type is expected: completes "expected .., because ..". */
+/** An expected type, with its origin for the error message. */
 export interface Expectation {
   readonly type: Term;
-  /** `column \`slot\` of \`p2b\``, `the condition of \`if\``. */
+  /** The thing that requires the type, as a noun phrase such as "the condition of `if`". */
   readonly of: string;
   readonly declared: Span | null;
 }
 
-/** Infers, and reports where the type is another one than expected. */
+/**
+ * Infers the type of an expression, and reports an error unless it unifies with the expected one.
+ */
 export function expectType(
   expression: Expression,
   expected: Expectation,
@@ -62,6 +64,10 @@ export function expectType(
   );
 }
 
+/**
+ * Returns the type of an expression. After an error the result may be a hole, which matches any
+ * type.
+ */
 export function infer(expression: Expression, environment: Environment): Term {
   const { context } = environment;
   switch (expression.kind) {
@@ -109,7 +115,7 @@ export function infer(expression: Expression, environment: Environment): Term {
     case 'set': {
       if (expression.items.length === 0) return hole('collection');
       const type = hole();
-      const same = { type, of: 'the other elements of the set', declared: null };
+      const same = { type, of: 'the first element of the set', declared: null };
       for (const item of expression.items) expectType(item, same, environment);
       return constructed('set', [type]);
     }
@@ -117,10 +123,14 @@ export function infer(expression: Expression, environment: Environment): Term {
       const key = hole();
       const value = hole();
       for (const entry of expression.entries) {
-        expectType(entry.key, { type: key, of: 'the other keys', declared: null }, environment);
+        expectType(
+          entry.key,
+          { type: key, of: 'the first key of the map', declared: null },
+          environment,
+        );
         expectType(
           entry.value,
-          { type: value, of: 'the other values', declared: null },
+          { type: value, of: 'the first value of the map', declared: null },
           environment,
         );
       }
@@ -129,6 +139,7 @@ export function infer(expression: Expression, environment: Environment): Term {
   }
 }
 
+/** Returns the type of a variable, creating a hole at its first use. */
 export function variableTerm(name: string, environment: Environment): Term {
   const known = environment.variables.get(name);
   if (known !== undefined) return known;
@@ -205,7 +216,7 @@ function inferCall(
       if (parameter === undefined) continue;
       const type = termOfType(context, parameter.type);
       const of = `parameter \`${parameter.name}\` of \`${name}\``;
-      const at = place(context, 'function', name) ?? null;
+      const at = declarationSpan(context, 'function', name) ?? null;
       expectType(arg, { type, of, declared: at }, environment);
     }
     return termOfType(context, declared.result);
@@ -223,7 +234,7 @@ function reportUnknownFunction(
   const { context } = environment;
   const { scope } = context;
   const name = expression.function;
-  if (scope.broken.has(name)) return;
+  if (scope.unparsedNames.has(name)) return;
   const span = spanOf(context, expression);
   const isRelation =
     scope.channels.has(name) ||
@@ -249,7 +260,7 @@ function reportArity(
       name,
       parameters,
       given: expression.args.length,
-      declared: place(context, 'function', name) ?? null,
+      declared: declarationSpan(context, 'function', name) ?? null,
     }),
   );
 }
@@ -295,7 +306,7 @@ function inferBuiltin(
   return hole();
 }
 
-/** By the outermost constructor alone. */
+/** Returns true if the outermost constructor of `type` is compatible with `shape`. */
 function couldBe(shape: Shape, type: Term): boolean {
   const at = resolved(type);
   if (shape === 'T' || shape === 'K' || shape === 'V') return true;
@@ -304,7 +315,7 @@ function couldBe(shape: Shape, type: Term): boolean {
   return !at.isCollection || name === 'set' || name === 'map';
 }
 
-/** Ids of different roles have different types, and a function may take them all. */
+/** The shape `id` matches the ids of any role, although each role has its own id type. */
 function isIdOf(name: string, shape: string): boolean {
   return shape === 'id' && name.startsWith('id ');
 }

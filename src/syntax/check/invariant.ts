@@ -1,40 +1,47 @@
-/** Invariants: statements over the facts of all roles. */
+/** Checks invariants and lemmas, whose atoms may refer to the relations of any role. */
 
 import type { Span } from '../../base/source.ts';
 import { nearestName } from '../../base/suggest.ts';
 import { type Atom, atomOf, type Literal } from '../../ir/clause.ts';
 import { type Expression, variablesOf } from '../../ir/expression.ts';
 import { boundBy, computedIn } from '../../ir/pattern.ts';
-import { printExpression } from '../../ir/print-expression.ts';
+import { printExpression } from '../../ir/print/expression.ts';
 import type { Invariant } from '../../ir/program.ts';
 import { type Visible, visibleIn } from '../../ir/schema.ts';
 import { printType } from '../../ir/type.ts';
 import { syntaxMessages } from '../messages.ts';
 import { checkArguments, declaredAt, nameSpan } from './atom.ts';
-import { type Context, place, spanOf } from './context.ts';
+import { type Context, declarationSpan, spanOf } from './context.ts';
 import { type Environment, expectType, infer, variableTerm } from './infer.ts';
-import { boundVariables, requireBound } from './safety.ts';
-import { BOOL_TERM, describeTerm, INT_TERM, idTerm, type Term, unify } from './term.ts';
+import { boundVariables, requireBound } from './range-restriction.ts';
+import { BOOL_TERM, describeTerm, INT_TERM, idTerm, type Term, unify } from './unification.ts';
 
-/** What a name means in invariants: facts of a channel, or of every role that has the relation. */
-export interface Meaning {
+/**
+ * One declaration that a name in an invariant can refer to: a channel, a role, or a role's
+ * relation.
+ */
+export interface Referent {
   readonly visible: Visible;
   readonly declared: Span | null;
-  /** The role whose members hold the facts; null where several do, or all nodes. */
+  /**
+   * The role whose members hold the facts. Null for a role's member list, which all nodes share.
+   */
   readonly holder: string | null;
 }
 
-/** The first meaning of each name; names that mean different columns in two roles are reported where used. */
-export function invariantNames(context: Context): ReadonlyMap<string, readonly Meaning[]> {
+/**
+ * Returns all declarations of each name. Conflicts between them are reported where a name is used.
+ */
+export function invariantNames(context: Context): ReadonlyMap<string, readonly Referent[]> {
   const { program } = context;
-  const names = new Map<string, Meaning[]>();
-  const add = (meaning: Meaning): void => {
-    const list = names.get(meaning.visible.name);
-    if (list === undefined) names.set(meaning.visible.name, [meaning]);
-    else list.push(meaning);
+  const names = new Map<string, Referent[]>();
+  const add = (referent: Referent): void => {
+    const list = names.get(referent.visible.name);
+    if (list === undefined) names.set(referent.visible.name, [referent]);
+    else list.push(referent);
   };
   for (const channel of program.channels) {
-    const declared = place(context, 'channel', channel.name) ?? null;
+    const declared = declarationSpan(context, 'channel', channel.name) ?? null;
     add({ visible: { ...channel, kind: 'channel' }, declared, holder: channel.to });
   }
   for (const role of program.roles) {
@@ -44,45 +51,45 @@ export function invariantNames(context: Context): ReadonlyMap<string, readonly M
     }
     const columns = [{ name: 'member', type: { kind: 'id', role: role.name } as const }];
     const visible: Visible = { kind: 'members', name: role.name, columns, dependencies: [] };
-    add({ visible, declared: place(context, 'role', role.name) ?? null, holder: null });
+    add({ visible, declared: declarationSpan(context, 'role', role.name) ?? null, holder: null });
   }
   return names;
 }
 
 export function checkInvariant(
   invariant: Invariant,
-  names: ReadonlyMap<string, readonly Meaning[]>,
+  names: ReadonlyMap<string, readonly Referent[]>,
   context: Context,
 ): void {
   const { counted } = invariant;
-  const said = [...invariant.body, ...invariant.conclusion];
-  const literals = [...said, ...(counted?.body ?? [])];
-  const me = invariant.scope === 'now' ? holderOf(said, names) : null;
+  const implication = [...invariant.body, ...invariant.conclusion];
+  const literals = [...implication, ...(counted?.body ?? [])];
+  const me = invariant.scope === 'now' ? holderOf(implication, names) : null;
   const environment: Environment = {
     context,
     variables: new Map(),
     me: me === null ? null : idTerm(context.program, me),
   };
   for (const literal of literals) checkForm(literal, invariant, context);
-  for (const literal of literals) checkFacts(literal, names, environment);
+  for (const literal of literals) checkAtom(literal, names, environment);
   if (counted !== undefined) unify(variableTerm(counted.variable, environment), INT_TERM);
   for (const literal of literals) checkExpressions(literal, environment);
   const bound = boundVariables(invariant.body, context);
-  // Nobody runs a lemma: it may speak of all values, also of those that no fact has.
+  // Lemmas are never executed, so they need not be range-restricted.
   if (context.program.lemmas.includes(invariant)) {
     for (const name of literals.flatMap(namedBy)) bound.add(name);
     if (counted !== undefined) bound.add(counted.variable);
   }
-  requireValues(invariant, bound, context);
+  checkRangeRestriction(invariant, bound, context);
 }
 
-function requireValues(
+function checkRangeRestriction(
   { body, conclusion }: Invariant,
   bound: Set<string>,
   context: Context,
 ): void {
   for (const literal of body) requireLiteral(literal, bound, context);
-  // Variables that only the conclusion has stand for some value there.
+  // Variables that occur only in the conclusion are existentially quantified.
   for (const literal of conclusion) {
     if (literal.kind !== 'atom' && literal.kind !== 'stable') continue;
     for (const name of literal.atom.args.flatMap(boundBy)) bound.add(name);
@@ -97,30 +104,34 @@ function requireValues(
   }
 }
 
-/** Variables in the columns of facts, of those that are absent, too. */
+/** Returns the variables in the arguments and the `@` of an atom, even a negated one. */
 function namedBy(literal: Literal): readonly string[] {
   const atom = atomOf(literal);
   if (atom === null) return [];
   return [...atom.args, ...(atom.at === null ? [] : [atom.at])].flatMap(boundBy);
 }
 
-/** The role whose nodes an invariant of one tick speaks of; null where several have all the names. */
+/**
+ * Returns the one role that holds all relations of a `now` invariant, or null if it is not unique.
+ */
 function holderOf(
   literals: readonly Literal[],
-  names: ReadonlyMap<string, readonly Meaning[]>,
+  names: ReadonlyMap<string, readonly Referent[]>,
 ): string | null {
   const holders = literals.flatMap((literal): readonly ReadonlySet<string | null>[] => {
     const atom = atomOf(literal);
     if (atom === null || atom.ever === true) return [];
-    const its = new Set((names.get(atom.relation) ?? []).map(({ holder }) => holder));
-    return its.has(null) ? [] : [its];
+    const roles = new Set((names.get(atom.relation) ?? []).map(({ holder }) => holder));
+    return roles.has(null) ? [] : [roles];
   });
   const [first, ...others] = holders;
-  const [only, ...more] = [...(first ?? [])].filter((each) => others.every((its) => its.has(each)));
+  const [only, ...more] = [...(first ?? [])].filter((each) =>
+    others.every((roles) => roles.has(each)),
+  );
   return only === undefined || more.length > 0 ? null : only;
 }
 
-/** Expiry has no meaning in an invariant (what is on disk has), and a conclusion states facts and conditions. */
+/** Rejects literals that are not allowed in this kind of invariant or in its conclusion. */
 function checkForm(literal: Literal, invariant: Invariant, context: Context): void {
   const isConclusion = invariant.conclusion.includes(literal);
   const report = (problem: 'time' | 'negated-ever' | 'conclusion' | 'ever'): void => {
@@ -138,30 +149,31 @@ function checkForm(literal: Literal, invariant: Invariant, context: Context): vo
   }
 }
 
-function checkFacts(
+function checkAtom(
   literal: Literal,
-  names: ReadonlyMap<string, readonly Meaning[]>,
+  names: ReadonlyMap<string, readonly Referent[]>,
   environment: Environment,
 ): void {
   if (literal.kind === 'condition' || literal.kind === 'bind') return;
   const { atom } = literal;
   const { context } = environment;
-  const meanings = names.get(atom.relation) ?? [];
-  const [meaning] = meanings;
-  if (meaning === undefined) reportUnknown(atom, names, context);
-  else requireOneMeaning(atom, meanings, context);
+  const referents = names.get(atom.relation) ?? [];
+  const [referent] = referents;
+  if (referent === undefined) reportUnknown(atom, names, context);
+  else requireSameColumns(atom, referents, context);
   const isStable = literal.kind === 'stable' || atom.stable === true;
-  if (isStable && meaning !== undefined) requireDurable(atom, meaning, context);
-  checkArguments(atom, meaning?.visible ?? null, meaning?.declared ?? null, environment);
-  if (atom.at !== null && meaning !== undefined) checkHolder(atom, atom.at, meanings, environment);
+  if (isStable && referent !== undefined) requireDurable(atom, referent, context);
+  checkArguments(atom, referent?.visible ?? null, referent?.declared ?? null, environment);
+  if (atom.at !== null && referent !== undefined)
+    checkHolder(atom, atom.at, referents, environment);
 }
 
 function reportUnknown(
   atom: Atom,
-  names: ReadonlyMap<string, readonly Meaning[]>,
+  names: ReadonlyMap<string, readonly Referent[]>,
   context: Context,
 ): void {
-  if (context.scope.broken.has(atom.relation)) return;
+  if (context.scope.unparsedNames.has(atom.relation)) return;
   const nearest = nearestName(atom.relation, names.keys()) ?? null;
   const declared = nearest === null ? null : (names.get(nearest)?.[0]?.declared ?? null);
   context.diagnostics.push(
@@ -173,21 +185,21 @@ function reportUnknown(
   );
 }
 
-/** `stable r` is what has been on disk, at any time. */
-function requireDurable(atom: Atom, meaning: Meaning, context: Context): void {
+/** Checks that `stable r` refers to a relation that is durable in some role. */
+function requireDurable(atom: Atom, referent: Referent, context: Context): void {
   const isDurable = context.program.roles.some((role) =>
     role.relations.some((relation) => relation.name === atom.relation && relation.durable),
   );
   if (isDurable) return;
-  const parameters = { name: atom.relation, declared: meaning.declared };
+  const parameters = { name: atom.relation, declared: referent.declared };
   context.diagnostics.push(syntaxMessages.report('IR0404', spanOf(context, atom), parameters));
 }
 
-function requireOneMeaning(atom: Atom, meanings: readonly Meaning[], context: Context): void {
-  const [first] = meanings;
-  const shape = (meaning: Meaning): string =>
-    meaning.visible.columns.map((column) => printType(column.type)).join(', ');
-  const other = meanings.find((each) => first !== undefined && shape(each) !== shape(first));
+function requireSameColumns(atom: Atom, referents: readonly Referent[], context: Context): void {
+  const [first] = referents;
+  const shape = (referent: Referent): string =>
+    referent.visible.columns.map((column) => printType(column.type)).join(', ');
+  const other = referents.find((each) => first !== undefined && shape(each) !== shape(first));
   if (first === undefined || other === undefined) return;
   context.diagnostics.push(
     syntaxMessages.report('IR0604', nameSpan(context, atom, atom.relation), {
@@ -201,11 +213,11 @@ function requireOneMeaning(atom: Atom, meanings: readonly Meaning[], context: Co
 function checkHolder(
   atom: Atom,
   at: Expression,
-  meanings: readonly Meaning[],
+  referents: readonly Referent[],
   environment: Environment,
 ): void {
   const { context } = environment;
-  const holders = new Set(meanings.map((meaning) => meaning.holder));
+  const holders = new Set(referents.map((referent) => referent.holder));
   const [holder] = holders;
   if (holders.size !== 1 || holder === undefined || holder === null) {
     context.diagnostics.push(
@@ -229,7 +241,7 @@ function checkHolder(
 
 function checkExpressions(literal: Literal, environment: Environment): void {
   if (literal.kind === 'condition') {
-    const of = 'a condition of the invariant';
+    const of = 'a condition';
     expectType(literal.expression, { type: BOOL_TERM, of, declared: null }, environment);
   } else if (literal.kind === 'bind') {
     unify(variableTerm(literal.variable, environment), infer(literal.value, environment));

@@ -1,36 +1,45 @@
-/** Roles and channels: sizes, parts, owners, timers, facts that hold from the start, ends and routes. */
+/**
+ * Checks roles and channels: sizes, components, timers, constant facts, stratification and routes.
+ */
 
 import { defaultLimits } from '../../base/limits.ts';
 import { evaluateInteger, parameterValues } from '../../ir/constant.ts';
 import type { Expression } from '../../ir/expression.ts';
-import { printExpression } from '../../ir/print-expression.ts';
+import { printHead } from '../../ir/print/clause.ts';
+import { printExpression } from '../../ir/print/expression.ts';
 import type { Channel, Role } from '../../ir/program.ts';
 import { roleNamed, visibleIn } from '../../ir/schema.ts';
+import { tickDependences, unstratifiableCycles } from '../../ir/stratification.ts';
 import type { Column } from '../../ir/type.ts';
 import { syntaxMessages } from '../messages.ts';
-import { requireAtMost, requirePeriod } from './amount.ts';
 import { columnExpectation } from './atom.ts';
+import { requireAtMost, requirePeriod } from './bounds.ts';
 import { checkClause } from './clause.ts';
-import { type Context, localPlace, place, spanOf, termOfType } from './context.ts';
+import {
+  type Context,
+  declarationSpan,
+  localDeclarationSpan,
+  spanOf,
+  termOfType,
+} from './context.ts';
 import { type Environment, expectType, infer } from './infer.ts';
-import { requireBound } from './safety.ts';
-import { checkStrata } from './strata.ts';
-import { idTerm } from './term.ts';
+import { requireBound } from './range-restriction.ts';
+import { idTerm } from './unification.ts';
 
 export function checkRole(role: Role, context: Context): void {
-  checkShape(role, context);
+  checkRoleHeader(role, context);
   for (const timer of role.timers) {
     requirePeriod(timer.periodMs, `the period of timer \`${timer.name}\``, context);
   }
   checkFacts(role, context);
   const visible = visibleIn(context.program, role);
   for (const clause of role.clauses) checkClause(clause, role, visible, context);
-  checkStrata(role, context);
+  checkStratification(role, context);
 }
 
-function checkShape(role: Role, context: Context): void {
+function checkRoleHeader(role: Role, context: Context): void {
   const { program, diagnostics } = context;
-  const span = place(context, 'role', role.name);
+  const span = declarationSpan(context, 'role', role.name);
   const report = (
     problem: 'external' | 'sized-part' | 'part-of-part' | 'part-of-external',
   ): void => {
@@ -60,7 +69,7 @@ function requireSize(
   const value = evaluateInteger(size, parameterValues(context.program));
   const span = spanOf(context, size);
   if (value.kind === 'err') {
-    const of = what === 'members' ? 'size' : 'number of parts';
+    const of = what === 'members' ? 'size' : 'number of partitions';
     const parameters = { what: `the ${of} of role \`${role.name}\``, reason: value.error };
     context.diagnostics.push(syntaxMessages.report('IR0307', span, parameters));
   } else if (value.value < 1) {
@@ -68,12 +77,15 @@ function requireSize(
     const parameters = { role: role.name, what, text, value: value.value };
     context.diagnostics.push(syntaxMessages.report('IR0308', span, parameters));
   } else {
-    const amount = { what: `the number of ${what} of role \`${role.name}\``, value: value.value };
+    const noun = what === 'parts' ? 'partitions' : what;
+    const amount = { what: `the number of ${noun} of role \`${role.name}\``, value: value.value };
     requireAtMost(amount, defaultLimits.membersMax, span, context);
   }
 }
 
-/** Constants in the facts of static relations; constants and `me` in initial ones. */
+/**
+ * Checks the facts of static relations and `init`. Both must be constant, but `init` may use `me`.
+ */
 function checkFacts(role: Role, context: Context): void {
   const shared: Environment = { context, variables: new Map(), me: null };
   const own: Environment = { ...shared, me: idTerm(context.program, role.name) };
@@ -98,7 +110,7 @@ function checkFact(
   environment: Environment,
 ): void {
   const { context } = environment;
-  const declared = localPlace(context, role.name, name) ?? null;
+  const declared = localDeclarationSpan(context, role.name, name) ?? null;
   if (args.length !== columns.length) {
     const parameters = { name, columns, given: args.length, declared };
     context.diagnostics.push(syntaxMessages.report('IR0302', spanOf(context, node), parameters));
@@ -113,7 +125,7 @@ function checkFact(
 
 export function checkChannel(channel: Channel, context: Context): void {
   const { program, diagnostics } = context;
-  const span = place(context, 'channel', channel.name);
+  const span = declarationSpan(context, 'channel', channel.name);
   const role = (name: string): Role | undefined => roleNamed(program, name);
   const to = role(channel.to);
   if (to?.external === true && role(channel.from)?.external === true) {
@@ -124,7 +136,7 @@ export function checkChannel(channel: Channel, context: Context): void {
 
 function checkRoute(channel: Channel, to: Role | undefined, context: Context): void {
   const { diagnostics } = context;
-  const span = place(context, 'channel', channel.name);
+  const span = declarationSpan(context, 'channel', channel.name);
   const isRouted = channel.route.length > 0;
   if (to !== undefined && isRouted !== (to.parts !== null)) {
     const parameters = { name: channel.name, to: to.name, columns: channel.columns };
@@ -138,5 +150,32 @@ function checkRoute(channel: Channel, to: Role | undefined, context: Context): v
   for (const expression of channel.route) {
     requireBound(expression, known, 'route', context);
     infer(expression, environment);
+  }
+}
+
+/** Cycles with more relations than this are abbreviated in the message. */
+const cycleNamesMax = 8;
+
+/**
+ * Reports cycles within a tick through a negation, an aggregate, a rank or a non-monotone lattice
+ * use.
+ */
+function checkStratification(role: Role, context: Context): void {
+  for (const { dependence, back } of unstratifiableCycles(tickDependences(role))) {
+    const { from, to, use, clause, node, reason } = dependence;
+    const names = [from, to, ...back.map((step) => step.to)];
+    const isLong = names.length > cycleNamesMax;
+    const cycle = isLong ? [...names.slice(0, cycleNamesMax - 1), '..', from] : names;
+    const last = back.at(-1);
+    const parameters = {
+      from,
+      to,
+      cycle,
+      reason,
+      head: printHead(clause.head),
+      other: last === undefined ? null : (spanOf(context, last.clause.head) ?? null),
+    };
+    const code = use === 'negation' ? 'IR0401' : use === 'lattice' ? 'IR0403' : 'IR0402';
+    context.diagnostics.push(syntaxMessages.report(code, spanOf(context, node), parameters));
   }
 }

@@ -1,4 +1,4 @@
-/** The workload and the history: what clients send, and which of it a history checker understands. */
+/** Checks the `workload` and `history` blocks, which describe the messages of clients. */
 
 import { defaultLimits } from '../../base/limits.ts';
 import { nearestName } from '../../base/suggest.ts';
@@ -8,11 +8,11 @@ import { boundBy } from '../../ir/pattern.ts';
 import type { Channel, HistoryOperation, WorkloadCommand } from '../../ir/program.ts';
 import { roleNamed } from '../../ir/schema.ts';
 import { syntaxMessages } from '../messages.ts';
-import { requireAtMost } from './amount.ts';
 import { checkArguments, nameSpan } from './atom.ts';
-import { type Context, place, spanOf, termOfType } from './context.ts';
+import { requireAtMost } from './bounds.ts';
+import { type Context, declarationSpan, spanOf, termOfType } from './context.ts';
 import type { Environment } from './infer.ts';
-import { describeTerm, resolved, type Term } from './term.ts';
+import { describeTerm, resolved, type Term } from './unification.ts';
 
 export function checkWorkload(context: Context): void {
   const { workload, history } = context.program;
@@ -53,13 +53,16 @@ function checkCommand(command: WorkloadCommand, context: Context): void {
   requireAtMost(weight, defaultLimits.workloadMax, spanOf(context, command), context);
 }
 
-/** The channel of an atom, whose one end must be an external role. */
+/**
+ * Returns the channel of an atom. Returns null, after reporting, if it is unknown or if its `end`
+ * is not an external role.
+ */
 function clientChannel(atom: Atom, end: 'from' | 'to', context: Context): Channel | null {
   const { program, diagnostics, scope } = context;
   const span = nameSpan(context, atom, atom.relation);
   const channel = context.channels.get(atom.relation);
   if (channel === undefined) {
-    if (scope.broken.has(atom.relation)) return null;
+    if (scope.unparsedNames.has(atom.relation)) return null;
     const nearest =
       nearestName(
         atom.relation,
@@ -70,7 +73,7 @@ function clientChannel(atom: Atom, end: 'from' | 'to', context: Context): Channe
   }
   const role = roleNamed(program, channel[end]);
   if (role !== undefined && !role.external) {
-    const declared = place(context, 'channel', channel.name) ?? null;
+    const declared = declarationSpan(context, 'channel', channel.name) ?? null;
     const parameters = { name: channel.name, end, role: role.name, declared };
     diagnostics.push(syntaxMessages.report('IR0609', span, parameters));
     return null;
@@ -85,12 +88,12 @@ function requireArity(atom: Atom, channel: Channel, context: Context): void {
       name: channel.name,
       columns: channel.columns,
       given: atom.args.length,
-      declared: place(context, 'channel', channel.name) ?? null,
+      declared: declarationSpan(context, 'channel', channel.name) ?? null,
     }),
   );
 }
 
-/** What each form of argument fits into. */
+/** Checks that an argument of `issue` can produce a value of the column's type. */
 function checkIssued(
   arg: Expression,
   column: string,
@@ -115,7 +118,10 @@ function checkIssued(
   context.diagnostics.push(syntaxMessages.report('IR0611', spanOf(context, arg), parameters));
 }
 
-/** Names of the types that an argument can have; null for a form that is none. */
+/**
+ * Returns the names of the types that an argument of `issue` can have, or null if it is not
+ * allowed.
+ */
 function issuedTypes(
   arg: Expression,
   channel: Channel,
@@ -170,7 +176,7 @@ function checkOperation(operation: HistoryOperation, context: Context): void {
     [operation.reply, reply],
   ] as const) {
     if (channel === null) continue;
-    const declared = place(context, 'channel', channel.name) ?? null;
+    const declared = declarationSpan(context, 'channel', channel.name) ?? null;
     checkArguments(atom, { ...channel, kind: 'channel' }, declared, environment);
   }
   const called = new Set(operation.call.args.flatMap(boundBy));

@@ -1,20 +1,20 @@
 /**
- * Tuples in the arguments of positive atoms, taken apart by components: `run((c, id, _), s)` becomes
- * `run(x, s), c = x.0, id = x.1`. Later phases then see columns, variables and expressions only. It is
- * the last step of loading, so that reports speak of what was written.
+ * Desugars tuple patterns in positive atoms: `run((c, id, _), s)` becomes
+ * `run(x, s), c = x.0, id = x.1`. Later phases therefore never see patterns. This runs after
+ * checking, so that diagnostics refer to what the user wrote.
  */
 
 import { expandBody, hasPattern } from '../../ir/pattern.ts';
 import type { Program, Role } from '../../ir/program.ts';
 import { visibleIn } from '../../ir/schema.ts';
 
-/** `moved` is told which node stands for which; clauses without patterns stay the same object. */
+/** Desugars all patterns, and calls `onReplace` for each role and clause that it replaces. */
 export function expandPatterns(
   program: Program,
-  moved: (from: object, to: object) => void,
+  onReplace: (from: object, to: object) => void,
 ): Program {
   const parameters = new Set(program.parameters.map((parameter) => parameter.name));
-  const roles = program.roles.map((role) => expandRole(program, role, parameters, moved));
+  const roles = program.roles.map((role) => expandRole(program, role, parameters, onReplace));
   const isSame = roles.every((role, index) => role === program.roles[index]);
   return isSame ? program : { ...program, roles };
 }
@@ -23,7 +23,7 @@ function expandRole(
   program: Program,
   role: Role,
   parameters: ReadonlySet<string>,
-  moved: (from: object, to: object) => void,
+  onReplace: (from: object, to: object) => void,
 ): Role {
   if (!role.clauses.some((clause) => clause.body.some(hasPattern))) return role;
   const visible = visibleIn(program, role);
@@ -32,10 +32,10 @@ function expandRole(
     const columns = (relation: string): readonly string[] =>
       visible.get(relation)?.columns.map((column) => column.name) ?? [];
     const expanded = { ...clause, body: expandBody(clause, columns, parameters) };
-    moved(clause, expanded);
+    onReplace(clause, expanded);
     return expanded;
   });
   const changed = { ...role, clauses };
-  moved(role, changed);
+  onReplace(role, changed);
   return changed;
 }

@@ -1,4 +1,4 @@
-/** Parameters: their definitions in the order of need, with what `--set` puts in place of some. */
+/** Evaluates the program's parameters in dependency order, applying the overrides from `--set`. */
 
 import { stronglyConnected } from '../../base/graph.ts';
 import { nearestName } from '../../base/suggest.ts';
@@ -7,10 +7,13 @@ import { type Expression, subexpressions } from '../../ir/expression.ts';
 import type { Parameter } from '../../ir/program.ts';
 import type { Ast, ParameterItem } from '../ast.ts';
 import { syntaxMessages } from '../messages.ts';
-import type { Lowering } from './lowering.ts';
+import type { Lowering } from './context.ts';
 import { resolveExpression } from './resolve-expression.ts';
 
-/** In the order of the text. A parameter without a value counts as 1, so that checking can go on. */
+/**
+ * Returns the parameters in source order. One that cannot be evaluated gets the value 1, so that
+ * checking can continue.
+ */
 export function lowerParameters(
   ast: Ast,
   set: Readonly<Record<string, number>>,
@@ -23,7 +26,7 @@ export function lowerParameters(
   reportOverrides(items, set, lowering);
   const definitions = new Map<string, Expression>();
   for (const { name, definition } of items) {
-    lowering.places.set(`param ${name.text}`, name.span);
+    lowering.declarations.set(`param ${name.text}`, name.span);
     definitions.set(name.text, resolveExpression(definition, lowering.names));
   }
   const values = evaluateAll(definitions, set, lowering);
@@ -52,22 +55,23 @@ function reportOverrides(
   }
 }
 
-/** What a definition needs comes before it; a parameter that is overridden needs nothing. */
+/** Evaluates each parameter after those it uses. An overridden parameter has no dependencies. */
 function evaluateAll(
   definitions: ReadonlyMap<string, Expression>,
   set: Readonly<Record<string, number>>,
   lowering: Lowering,
 ): ReadonlyMap<string, number> {
   const values = new Map<string, number>();
-  const needs = (name: string): readonly string[] => {
+  const dependenciesOf = (name: string): readonly string[] => {
     const definition = definitions.get(name);
     return definition === undefined || Object.hasOwn(set, name) ? [] : parametersOf(definition);
   };
-  for (const knot of stronglyConnected([...definitions.keys()], needs)) {
-    if (knot.cyclic) reportCycle(knot.nodes, lowering);
-    for (const name of knot.nodes) {
+  for (const component of stronglyConnected([...definitions.keys()], dependenciesOf)) {
+    if (component.cyclic) reportCycle(component.nodes, lowering);
+    for (const name of component.nodes) {
       const override = Object.hasOwn(set, name) ? set[name] : undefined;
-      const value = override ?? (knot.cyclic ? 1 : evaluate(name, definitions, values, lowering));
+      const value =
+        override ?? (component.cyclic ? 1 : evaluate(name, definitions, values, lowering));
       values.set(name, Number.isSafeInteger(value) ? value : 1);
     }
   }
@@ -90,13 +94,13 @@ function evaluate(
   return 1;
 }
 
-/** At the first of them in the text. */
+/** Reports a cycle of definitions at the parameter that comes first in the source. */
 function reportCycle(names: readonly string[], lowering: Lowering): void {
   const first = [...lowering.scope.parameters.keys()].find((name) => names.includes(name));
   if (first === undefined) return;
   const at = names.indexOf(first);
   const cycle = [...names.slice(at), ...names.slice(0, at), first];
-  const span = lowering.places.get(`param ${first}`);
+  const span = lowering.declarations.get(`param ${first}`);
   lowering.diagnostics.push(syntaxMessages.report('IR0215', span, { kind: 'parameter', cycle }));
 }
 

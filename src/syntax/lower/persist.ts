@@ -1,160 +1,176 @@
-/** `persist r` and `persist r(..) until body`, written out as clauses. */
+/** Expands `persist r` and `persist r(..) until body` into clauses. */
 
 import { nearestName } from '../../base/suggest.ts';
 import type { Atom, Clause, Head, Literal } from '../../ir/clause.ts';
 import { type Expression, variable, variablesOf } from '../../ir/expression.ts';
 import type { Relation } from '../../ir/program.ts';
 import type { Column } from '../../ir/type.ts';
-import type { PersistMember, RoleItem } from '../ast.ts';
+import type { PersistStatement, RoleItem } from '../ast.ts';
 import { syntaxMessages } from '../messages.ts';
-import type { Lowering } from './lowering.ts';
+import type { Lowering } from './context.ts';
 import { resolveAll } from './resolve-expression.ts';
 import { resolveLiterals } from './resolve-literal.ts';
 
-export interface WrittenPersist {
-  /** Made for a condition that one negated atom can't say; null otherwise. */
+export interface PersistExpansion {
+  /**
+   * The helper relation for an `until` condition that is not a single atom. Null if none is needed.
+   */
   readonly relation: Relation | null;
   readonly clauses: readonly Omit<Clause, 'id'>[];
 }
 
-const nothing: WrittenPersist = { relation: null, clauses: [] };
+const emptyExpansion: PersistExpansion = { relation: null, clauses: [] };
 
 /**
- * `persist r(x) until g(x)` is `r(x) :+ r(x), !g(x)`. A condition of more than one atom, or with
- * variables of its own, gets a relation: `forget_r(x) :- r(x), ..` and `r(x) :+ r(x), !forget_r(x)`.
+ * Expands a `persist` statement. `persist r(x) until g(x)` becomes `r(x) :+ r(x), !g(x)`.
+ *
+ * Any other condition, or one with variables of its own, gets a helper relation:
+ * `forget_r(x) :- r(x), ..` and `r(x) :+ r(x), !forget_r(x)`.
  */
 export function lowerPersist(
   role: RoleItem,
-  member: PersistMember,
+  statement: PersistStatement,
   relations: ReadonlyMap<string, Relation>,
   lowering: Lowering,
-): WrittenPersist {
-  const relation = relations.get(member.name.text);
+): PersistExpansion {
+  const relation = relations.get(statement.name.text);
   if (relation === undefined) {
-    reportUnknown(role, member, relations, lowering);
-    return nothing;
+    reportUnknown(role, statement, relations, lowering);
+    return emptyExpansion;
   }
   const arity = relation.columns.length;
-  const given = member.args ?? relation.columns.map((): Expression => ({ kind: 'wildcard' }));
+  const given = statement.args ?? relation.columns.map((): Expression => ({ kind: 'wildcard' }));
   if (given.length !== arity) {
     const parameters = { name: relation.name, columns: relation.columns, given: given.length };
-    const first = lowering.places.get(`relation ${role.name.text} ${relation.name}`);
+    const first = lowering.declarations.get(`relation ${role.name.text} ${relation.name}`);
     lowering.diagnostics.push(
-      syntaxMessages.report('IR0302', member.span, { ...parameters, declared: first ?? null }),
+      syntaxMessages.report('IR0302', statement.span, { ...parameters, declared: first ?? null }),
     );
-    return nothing;
+    return emptyExpansion;
   }
-  const args = namedArguments(given, relation.columns, member, lowering);
-  if (args === null) return nothing;
-  lowering.names.spans.set(args, member.span);
-  const kept = atomOver(relation.name, args, member, lowering);
-  if (member.until.length === 0) {
-    return { relation: null, clauses: [keep(kept, [], 'persist', member, lowering)] };
+  const args = namedArguments(given, relation.columns, statement, lowering);
+  if (args === null) return emptyExpansion;
+  lowering.names.spans.set(args, statement.span);
+  const persisted = atomOver(relation.name, args, statement, lowering);
+  if (statement.until.length === 0) {
+    return {
+      relation: null,
+      clauses: [persistenceClause(persisted, [], 'persist', statement, lowering)],
+    };
   }
-  return lowerUntil(role, member, relation, kept, lowering);
+  return lowerUntil(role, statement, relation, persisted, lowering);
 }
 
 function lowerUntil(
   role: RoleItem,
-  member: PersistMember,
+  statement: PersistStatement,
   relation: Relation,
-  kept: Atom,
+  persisted: Atom,
   lowering: Lowering,
-): WrittenPersist {
+): PersistExpansion {
   const { scope } = lowering;
   const locals = scope.locals.get(role.name.text);
   const isFact = (name: string): boolean =>
     locals?.has(name) === true || scope.channels.has(name) || scope.roles.has(name);
-  const until = resolveLiterals(member.until, isFact, lowering);
-  const own = new Set(kept.args.flatMap(variablesOf));
+  const until = resolveLiterals(statement.until, isFact, lowering);
+  const own = new Set(persisted.args.flatMap(variablesOf));
   const [only] = until;
   if (until.length === 1 && only?.kind === 'atom') {
     const isCovered = only.atom.args.flatMap(variablesOf).every((name) => own.has(name));
     if (isCovered) {
-      const negated = at<Literal>({ kind: 'negated', atom: only.atom }, member, lowering);
-      const clause = keep(kept, [negated], 'persist-until', member, lowering);
+      const negated = withSpan<Literal>({ kind: 'negated', atom: only.atom }, statement, lowering);
+      const clause = persistenceClause(persisted, [negated], 'persist-until', statement, lowering);
       return { relation: null, clauses: [clause] };
     }
   }
   const used = new Set(until.flatMap(variablesOfLiteral));
   const columns = relation.columns.filter((_, index) => {
-    const arg = kept.args[index];
+    const arg = persisted.args[index];
     return arg?.kind === 'variable' && used.has(arg.name);
   });
   const name = freshName(`forget_${relation.name}`, role, lowering);
-  const args = kept.args.filter((arg) => arg.kind === 'variable' && used.has(arg.name));
-  const forgotten = atomOver(name, args, member, lowering);
-  const head = headOf(forgotten, member, lowering);
-  const seen = kept.args.map(
+  const args = persisted.args.filter((arg) => arg.kind === 'variable' && used.has(arg.name));
+  const garbage = atomOver(name, args, statement, lowering);
+  const head = headOf(garbage, statement, lowering);
+  const seen = persisted.args.map(
     (arg): Expression =>
-      args.includes(arg) ? arg : at({ kind: 'wildcard' } as const, member, lowering),
+      args.includes(arg) ? arg : withSpan({ kind: 'wildcard' } as const, statement, lowering),
   );
-  const holder = atomOver(relation.name, seen, member, lowering);
-  const holds = at<Literal>({ kind: 'atom', atom: holder }, member, lowering);
-  const negated = at<Literal>({ kind: 'negated', atom: forgotten }, member, lowering);
+  const holder = atomOver(relation.name, seen, statement, lowering);
+  const holds = withSpan<Literal>({ kind: 'atom', atom: holder }, statement, lowering);
+  const negated = withSpan<Literal>({ kind: 'negated', atom: garbage }, statement, lowering);
   return {
     relation: { name, columns, dependencies: [], durable: false },
     clauses: [
       { kind: 'now', head, body: [holds, ...until], written: 'clause' },
-      keep(kept, [negated], 'persist-until', member, lowering),
+      persistenceClause(persisted, [negated], 'persist-until', statement, lowering),
     ],
   };
 }
 
 function reportUnknown(
   role: RoleItem,
-  member: PersistMember,
+  statement: PersistStatement,
   relations: ReadonlyMap<string, Relation>,
   lowering: Lowering,
 ): void {
-  const name = member.name.text;
-  if (lowering.scope.broken.has(name)) return;
+  const name = statement.name.text;
+  if (lowering.scope.unparsedNames.has(name)) return;
   const nearest = nearestName(name, relations.keys()) ?? null;
   const parameters = { name, role: role.name.text, nearest };
-  lowering.diagnostics.push(syntaxMessages.report('IR0209', member.name.span, parameters));
+  lowering.diagnostics.push(syntaxMessages.report('IR0209', statement.name.span, parameters));
 }
 
-function keep(
-  kept: Atom,
+function persistenceClause(
+  persisted: Atom,
   condition: readonly Literal[],
   written: Clause['written'],
-  member: PersistMember,
+  statement: PersistStatement,
   lowering: Lowering,
 ): Omit<Clause, 'id'> {
-  const holds = at<Literal>({ kind: 'atom', atom: kept }, member, lowering);
-  const head = headOf(kept, member, lowering);
+  const holds = withSpan<Literal>({ kind: 'atom', atom: persisted }, statement, lowering);
+  const head = headOf(persisted, statement, lowering);
   return { kind: 'next', head, body: [holds, ...condition], written };
 }
 
-function headOf(atom: Atom, member: PersistMember, lowering: Lowering): Head {
-  const args = atom.args.map((value) => at({ kind: 'plain', value } as const, member, lowering));
-  return at({ relation: atom.relation, args, destination: null }, member, lowering);
+function headOf(atom: Atom, statement: PersistStatement, lowering: Lowering): Head {
+  const args = atom.args.map((value) =>
+    withSpan({ kind: 'plain', value } as const, statement, lowering),
+  );
+  return withSpan({ relation: atom.relation, args, destination: null }, statement, lowering);
 }
 
 function atomOver(
   relation: string,
   args: readonly Expression[],
-  member: PersistMember,
+  statement: PersistStatement,
   lowering: Lowering,
 ): Atom {
-  return at({ relation, args, at: null }, member, lowering);
+  return withSpan({ relation, args, at: null }, statement, lowering);
 }
 
-function at<Node extends object>(node: Node, member: PersistMember, lowering: Lowering): Node {
-  lowering.names.spans.set(node, member.span);
+function withSpan<Node extends object>(
+  node: Node,
+  statement: PersistStatement,
+  lowering: Lowering,
+): Node {
+  lowering.names.spans.set(node, statement.span);
   return node;
 }
 
-/** Distinct variables for all columns: those written, and for `_` one named after the column. */
+/**
+ * Returns a distinct variable for each column, replacing `_` by a variable named after the column.
+ * Returns null, after reporting, if an argument is anything else.
+ */
 function namedArguments(
   given: readonly Expression[],
   columns: readonly Column[],
-  member: PersistMember,
+  statement: PersistStatement,
   lowering: Lowering,
 ): readonly Expression[] | null {
   const resolved = resolveAll(given, lowering.names);
   const taken = new Set<string>(resolved.flatMap(variablesOf));
-  for (const literal of member.until)
+  for (const literal of statement.until)
     for (const name of variablesOfLiteral(literal)) taken.add(name);
   const seen = new Set<string>();
   const args: Expression[] = [];
@@ -166,11 +182,11 @@ function namedArguments(
       let name = columns[index]?.name ?? `column${index}`;
       while (taken.has(name) || lowering.names.isParameter(name)) name = `${name}_`;
       taken.add(name);
-      args.push(at(variable(name), member, lowering));
+      args.push(withSpan(variable(name), statement, lowering));
     } else {
-      const span = lowering.names.spans.get(arg) ?? member.span;
+      const span = lowering.names.spans.get(arg) ?? statement.span;
       lowering.diagnostics.push(
-        syntaxMessages.report('IR0406', span, { relation: member.name.text }),
+        syntaxMessages.report('IR0406', span, { relation: statement.name.text }),
       );
       return null;
     }
@@ -178,9 +194,9 @@ function namedArguments(
   return args;
 }
 
-/** A name that no declaration of the program has. */
+/** Reserves a relation name that no declaration of the program uses. */
 function freshName(wanted: string, role: RoleItem, lowering: Lowering): string {
-  const { scope, places } = lowering;
+  const { scope, declarations: places } = lowering;
   const isTaken = (name: string): boolean =>
     scope.channels.has(name) ||
     scope.roles.has(name) ||
@@ -193,7 +209,7 @@ function freshName(wanted: string, role: RoleItem, lowering: Lowering): string {
   return name;
 }
 
-export function variablesOfLiteral(literal: Literal): readonly string[] {
+function variablesOfLiteral(literal: Literal): readonly string[] {
   switch (literal.kind) {
     case 'atom':
     case 'negated':

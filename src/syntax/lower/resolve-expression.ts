@@ -1,20 +1,19 @@
-/** Which names of an expression are parameters of the program. */
+/** Resolves the names in expressions to variables or to parameters of the program. */
 
 import type { Span } from '../../base/source.ts';
-import type { Expression } from '../../ir/expression.ts';
-import { mapSubexpressions } from '../../ir/expression.ts';
+import { type Expression, mapSubexpressions } from '../../ir/expression.ts';
 
 export interface NameResolution {
   readonly isParameter: (name: string) => boolean;
-  /** Places of nodes; grows by those of the nodes that resolution makes. */
+  /** The spans of nodes. Resolution adds those of the nodes that it creates. */
   readonly spans: Map<object, Span>;
 }
 
-/** The same node where nothing in it changes, so that its place stays known. */
+/** Resolves an expression. Unchanged nodes keep their identity, and with it their spans. */
 export function resolveExpression(expression: Expression, resolution: NameResolution): Expression {
   if (expression.kind === 'variable') {
     if (!resolution.isParameter(expression.name)) return expression;
-    return placed(expression, { kind: 'parameter', name: expression.name }, resolution);
+    return inheritSpan(expression, { kind: 'parameter', name: expression.name }, resolution);
   }
   let changed = false;
   const resolved = mapSubexpressions(expression, (sub) => {
@@ -22,7 +21,7 @@ export function resolveExpression(expression: Expression, resolution: NameResolu
     changed ||= next !== sub;
     return next;
   });
-  return changed ? placed(expression, resolved, resolution) : expression;
+  return changed ? inheritSpan(expression, resolved, resolution) : expression;
 }
 
 export function resolveAll(
@@ -33,8 +32,8 @@ export function resolveAll(
   return resolved.some((each, index) => each !== expressions[index]) ? resolved : expressions;
 }
 
-/** Gives a new node the place of the one that it stands for. */
-export function placed<Node extends object>(
+/** Gives the node `to` the span of the node `from` that it replaces, and returns it. */
+export function inheritSpan<Node extends object>(
   from: object,
   to: Node,
   resolution: NameResolution,

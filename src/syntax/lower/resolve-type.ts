@@ -1,4 +1,4 @@
-/** Types as written to types of the IR. */
+/** Resolves written types to IR types. */
 
 import { match } from 'ts-pattern';
 import type { Diagnostic } from '../../base/diagnostic.ts';
@@ -11,7 +11,7 @@ import type { Scope } from './scope.ts';
 export interface TypeResolution {
   readonly scope: Scope;
   readonly diagnostics: Diagnostic[];
-  /** Names that are no types: reported once where they stand, fitting anything afterwards. */
+  /** The unknown type names. They are reported here and match any type in later checks. */
   readonly unknown: Set<string>;
 }
 
@@ -56,7 +56,7 @@ function resolveName(name: string, type: SurfaceType, resolution: TypeResolution
   if (declared === undefined) {
     const known = ['int', 'bool', 'string', ...resolution.scope.types.keys()];
     const nearest = nearestName(name, known) ?? null;
-    if (!resolution.scope.broken.has(name)) {
+    if (!resolution.scope.unparsedNames.has(name)) {
       resolution.diagnostics.push(syntaxMessages.report('IR0202', type.span, { name, nearest }));
     }
     resolution.unknown.add(name);
@@ -85,7 +85,9 @@ function resolveApplication(
     .exhaustive();
 }
 
-/** The values of a `map` and the second part of a `lex` merge, so they must be lattices. */
+/**
+ * Resolves the value type of a `map` or `lex`, which must be a lattice because values are merged.
+ */
 function resolveLattice(type: SurfaceType | undefined, resolution: TypeResolution): Lattice {
   if (type === undefined) return { kind: 'or' };
   const resolved = resolveType(type, resolution);

@@ -1,13 +1,19 @@
-/** Roles: their declarations, and their clauses with `persist` written out. */
+/** Lowers a role: its declarations, initial facts and clauses. */
 
 import { nearestName } from '../../base/suggest.ts';
 import type { Clause } from '../../ir/clause.ts';
 import type { InitialFact, Relation, Role, StaticRelation, Timer } from '../../ir/program.ts';
-import type { ClauseMember, InitMember, RelationMember, RoleItem, StaticMember } from '../ast.ts';
+import type {
+  ClauseStatement,
+  InitStatement,
+  RelationStatement,
+  RoleItem,
+  StaticStatement,
+} from '../ast.ts';
 import { syntaxMessages } from '../messages.ts';
-import { type Lowering, lowerDependencies, requireRole } from './lowering.ts';
+import { type Lowering, lowerDependencies, requireRole } from './context.ts';
 import { lowerPersist } from './persist.ts';
-import { placed, resolveAll, resolveExpression } from './resolve-expression.ts';
+import { inheritSpan, resolveAll, resolveExpression } from './resolve-expression.ts';
 import { resolveLiterals } from './resolve-literal.ts';
 import { resolveColumns } from './resolve-type.ts';
 
@@ -22,13 +28,14 @@ interface Draft {
 export function lowerRole(item: RoleItem, lowering: Lowering): Role {
   const { names } = lowering;
   const name = item.name.text;
-  lowering.places.set(`role ${name}`, item.name.span);
+  lowering.declarations.set(`role ${name}`, item.name.span);
   if (item.of !== null) requireRole(item.of, lowering);
   const draft: Draft = { relations: [], statics: [], timers: [], initial: [], clauses: [] };
-  // Declarations first: `persist` needs the columns of a relation that may be declared below it.
-  for (const member of item.members) lowerDeclaration(item, member, draft, lowering);
+  // Declarations come first, because `persist` may refer to a relation that is declared after it.
+  for (const statement of item.statements) lowerDeclaration(item, statement, draft, lowering);
   const relations = new Map(draft.relations.map((relation) => [relation.name, relation]));
-  for (const member of item.members) lowerBehaviour(item, member, draft, relations, lowering);
+  for (const statement of item.statements)
+    lowerBehaviour(item, statement, draft, relations, lowering);
   const role: Role = {
     name,
     external: item.external,
@@ -43,28 +50,31 @@ export function lowerRole(item: RoleItem, lowering: Lowering): Role {
 
 function lowerDeclaration(
   role: RoleItem,
-  member: RoleItem['members'][number],
+  statement: RoleItem['statements'][number],
   draft: Draft,
   lowering: Lowering,
 ): void {
-  const place = (name: { readonly text: string }, span: { start: number; end: number }): void => {
-    const key = `${member.kind} ${role.name.text} ${name.text}`;
-    if (!lowering.places.has(key)) lowering.places.set(key, span);
+  const recordSpan = (
+    name: { readonly text: string },
+    span: { start: number; end: number },
+  ): void => {
+    const key = `${statement.kind} ${role.name.text} ${name.text}`;
+    if (!lowering.declarations.has(key)) lowering.declarations.set(key, span);
   };
-  switch (member.kind) {
+  switch (statement.kind) {
     case 'relation':
-      place(member.name, member.name.span);
-      draft.relations.push(lowerRelation(member, lowering));
+      recordSpan(statement.name, statement.name.span);
+      draft.relations.push(lowerRelation(statement, lowering));
       break;
     case 'static':
-      place(member.name, member.name.span);
-      draft.statics.push(lowerStatic(member, lowering));
+      recordSpan(statement.name, statement.name.span);
+      draft.statics.push(lowerStatic(statement, lowering));
       break;
     case 'timer': {
-      place(member.name, member.name.span);
-      const periodMs = resolveExpression(member.period, lowering.names);
-      const timer: Timer = { name: member.name.text, periodMs };
-      lowering.names.spans.set(timer, member.span);
+      recordSpan(statement.name, statement.name.span);
+      const periodMs = resolveExpression(statement.period, lowering.names);
+      const timer: Timer = { name: statement.name.text, periodMs };
+      lowering.names.spans.set(timer, statement.span);
       draft.timers.push(timer);
       break;
     }
@@ -77,7 +87,7 @@ function lowerDeclaration(
 
 function lowerBehaviour(
   role: RoleItem,
-  member: RoleItem['members'][number],
+  statement: RoleItem['statements'][number],
   draft: Draft,
   relations: ReadonlyMap<string, Relation>,
   lowering: Lowering,
@@ -85,63 +95,64 @@ function lowerBehaviour(
   const add = (clause: Omit<Clause, 'id'>): void => {
     const id = `${role.name.text}.${draft.clauses.length + 1}`;
     const numbered: Clause = { id, ...clause };
-    lowering.names.spans.set(numbered, member.span);
-    lowering.places.set(`clause ${id}`, member.span);
+    lowering.names.spans.set(numbered, statement.span);
+    lowering.declarations.set(`clause ${id}`, statement.span);
     draft.clauses.push(numbered);
   };
-  if (member.kind === 'init') draft.initial.push(lowerInit(role, member, lowering));
-  if (member.kind === 'clause') add(lowerClause(role, member, lowering));
-  if (member.kind === 'persist') {
-    const written = lowerPersist(role, member, relations, lowering);
-    if (written.relation !== null) draft.relations.push(written.relation);
-    for (const clause of written.clauses) add(clause);
+  if (statement.kind === 'init') draft.initial.push(lowerInit(role, statement, lowering));
+  if (statement.kind === 'clause') add(lowerClause(role, statement, lowering));
+  if (statement.kind === 'persist') {
+    const expansion = lowerPersist(role, statement, relations, lowering);
+    if (expansion.relation !== null) draft.relations.push(expansion.relation);
+    for (const clause of expansion.clauses) add(clause);
   }
 }
 
-function lowerRelation(member: RelationMember, lowering: Lowering): Relation {
-  const columns = resolveColumns(member.columns, lowering.types);
+function lowerRelation(statement: RelationStatement, lowering: Lowering): Relation {
+  const columns = resolveColumns(statement.columns, lowering.types);
   const all = columns.map((column) => column.name);
   const relation: Relation = {
-    name: member.name.text,
+    name: statement.name.text,
     columns,
-    dependencies: lowerDependencies(member.dependencies, all, lowering),
-    durable: member.durable,
+    dependencies: lowerDependencies(statement.dependencies, all, lowering),
+    durable: statement.durable,
   };
-  lowering.names.spans.set(relation, member.span);
+  lowering.names.spans.set(relation, statement.span);
   return relation;
 }
 
-function lowerStatic(member: StaticMember, lowering: Lowering): StaticRelation {
-  const columns = resolveColumns(member.columns, lowering.types);
+function lowerStatic(statement: StaticStatement, lowering: Lowering): StaticRelation {
+  const columns = resolveColumns(statement.columns, lowering.types);
   const all = columns.map((column) => column.name);
-  const facts = member.facts.map((fact) => {
+  const facts = statement.facts.map((fact) => {
     const args = resolveAll(fact.args, lowering.names);
     lowering.names.spans.set(args, fact.span);
     return args;
   });
   const table: StaticRelation = {
-    name: member.name.text,
+    name: statement.name.text,
     columns,
-    dependencies: lowerDependencies(member.dependencies, all, lowering),
+    dependencies: lowerDependencies(statement.dependencies, all, lowering),
     facts,
   };
-  lowering.names.spans.set(table, member.span);
+  lowering.names.spans.set(table, statement.span);
   return table;
 }
 
-function lowerInit(role: RoleItem, member: InitMember, lowering: Lowering): InitialFact {
-  const name = member.name.text;
-  const args = resolveAll(member.args, lowering.names);
+function lowerInit(role: RoleItem, statement: InitStatement, lowering: Lowering): InitialFact {
+  const name = statement.name.text;
+  const args = resolveAll(statement.args, lowering.names);
   const fact: InitialFact = { relation: name, args };
-  lowering.names.spans.set(fact, member.span);
-  requireRelation(role, member.name, lowering);
+  lowering.names.spans.set(fact, statement.span);
+  requireRelation(role, statement.name, lowering);
   return fact;
 }
 
-/** Reports a name that is no relation of the role. */
-function requireRelation(role: RoleItem, name: InitMember['name'], lowering: Lowering): void {
+/** Reports an error unless the name is a relation of the role. */
+function requireRelation(role: RoleItem, name: InitStatement['name'], lowering: Lowering): void {
   const locals = lowering.scope.locals.get(role.name.text);
-  if (lowering.scope.broken.has(name.text) || locals?.get(name.text)?.kind === 'relation') return;
+  if (lowering.scope.unparsedNames.has(name.text) || locals?.get(name.text)?.kind === 'relation')
+    return;
   const relations = [...(locals ?? [])].filter(([, local]) => local.kind === 'relation');
   const nearest =
     nearestName(
@@ -152,15 +163,19 @@ function requireRelation(role: RoleItem, name: InitMember['name'], lowering: Low
   lowering.diagnostics.push(syntaxMessages.report('IR0209', name.span, parameters));
 }
 
-function lowerClause(role: RoleItem, member: ClauseMember, lowering: Lowering): Omit<Clause, 'id'> {
+function lowerClause(
+  role: RoleItem,
+  statement: ClauseStatement,
+  lowering: Lowering,
+): Omit<Clause, 'id'> {
   const { scope, names } = lowering;
   const locals = scope.locals.get(role.name.text);
-  const isFact = (name: string): boolean =>
+  const isRelation = (name: string): boolean =>
     locals?.has(name) === true || scope.channels.has(name) || scope.roles.has(name);
   return {
-    kind: member.operator,
-    head: lowerHead(member.head, lowering),
-    body: resolveLiterals(member.body, isFact, { ...lowering, names }),
+    kind: statement.operator,
+    head: lowerHead(statement.head, lowering),
+    body: resolveLiterals(statement.body, isRelation, { ...lowering, names }),
     written: 'clause',
   };
 }
@@ -170,25 +185,27 @@ function lowerHead(head: Clause['head'], lowering: Lowering): Clause['head'] {
   const args = head.args.map((argument): Clause['head']['args'][number] => {
     if (argument.kind === 'plain') {
       const value = resolveExpression(argument.value, names);
-      return value === argument.value ? argument : placed(argument, { ...argument, value }, names);
+      return value === argument.value
+        ? argument
+        : inheritSpan(argument, { ...argument, value }, names);
     }
     const of = resolveAll(argument.of, names);
     if (argument.kind === 'index') {
-      return of === argument.of ? argument : placed(argument, { ...argument, of }, names);
+      return of === argument.of ? argument : inheritSpan(argument, { ...argument, of }, names);
     }
     const { fallback } = argument;
     const resolvedFallback = fallback && {
       value: resolveExpression(fallback.value, names),
-      over: placed(
+      over: inheritSpan(
         fallback.over,
         { ...fallback.over, args: resolveAll(fallback.over.args, names) },
         names,
       ),
     };
-    return placed(argument, { ...argument, of, fallback: resolvedFallback }, names);
+    return inheritSpan(argument, { ...argument, of, fallback: resolvedFallback }, names);
   });
   const destination = head.destination && resolveExpression(head.destination, names);
   const same =
     destination === head.destination && args.every((each, index) => each === head.args[index]);
-  return same ? head : placed(head, { ...head, args, destination }, names);
+  return same ? head : inheritSpan(head, { ...head, args, destination }, names);
 }

@@ -1,4 +1,6 @@
-/** What the names of a program's declarations stand for, collected before anything is resolved. */
+/**
+ * The symbol table: all declarations of a program by name, collected before any name is resolved.
+ */
 
 import type { Diagnostic } from '../../base/diagnostic.ts';
 import type { Span } from '../../base/source.ts';
@@ -8,16 +10,19 @@ import type {
   ChannelItem,
   FunctionItem,
   LatticeItem,
-  Member,
   Name,
   ParameterItem,
   RoleItem,
+  Statement,
   TypeItem,
 } from '../ast.ts';
 import { syntaxMessages } from '../messages.ts';
 
 export type NamedType = RoleItem | TypeItem | LatticeItem;
-export type LocalMember = Extract<Member, { readonly kind: 'relation' | 'static' | 'timer' }>;
+export type LocalDeclaration = Extract<
+  Statement,
+  { readonly kind: 'relation' | 'static' | 'timer' }
+>;
 
 export interface Scope {
   readonly parameters: ReadonlyMap<string, ParameterItem>;
@@ -25,12 +30,12 @@ export interface Scope {
   readonly functions: ReadonlyMap<string, FunctionItem>;
   readonly roles: ReadonlyMap<string, RoleItem>;
   readonly channels: ReadonlyMap<string, ChannelItem>;
-  /** Relations, statics and timers, by role and name. */
-  readonly locals: ReadonlyMap<string, ReadonlyMap<string, LocalMember>>;
-  readonly broken: ReadonlySet<string>;
+  /** Relations, static relations and timers, by role and then by name. */
+  readonly locals: ReadonlyMap<string, ReadonlyMap<string, LocalDeclaration>>;
+  readonly unparsedNames: ReadonlySet<string>;
 }
 
-/** The tables, and a report for each name that is declared twice. */
+/** Builds the symbol table, and reports duplicate declarations. The first declaration wins. */
 export function collectScope(ast: Ast): {
   readonly scope: Scope;
   readonly diagnostics: readonly Diagnostic[];
@@ -42,7 +47,7 @@ export function collectScope(ast: Ast): {
   const roles = new Map<string, RoleItem>();
   const channels = new Map<string, ChannelItem>();
   const invariants = new Map<string, Named>();
-  /** Everything that `name(..)` could mean in every role. */
+  /** Functions, roles and channels share one namespace, because all are used as `name(..)`. */
   const callable = new Map<string, Named>();
   const add = <T extends Named>(table: Map<string, T>, item: T): boolean => {
     const earlier = table.get(item.name.text);
@@ -60,7 +65,7 @@ export function collectScope(ast: Ast): {
         add(types, item);
         break;
       case 'function':
-        if (isBuiltin(item.name.text)) diagnostics.push(builtinAgain(item.name));
+        if (isBuiltin(item.name.text)) diagnostics.push(redeclaredBuiltin(item.name));
         else if (add<Named>(callable, item)) functions.set(item.name.text, item);
         break;
       case 'role':
@@ -80,9 +85,17 @@ export function collectScope(ast: Ast): {
         break;
     }
   }
-  const locals = new Map<string, ReadonlyMap<string, LocalMember>>();
+  const locals = new Map<string, ReadonlyMap<string, LocalDeclaration>>();
   for (const [name, role] of roles) locals.set(name, localsOf(role, callable, diagnostics));
-  const scope = { parameters, types, functions, roles, channels, locals, broken: ast.broken };
+  const scope = {
+    parameters,
+    types,
+    functions,
+    roles,
+    channels,
+    locals,
+    unparsedNames: ast.unparsedNames,
+  };
   return { scope, diagnostics };
 }
 
@@ -94,14 +107,15 @@ function localsOf(
   role: RoleItem,
   callable: ReadonlyMap<string, Named>,
   diagnostics: Diagnostic[],
-): ReadonlyMap<string, LocalMember> {
-  const locals = new Map<string, LocalMember>();
-  for (const member of role.members) {
-    if (member.kind !== 'relation' && member.kind !== 'static' && member.kind !== 'timer') continue;
-    const { name } = member;
+): ReadonlyMap<string, LocalDeclaration> {
+  const locals = new Map<string, LocalDeclaration>();
+  for (const statement of role.statements) {
+    if (statement.kind !== 'relation' && statement.kind !== 'static' && statement.kind !== 'timer')
+      continue;
+    const { name } = statement;
     const earlier = callable.get(name.text) ?? locals.get(name.text);
     if (earlier !== undefined) diagnostics.push(declaredTwice(name, earlier.name.span));
-    else locals.set(name.text, member);
+    else locals.set(name.text, statement);
   }
   return locals;
 }
@@ -110,6 +124,6 @@ function declaredTwice(name: Name, first: Span): Diagnostic {
   return syntaxMessages.report('IR0205', name.span, { name: name.text, first });
 }
 
-function builtinAgain(name: Name): Diagnostic {
+function redeclaredBuiltin(name: Name): Diagnostic {
   return syntaxMessages.report('IR0206', name.span, { name: name.text });
 }

@@ -1,4 +1,4 @@
-/** Texts of IR00xx (characters) and IR01xx (grammar). */
+/** Lexical errors (IR00xx) and syntax errors (IR01xx). */
 
 import type { MessageTable } from '../../base/diagnostic.ts';
 import type { Span } from '../../base/source.ts';
@@ -31,50 +31,54 @@ export type GrammarTable = {
 
 export const grammarMessages: MessageTable<GrammarTable> = {
   IR0001: {
-    title: 'a character that the language does not use',
+    title: 'invalid character',
     render: ({ found }) => ({
-      message: `${shown(found)} is not part of the language`,
-      help: ['a program is UTF-8 text: names, integers, strings and the signs of docs/language.md'],
+      message: `invalid character ${quoteCharacters(found)}`,
+      help: [
+        'outside strings and comments, use only ASCII letters, digits, `_` and the operators of docs/language.md',
+      ],
     }),
   },
   IR0002: {
-    title: 'a string without its closing quote',
+    title: 'unterminated string',
     render: () => ({
       message: 'this string has no closing quote',
-      label: 'the line ends here',
-      help: ['close it with `"`; a line break inside a string is written `\\n`'],
+      label: 'the line ends inside the string',
+      help: ['close it with `"`; write a line break inside a string as `\\\n`'],
     }),
   },
   IR0003: {
-    title: 'an unknown escape in a string',
+    title: 'unknown escape sequence',
     render: () => ({
-      message: 'a string holds an unknown escape',
-      help: ['known are `\\"`, `\\\\`, `\\n`, `\\t`, `\\r` and `\\u00e9`'],
+      message: 'this string contains an unknown escape sequence',
+      help: [
+        'use the escapes of JSON, such as `\\"`, `\\\\\\`, `\\\n`, `\\\\t`, `\\\\r` and `\\\\u00e9`',
+      ],
     }),
   },
   IR0004: {
-    title: 'an integer that is too large',
+    title: 'integer too large',
     render: ({ digits }) => ({
       message: `the integer ${digits.length > 30 ? `${digits.slice(0, 27)}...` : digits} is too large`,
-      help: [`integers go up to ${Number.MAX_SAFE_INTEGER}`],
+      help: [`the largest integer is ${Number.MAX_SAFE_INTEGER}`],
     }),
   },
   IR0005: {
-    title: 'a number with letters in it',
+    title: 'letters in a number',
     render: ({ word }) => ({
       message: `\`${word}\` is neither an integer nor a name`,
-      help: ['a name starts with a letter or `_`'],
+      help: ['a name must start with a letter or `_`'],
     }),
   },
   IR0006: {
-    title: 'a comment of another language',
+    title: 'unsupported comment syntax',
     render: ({ sign }) => ({
-      message: `comments do not start with \`${sign}\``,
-      help: ['write `// ..`, to the end of the line'],
+      message: `comments cannot start with \`${sign}\``,
+      help: ['write `// ..`, which extends to the end of the line'],
     }),
   },
   IR0101: {
-    title: 'something else was expected',
+    title: 'unexpected token',
     render: ({ expected, found, help }) => ({
       message: `expected ${expected}, found ${found}`,
       label: `expected ${expected}`,
@@ -82,7 +86,7 @@ export const grammarMessages: MessageTable<GrammarTable> = {
     }),
   },
   IR0102: {
-    title: 'a bracket that is not closed',
+    title: 'unclosed bracket',
     render: ({ what, opened, closer }) => ({
       message: `${what} is not closed`,
       label: `expected \`${closer}\` before this`,
@@ -90,75 +94,75 @@ export const grammarMessages: MessageTable<GrammarTable> = {
     }),
   },
   IR0103: {
-    title: 'nesting that is too deep',
+    title: 'nesting too deep',
     render: ({ limit }) => ({
       message: `this is nested more than ${limit} levels deep`,
-      help: ['split it: give a part a name with `x = ..`, or a function of its own'],
+      help: ['move a subexpression into a variable (`x = ..`) or a function'],
     }),
   },
   IR0104: {
-    title: 'a word of the language used as a name',
+    title: 'keyword used as a name',
     render: ({ word, what }) => ({
-      message: `\`${word}\` is a word of the language and cannot name ${what}`,
+      message: `\`${word}\` is a keyword and cannot be the name of ${what}`,
       help: [`choose another name, such as \`${word}_\``],
     }),
   },
   IR0105: {
-    title: 'a comma that is missing',
+    title: 'missing comma',
     render: ({ found }) => ({
       message: `expected \`,\` or the end of the clause, found ${found}`,
       help: [
-        'literals are separated by `,`; a new clause starts with its head and `:-`, `:+` or `:~`',
+        'separate literals with `,`; a new clause starts with a head followed by `:-`, `:+` or `:~`',
       ],
     }),
   },
   IR0106: {
-    title: 'a clause outside of a role',
+    title: 'clause outside a role',
     render: ({ relation }) => ({
-      message: `the clause of \`${relation}\` stands outside of any role`,
-      help: ['move it into the `role` on whose nodes it runs'],
+      message: `this clause for \`${relation}\` is outside any role`,
+      help: ['move it into the block of the role that should run it'],
     }),
   },
   IR0107: {
-    title: 'a clause without `:-`, `:+` or `:~`',
+    title: 'clause without `:-`, `:+` or `:~`',
     render: ({ relation, found }) => ({
       message: `expected \`:-\`, \`:+\` or \`:~\` after the head \`${relation}(..)\`, found ${found}`,
       help: [
         '`:-` derives in the same tick, `:+` in the next one, `:~` sends a message',
-        `a fact that holds at the start is written \`init ${relation}(..)\``,
+        `for an initial fact, write \`init ${relation}(..)\``,
       ],
     }),
   },
   IR0108: {
-    title: 'a negation of another language',
+    title: '`not` instead of `!`',
     render: ({ relation }) => ({
-      message: 'negation is written `!`',
+      message: 'negation is written `!`, not `not`',
       help: [`write \`!${relation}(..)\``],
     }),
   },
   IR0109: {
-    title: 'a sign at the end of a clause',
+    title: 'punctuation after a clause',
     render: ({ found }) => ({
-      message: `a clause ends without a sign, found \`${found}\``,
-      help: ['leave it out: a clause ends where the next one begins'],
+      message: `unexpected \`${found}\` after a clause or declaration`,
+      help: ['remove it: a clause ends where the next one begins'],
     }),
   },
   IR0110: {
-    title: 'a chain of comparisons',
+    title: 'chained comparison',
     render: () => ({
       message: 'comparisons cannot be chained',
       help: ['write `a < b, b < c`, or `a < b && b < c` inside an expression'],
     }),
   },
   IR0111: {
-    title: '`=` where a comparison was meant',
+    title: '`=` instead of `==`',
     render: ({ found }) => ({
-      message: '`=` gives a new variable its value, and its left side is not a variable',
+      message: '`=` defines a variable, but its left side is not a variable',
       help: [`write \`${found} == ..\` to compare`],
     }),
   },
   IR0112: {
-    title: 'a program without a role or a clause',
+    title: 'program without a role or clause',
     render: ({ missing }) => ({
       message: `the program has no ${missing}`,
       help: [
@@ -169,59 +173,65 @@ export const grammarMessages: MessageTable<GrammarTable> = {
     }),
   },
   IR0113: {
-    title: 'a flag given twice',
+    title: 'repeated or conflicting channel flag',
     render: ({ flag, first }) => ({
       message: `\`${flag}\` contradicts or repeats an earlier flag`,
-      labels: [{ span: first, message: 'the earlier one' }],
+      labels: [{ span: first, message: 'first given here' }],
       help: [
         flag === 'by'
-          ? 'one `by` names all columns that choose the part: `by (a, b)`'
-          : 'a channel is `reliable`, or `lossy`, or `duplicating`, or (unless said) both of these',
+          ? 'list all routing expressions in one `by`: `by (a, b)`'
+          : 'give each flag once, and do not combine `reliable` with `lossy` or `duplicating`',
       ],
     }),
   },
   IR0114: {
-    title: 'an unknown declaration',
+    title: 'unknown declaration keyword',
     render: ({ found, nearest }) => ({
-      message: `\`${found}\` does not start a declaration`,
-      help: nearest === null ? [] : [`did you mean \`${nearest}\`?`],
+      message: `expected a declaration, found \`${found}\``,
+      help: [
+        nearest === null
+          ? 'a declaration starts with a keyword such as `role`, `channel` or `param`'
+          : `did you mean \`${nearest}\`?`,
+      ],
     }),
   },
   IR0115: {
-    title: 'an aggregate in a body',
+    title: 'aggregate in a clause body',
     render: ({ aggregate }) => ({
-      message: `an aggregate such as \`${aggregate}<..>\` stands in the head of a clause`,
+      message: `the aggregate \`${aggregate}<..>\` is allowed only in the head of a clause`,
       help: [
-        `derive it first: \`total(${aggregate}<x>) :- r(x)\`, and read \`total(n)\` in another clause`,
+        `derive it first: \`total(${aggregate}<x>) :- r(x)\`, then read \`total(n)\` in another clause`,
       ],
     }),
   },
   IR0117: {
-    title: 'a comma at the end of a clause',
+    title: 'trailing comma',
     render: () => ({
       message: 'this clause ends with a comma',
-      label: 'a literal is missing behind it',
-      help: ['leave it out, or write the literal'],
+      label: 'expected a literal after this comma',
+      help: ['remove the comma, or add a literal'],
     }),
   },
   IR0116: {
-    title: 'an unknown item of the workload',
+    title: 'unknown workload entry',
     render: ({ word, nearest, known }) => ({
-      message: `\`${word}\` is not an item of a workload`,
-      help: [nearest === null ? `known are ${known}` : `did you mean \`${nearest}\`?`],
+      message: `unknown workload entry \`${word}\``,
+      help: [nearest === null ? `expected one of ${known}` : `did you mean \`${nearest}\`?`],
     }),
   },
 };
 
-/** Characters as a person can tell them apart: printable ones quoted, others by their number. */
-function shown(found: string): string {
+/** Quotes the first four characters, writing unprintable ones as code points. */
+function quoteCharacters(found: string): string {
   const points = [...found];
-  const first = points.slice(0, 4).map((c) => (/[\p{L}\p{N}\p{P}\p{S}]/u.test(c) ? c : code(c)));
+  const first = points
+    .slice(0, 4)
+    .map((c) => (/[\p{L}\p{N}\p{P}\p{S}]/u.test(c) ? c : codePointName(c)));
   const more = points.length > 4 ? ` and ${points.length - 4} more` : '';
   return `\`${first.join('')}\`${more}`;
 }
 
-function code(character: string): string {
+function codePointName(character: string): string {
   const number = character.codePointAt(0) ?? 0;
   return `U+${number.toString(16).toUpperCase().padStart(4, '0')}`;
 }

@@ -1,4 +1,4 @@
-/** Texts of IR02xx: names. */
+/** Errors about names and variables (IR02xx). */
 
 import type { MessageTable } from '../../base/diagnostic.ts';
 import type { Span } from '../../base/source.ts';
@@ -28,6 +28,7 @@ export type NameTable = {
   IR0216: { name: string };
 };
 
+/** The kind of position in which an unbound variable is used. */
 export type UnboundUse =
   | 'head'
   | 'negated'
@@ -39,39 +40,39 @@ export type UnboundUse =
   | 'function'
   | 'conclusion';
 
-/** Beside the place of a variable that has no value there. */
+/** The label under an unbound variable, for each kind of use. */
 const unboundLabels: Readonly<Record<UnboundUse, string>> = {
   head: 'used in the head',
-  negated: 'used under `!`',
+  negated: 'used in a negated atom',
   condition: 'used in a condition',
   argument: 'used in an expression',
   delay: 'used as a delay',
-  fact: 'a fact that holds from the start is made of constants',
+  fact: 'used in a fact that must be constant',
   route: 'not a column of this channel',
   function: 'not a parameter of this function',
-  conclusion: 'in no fact of the invariant',
+  conclusion: 'does not occur in any positive atom of the invariant',
 };
 
 const unboundHelp: Readonly<Record<UnboundUse, string>> = {
-  head: 'name it in a positive literal of the body, or give it a value with `x = ..`',
-  negated: 'write `_` for a column that may have any value, or name it in a positive literal',
-  condition: 'name it in a positive literal of the body, or give it a value with `x = ..`',
-  argument: 'name it in a positive literal of the body, or give it a value with `x = ..`',
-  delay: 'a delay is made of constants and parameters',
-  fact: 'declare it: `param NAME = ..`',
-  route: 'a route is made of the columns of the channel',
-  function: 'a function knows its parameters and those of the program',
-  conclusion: 'name it in a fact of the body or of the conclusion',
+  head: 'use it in a positive atom of the body, or define it with `x = ..`',
+  negated: 'write `_` to match any value, or use the variable in a positive atom too',
+  condition: 'use it in a positive atom of the body, or define it with `x = ..`',
+  argument: 'use it in a positive atom of the body, or define it with `x = ..`',
+  delay: 'use only constants and parameters in a delay',
+  fact: 'write a constant, or declare a parameter: `param NAME = ..`',
+  route: 'use only the columns of the channel in `by (..)`',
+  function: 'use only the parameters of the function and of the program',
+  conclusion: 'use it in an atom of the body or of the conclusion',
 };
 
 export const nameMessages: MessageTable<NameTable> = {
   IR0201: {
-    title: 'an unknown relation',
+    title: 'unknown relation',
     render: ({ name, role, builtin, nearest, declared }) => ({
       message: `unknown relation \`${name}\``,
       label: builtin
-        ? `not declared in role \`${role}\`, and no channel; the built-in function is no condition`
-        : `not declared in role \`${role}\`, and no channel, role or function`,
+        ? `not declared in role \`${role}\`; the built-in function of this name is not a condition`
+        : `not a relation of role \`${role}\`, nor a channel, role or function`,
       labels:
         declared === null ? [] : [{ span: declared, message: `\`${nearest}\` is declared here` }],
       help:
@@ -84,26 +85,26 @@ export const nameMessages: MessageTable<NameTable> = {
     }),
   },
   IR0202: {
-    title: 'an unknown type',
+    title: 'unknown type',
     render: ({ name, nearest }) => ({
       message: `unknown type \`${name}\``,
       help:
         nearest === null
           ? [
-              'a type is `int`, `bool`, `string`, a role (its logical ids), a tuple, a list, a lattice, or declared by `type NAME`',
+              'expected `int`, `bool`, `string`, a role name, a tuple, a list, a lattice, or a name declared by `type NAME`',
             ]
           : [`did you mean \`${nearest}\`?`],
     }),
   },
   IR0203: {
-    title: 'an unknown role',
+    title: 'unknown role',
     render: ({ name, roles }) => ({
       message: `unknown role \`${name}\``,
       help: didYouMean(name, roles),
     }),
   },
   IR0204: {
-    title: 'an unknown function',
+    title: 'unknown function',
     render: ({ name, nearest }) => ({
       message: `unknown function \`${name}\``,
       help:
@@ -113,31 +114,32 @@ export const nameMessages: MessageTable<NameTable> = {
     }),
   },
   IR0205: {
-    title: 'a name declared twice',
+    title: 'duplicate declaration',
     render: ({ name, first }) => ({
       message: `\`${name}\` is declared twice`,
       labels: [{ span: first, message: 'first declared here' }],
+      help: ['rename or remove one of the declarations'],
     }),
   },
   IR0206: {
-    title: 'the name of a built-in function declared again',
+    title: 'built-in function redeclared',
     render: ({ name }) => ({
       message: `\`${name}\` is the name of a built-in function`,
       help: ['choose another name'],
     }),
   },
   IR0207: {
-    title: 'a block that may stand once',
+    title: 'second `workload` or `history` block',
     render: ({ first }) => ({
-      message: 'a program has one `workload` and one `history`',
-      labels: [{ span: first, message: 'the first one' }],
-      help: ['put everything into one block'],
+      message: 'a program can have only one `workload` block and one `history` block',
+      labels: [{ span: first, message: 'the first block is here' }],
+      help: ['merge the two blocks'],
     }),
   },
   IR0208: {
-    title: 'an unknown column',
+    title: 'unknown column',
     render: ({ name, columns }) => ({
-      message: `there is no column \`${name}\` here`,
+      message: `unknown column \`${name}\``,
       help:
         didYouMean(name, columns).length > 0
           ? didYouMean(name, columns)
@@ -145,29 +147,29 @@ export const nameMessages: MessageTable<NameTable> = {
     }),
   },
   IR0209: {
-    title: 'something that must be a relation of the role',
+    title: '`init` or `persist` without a matching relation',
     render: ({ name, role, nearest }) => ({
       message: `\`${name}\` is not a relation of role \`${role}\``,
       help: nearest === null ? [] : [`did you mean \`${nearest}\`?`],
     }),
   },
   IR0210: {
-    title: 'a variable without a value',
+    title: 'unbound variable',
     render: ({ name, use }) => ({
-      message: `\`${name}\` has no value here`,
+      message: `the variable \`${name}\` is not bound`,
       label: unboundLabels[use],
       help: [unboundHelp[use]],
     }),
   },
   IR0211: {
-    title: 'a value for a variable that has one',
+    title: 'variable bound twice',
     render: ({ name }) => ({
-      message: `\`${name}\` has a value already, and \`=\` gives a new variable one`,
+      message: `\`${name}\` is already bound, so \`=\` cannot define it`,
       help: [`write \`${name} == ..\` to compare`],
     }),
   },
   IR0213: {
-    title: 'an unknown parameter',
+    title: 'unknown parameter',
     render: ({ name, nearest, known }) => ({
       message: `the program has no parameter \`${name}\``,
       help: [
@@ -180,22 +182,22 @@ export const nameMessages: MessageTable<NameTable> = {
     }),
   },
   IR0214: {
-    title: 'a parameter that is no integer',
+    title: 'parameter value is not an integer',
     render: ({ name, value }) => ({
-      message: `the parameter \`${name}\` is an integer, not ${value}`,
+      message: `the parameter \`${name}\` must be an integer, not ${value}`,
     }),
   },
   IR0215: {
-    title: 'a definition that needs itself',
+    title: 'cyclic definition',
     render: ({ kind, cycle }) => ({
-      message: `the ${kind} \`${cycle[0] ?? ''}\` is defined by itself`,
+      message: `the ${kind} \`${cycle[0] ?? ''}\` is defined in terms of itself`,
       notes: [{ message: `cycle: ${cycle.join(' -> ')}` }],
     }),
   },
   IR0216: {
-    title: 'a value for a parameter',
+    title: 'assignment to a parameter',
     render: ({ name }) => ({
-      message: `\`${name}\` is a parameter of the program and has its value already`,
+      message: `\`${name}\` is a parameter of the program, so \`=\` cannot define it`,
       help: [`write \`${name} == ..\` to compare`],
     }),
   },

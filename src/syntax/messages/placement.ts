@@ -1,4 +1,4 @@
-/** Texts of IR05xx: what lives where, and who may send what to whom. */
+/** Errors about roles, channels and the placement of relations (IR05xx). */
 
 import { match } from 'ts-pattern';
 import type { MessageTable } from '../../base/diagnostic.ts';
@@ -35,29 +35,27 @@ export type PlacementTable = {
 
 export const placementMessages: MessageTable<PlacementTable> = {
   IR0501: {
-    title: 'clauses of an external role',
+    title: 'external role with a block',
     render: ({ role }) => ({
-      message: `role \`${role}\` is external, so it has no clauses here`,
-      help: [
-        'leave out `external`, or the block; what external roles send is said by the workload',
-      ],
+      message: `the external role \`${role}\` cannot have a block`,
+      help: ['remove `external` or the block; the workload describes what external roles send'],
     }),
   },
   IR0502: {
-    title: 'a channel derived like a relation',
+    title: 'channel derived like a relation',
     render: ({ name, kind, declared }) => ({
-      message: `\`${name}\` is a channel, so it is sent with \`:~\``,
-      label: `\`${kind === 'now' ? ':-' : ':+'}\` derives relations of this role`,
+      message: `\`${name}\` is a channel, so it must be sent with \`:~\``,
+      label: `\`${kind === 'now' ? ':-' : ':+'}\` can only derive a relation of this role`,
       labels: declaredHere(declared),
       help: [`write \`${name}@x(..) :~ ..\`, where \`x\` is the id of the receiver`],
     }),
   },
   IR0503: {
-    title: 'a relation of another role',
+    title: 'relation of another role',
     render: ({ name, role, owner, columns, declared }) => ({
-      message: `\`${name}\` lives on \`${owner}\`; \`${role}\` cannot use it without a message`,
-      label: `used on \`${role}\``,
-      labels: declared === null ? [] : [{ span: declared, message: `lives on \`${owner}\`` }],
+      message: `\`${name}\` belongs to role \`${owner}\`, so role \`${role}\` cannot access it`,
+      label: `used in \`${role}\``,
+      labels: declared === null ? [] : [{ span: declared, message: `declared in \`${owner}\`` }],
       help: [
         `send it: \`channel ${name}Sent(${columns
           .map((column) => `${column.name}: ${printType(column.type)}`)
@@ -68,92 +66,96 @@ export const placementMessages: MessageTable<PlacementTable> = {
     }),
   },
   IR0504: {
-    title: 'a channel read where it does not arrive',
+    title: 'channel read by the wrong role',
     render: ({ name, role, from, to, declared }) => ({
-      message: `\`${name}\` arrives at \`${to}\`, not at \`${role}\``,
-      label: `read on \`${role}\``,
+      message: `\`${name}\` is received by \`${to}\`, not by \`${role}\``,
+      label: `read in \`${role}\``,
       labels: declaredHere(declared),
       help: [
-        `a channel is read by the role behind \`->\`; declare one to \`${role}\`: \`channel ..(..): ${from} -> ${role}\``,
+        `only the role after \`->\` can read a channel; declare another one: \`channel ..(..): ${from} -> ${role}\``,
       ],
     }),
   },
   IR0505: {
-    title: 'a channel sent by another role than its own',
+    title: 'channel sent by the wrong role',
     render: ({ name, role, from, declared }) => ({
       message: `\`${name}\` is sent by \`${from}\`, not by \`${role}\``,
-      label: `sent by \`${role}\``,
+      label: `sent from \`${role}\``,
       labels: declaredHere(declared),
-      help: ['a channel is sent by the role before `->` and by the roles `of` it'],
+      help: ['only the role before `->`, and roles declared `of` it, can send on a channel'],
     }),
   },
   IR0506: {
-    title: 'a message without a receiver',
+    title: 'message without a destination',
     render: ({ name, to }) => ({
-      message: `the message \`${name}\` says not to whom`,
-      label: 'the id of the receiver is missing',
+      message: `the message \`${name}\` has no destination`,
+      label: 'expected `@` and the id of the receiver',
       help: [`write \`${name}@x(..) :~ .., ${to}(x)\` to send it to every \`${to}\``],
     }),
   },
   IR0507: {
-    title: 'a receiver of something that is no message',
+    title: 'destination on a relation',
     render: ({ name }) => ({
-      message: `\`${name}\` is a relation of this role and has no receiver`,
-      help: ['leave out `@..`, or declare a channel and send it with `:~`'],
+      message: `\`${name}\` is not a channel, so it cannot have a destination`,
+      help: ['remove `@..`, or declare a channel and send on it with `:~`'],
     }),
   },
   IR0508: {
-    title: 'a message without a channel',
+    title: 'message without a channel',
     render: ({ name, isOwn, channels }) => ({
       message: isOwn
-        ? `\`${name}\` is a relation of this role, and \`:~\` sends messages`
+        ? `\`:~\` needs a channel, but \`${name}\` is a relation of this role`
         : `unknown channel \`${name}\``,
       help: isOwn
-        ? ['write `:-` to derive it in the same tick, `:+` for the next one']
+        ? ['write `:-` to derive it in the same tick, or `:+` for the next tick']
         : didYouMean(name, channels).length > 0
           ? didYouMean(name, channels)
           : [`declare it: \`channel ${name}(..): SENDER -> RECEIVER\``],
     }),
   },
   IR0509: {
-    title: 'a channel to parts without a route',
+    title: 'missing route to a partitioned role',
     render: ({ name, to, columns }) => ({
-      message: `every member of \`${to}\` has parts, and \`${name}\` says not to which a fact goes`,
-      help: [`add \`by (${columns[0]?.name ?? '..'})\`: facts that agree on it go to one part`],
+      message: `role \`${to}\` is partitioned, but channel \`${name}\` has no \`by\` to select a partition`,
+      help: [
+        `add \`by (${columns[0]?.name ?? '..'})\`: messages with equal values there go to the same partition`,
+      ],
     }),
   },
   IR0510: {
-    title: 'a route to a role without parts',
+    title: 'route to an unpartitioned role',
     render: ({ name, to }) => ({
-      message: `\`${to}\` has no parts, so \`${name}\` needs no \`by\``,
-      help: [`leave it out, or declare \`role ${to} .. parts N\``],
+      message: `channel \`${name}\` has a \`by\`, but role \`${to}\` is not partitioned`,
+      help: [`remove \`by (..)\`, or declare \`role ${to} .. parts N\``],
     }),
   },
   IR0511: {
-    title: 'a role that cannot be',
+    title: 'invalid role declaration',
     render: ({ name, of, problem }) =>
       match(problem)
         .with('external', () => ({
-          message: `role \`${name}\` is external and has neither size, owner nor parts`,
-          help: ['the number of clients is said by the workload: `clients 64`'],
+          message: `the external role \`${name}\` cannot have a size, \`of\` or \`parts\``,
+          help: ['set the number of clients in the workload: `clients 64`'],
         }))
         .with('sized-part', () => ({
-          message: `role \`${name}\` has as many members as \`${of}\`, so it has no size of its own`,
-          help: ['the number of processes of each member is written `parts N`'],
+          message: `role \`${name}\` has the same members as \`${of}\`, so it cannot have its own size`,
+          help: ['write `parts N` for N processes per member'],
         }))
         .with('part-of-part', () => ({
-          message: `role \`${name}\` is \`of\` a role that is itself \`of\` another one, or of itself`,
-          help: ['name the role that has the members'],
+          message: `role \`${name}\` is declared \`of\` a role that has an \`of\` itself`,
+          help: ['after `of`, name the base role that has the members'],
         }))
         .with('part-of-external', () => ({
-          message: `role \`${name}\` is \`of\` \`${of}\`, which is external`,
+          message: `role \`${name}\` cannot be a component of the external role \`${of}\``,
+          help: ['after `of`, name a role that is not external'],
         }))
         .exhaustive(),
   },
   IR0513: {
-    title: 'a channel between external roles',
+    title: 'channel between external roles',
     render: ({ name }) => ({
-      message: `both ends of \`${name}\` are external, so nothing here sends or reads it`,
+      message: `both ends of \`${name}\` are external roles, so no clause can use it`,
+      help: ['remove the channel, or connect one end to a role with clauses'],
     }),
   },
 };

@@ -1,4 +1,7 @@
-/** Texts of IR06xx (invariants, history, workload) and IR07xx (unused). */
+/**
+ * Errors about invariants, the history and the workload (IR06xx), and warnings about unused
+ * declarations (IR07xx).
+ */
 
 import { match } from 'ts-pattern';
 import type { MessageTable } from '../../base/diagnostic.ts';
@@ -19,7 +22,7 @@ export type SpecificationTable = {
   IR0611: { column: string; expected: string; known: boolean };
   IR0612: object;
   IR0613: { name: string; what: 'key' | 'value'; kind: 'read' | 'write' };
-  IR0614: { what: string; value: number; most: number };
+  IR0614: { what: string; value: number; max: number };
   IR0701: { name: string };
   IR0702: { name: string };
   IR0703: { name: string };
@@ -30,149 +33,156 @@ export type SpecificationTable = {
 
 export const specificationMessages: MessageTable<SpecificationTable> = {
   IR0601: {
-    title: 'a literal that an invariant cannot have',
+    title: 'literal not allowed in an invariant or clause',
     render: ({ problem }) =>
       match(problem)
-        .with('time', () => ({ message: '`after` speaks of time, and an invariant does not' }))
+        .with('time', () => ({ message: '`after` is not allowed in an invariant' }))
         .with('negated-ever', () => ({
-          message: '`!` means "not now", and this invariant speaks of all times',
-          help: ['write `invariant NAME now: ..`, or turn it around: `.. => false`'],
+          message: '`!` is not allowed in an invariant that ranges over all ticks',
+          help: [
+            'write `invariant NAME now: ..`, or move the atom after `=>`: `A, !B => false` is `A => B`',
+          ],
         }))
         .with('ever', () => ({
-          message: '`ever` stands in a `lemma NAME now: ..` only',
-          help: ['without `now`, every fact is one of any time'],
+          message: '`ever` is allowed only in a `lemma NAME now: ..`',
+          help: [
+            'in an invariant or lemma without `now`, every atom already ranges over all ticks',
+          ],
         }))
         .with('conclusion', () => ({
-          message: 'a conclusion is made of facts and conditions',
-          help: ['move it before `=>`; `A => !B` is `A, B => false`'],
+          message: 'a conclusion can contain only positive atoms and conditions',
+          help: ['move it before `=>`; for example, write `A => !B` as `A, B => false`'],
         }))
         .exhaustive(),
   },
   IR0602: {
-    title: '`@` outside of a head or an invariant',
+    title: '`@` in a clause body',
     render: ({ name }) => ({
-      message: `a clause reads \`${name}\` where it runs, so it names no node`,
-      help: ['leave out `@..`; messages carry the id of their sender in a column'],
+      message: `a clause can read only the local facts of \`${name}\`, so \`@\` is not allowed here`,
+      help: ['remove `@..`; to identify the sender of a message, send `me` in a column'],
     }),
   },
   IR0603: {
-    title: 'an unknown name in an invariant',
+    title: 'unknown name in an invariant',
     render: ({ name, nearest, declared }) => ({
-      message: `no role has a relation \`${name}\`, and there is no such channel or role`,
+      message: `\`${name}\` is not a relation, channel or role of this program`,
       labels:
         declared === null ? [] : [{ span: declared, message: `\`${nearest}\` is declared here` }],
       help: nearest === null ? [] : [`did you mean \`${nearest}\`?`],
     }),
   },
   IR0604: {
-    title: 'a name that means two things in an invariant',
+    title: 'ambiguous relation in an invariant',
     render: ({ name, first, other }) => ({
-      message: `\`${name}\` has other columns in another role, so this may mean either`,
+      message: `\`${name}\` is ambiguous: two roles declare it with different column types`,
       labels: [...declaredHere(first), ...declaredHere(other)],
-      help: ['give one of the two relations another name'],
+      help: ['rename one of the relations'],
     }),
   },
   IR0605: {
-    title: 'a node that is not known',
+    title: '`@` on a relation of several roles',
     render: ({ name }) => ({
-      message: `\`${name}\` is known to several roles, so no type of node can hold it`,
-      help: ['leave out `@..`'],
+      message: `\`${name}\` is held by several roles, so the node after \`@\` has no single type`,
+      help: ['remove `@..`'],
     }),
   },
   IR0606: {
-    title: 'an unknown channel of a client',
+    title: 'unknown client channel',
     render: ({ name, nearest }) => ({
       message: `unknown channel \`${name}\``,
       help:
-        nearest === null ? ['clients send and receive channels'] : [`did you mean \`${nearest}\`?`],
+        nearest === null
+          ? ['declare it as a channel from or to an external role']
+          : [`did you mean \`${nearest}\`?`],
     }),
   },
   IR0607: {
-    title: 'a channel with another end',
+    title: 'wrong receiver in a workload command',
     render: ({ name, to, given }) => ({
       message: `\`${name}\` goes to \`${to}\`, not to \`${given}\``,
     }),
   },
   IR0608: {
-    title: 'an amount that must be positive',
+    title: 'amount is not positive',
     render: ({ what, value }) => ({ message: `${what} must be at least 1, not ${value}` }),
   },
   IR0609: {
-    title: 'a channel that is not of clients',
+    title: 'channel does not connect to clients',
     render: ({ name, end, role, declared }) => ({
       message:
         end === 'from'
           ? `\`${name}\` is sent by \`${role}\`, not by an external role`
           : `\`${name}\` is received by \`${role}\`, not by an external role`,
       labels: declaredHere(declared),
-      help: ['the workload and the history speak of what clients send and receive'],
+      help: ['the workload and the history can use only channels that clients send or receive on'],
     }),
   },
   IR0610: {
-    title: 'a workload that sends nothing',
+    title: 'workload without commands',
     render: () => ({
-      message: 'the workload issues no command',
+      message: 'the workload has no commands',
       help: ['add `issue CHANNEL(..) to ROLE until CHANNEL(..)`'],
     }),
   },
   IR0611: {
-    title: 'an argument that clients cannot issue',
+    title: 'invalid argument in a command',
     render: ({ column, expected, known }) => ({
       message: known
-        ? `column \`${column}\` is ${expected}, and this is not`
-        : 'clients cannot issue this',
+        ? `column \`${column}\` needs ${expected}, but this argument has another type`
+        : 'clients cannot generate this argument',
       help: [
-        '`me` is the client, `id` a fresh integer, `key` one of the keys, `bytes(N)` a fresh payload, `below(N)` an integer from 0; or write a constant',
+        'write `me` (the client), `id` (a fresh integer), `key` (one of the keys), `bytes(N)` (a fresh payload), `below(N)` (an integer from 0 to N - 1) or a constant',
       ],
     }),
   },
   IR0612: {
-    title: 'an argument that clients cannot wait for',
+    title: 'invalid argument in an awaited reply',
     render: () => ({
-      message: 'a client waits for its own command, and not for this',
-      help: ['`me` and `id` are those of the command, `_` is any value; or write a constant'],
+      message: 'this argument is not allowed in the reply after `until`',
+      help: ['write `me` or `id` to match the command, `_` to match any value, or a constant'],
     }),
   },
   IR0613: {
-    title: 'a history operation without its key or value',
+    title: 'history operation without its key or value',
     render: ({ name, what, kind }) => ({
       message: `the ${what} \`${name}\` is not a variable of the ${kind === 'write' ? 'call' : what === 'key' ? 'call or the reply' : 'reply'}`,
-      help: [`a \`${kind}\` takes its ${what} from there`],
+      help: [`use \`${name}\` as an argument there; that is where a \`${kind}\` gets its ${what}`],
     }),
   },
   IR0614: {
-    title: 'an amount that is too large',
-    render: ({ what, value, most }) => ({
-      message: `${what} must be at most ${most}, not ${value}`,
+    title: 'amount too large',
+    render: ({ what, value, max }) => ({
+      message: `${what} must be at most ${max}, not ${value}`,
     }),
   },
   IR0701: {
-    title: 'a variable that stands once',
+    title: 'variable used only once',
     severity: 'warning',
     render: ({ name }) => ({
-      message: `the variable \`${name}\` is used nowhere else in this clause`,
-      help: ['write `_` if any value will do'],
+      message: `the variable \`${name}\` occurs only once in this clause`,
+      help: ['write `_` to match any value'],
     }),
   },
   IR0702: {
-    title: 'something that is never read',
+    title: 'relation or timer never read',
     severity: 'warning',
     render: ({ name }) => ({ message: `\`${name}\` is never read`, help: ['remove it'] }),
   },
   IR0703: {
-    title: 'a relation that is never derived',
+    title: 'relation never derived',
     severity: 'warning',
     render: ({ name }) => ({
-      message: `\`${name}\` is read, but no clause derives it: it is always empty`,
+      message: `no clause derives \`${name}\`, so it is always empty`,
+      help: ['add a clause or an `init` fact for it, or remove it'],
     }),
   },
   IR0704: {
-    title: 'a parameter or function that is never used',
+    title: 'unused parameter or function',
     severity: 'warning',
     render: ({ name, kind }) => ({ message: `the ${kind} \`${name}\` is never used` }),
   },
   IR0705: {
-    title: 'a channel that is used at one end only',
+    title: 'channel never sent or never read',
     severity: 'warning',
     render: ({ name, role, problem }) => ({
       message:
@@ -182,11 +192,11 @@ export const specificationMessages: MessageTable<SpecificationTable> = {
     }),
   },
   IR0706: {
-    title: 'a value that is never used',
+    title: 'unused binding',
     severity: 'warning',
     render: ({ name }) => ({
-      message: `the variable \`${name}\` is used nowhere else in this clause`,
-      help: ['leave it out'],
+      message: `the variable \`${name}\` is defined but never used`,
+      help: ['remove the definition'],
     }),
   },
 };

@@ -1,16 +1,19 @@
-/** Texts of IR04xx: strata and time. */
+/** Errors about stratification, durability and time (IR04xx). */
 
 import type { MessageTable } from '../../base/diagnostic.ts';
 import type { Span } from '../../base/source.ts';
 import { declaredHere } from './type.ts';
 
-/** A cycle within a tick. `other` is where `from` is derived in its turn. */
+/**
+ * Describes an unstratifiable cycle. `other` is the span of the head that derives `from` on the
+ * cycle.
+ */
 export interface CycleParameters {
   readonly from: string;
   readonly to: string;
   readonly cycle: readonly string[];
   readonly reason: string;
-  /** The head of the clause at fault, for the help. */
+  /** The printed head of the offending clause, for the help text. */
   readonly head: string;
   readonly other: Span | null;
 }
@@ -27,61 +30,61 @@ export type TimeTable = {
 
 const kinds: Readonly<Record<string, string>> = {
   timer: 'a timer',
-  static: 'a static relation, whose facts never change',
-  members: 'a role, and its members are fixed',
+  static: 'a static relation',
+  members: 'a role',
   channel: 'a channel',
 };
 
 export const timeMessages: MessageTable<TimeTable> = {
   IR0401: {
-    title: 'a negation inside of a cycle',
+    title: 'recursion through negation',
     render: (parameters) => ({
-      message: 'a negation inside of a cycle, so no order of evaluation exists',
+      message: 'recursion through negation within one tick, so the role cannot be stratified',
       ...cycleText(parameters),
     }),
   },
   IR0402: {
-    title: 'an aggregate inside of a cycle',
+    title: 'recursion through an aggregate',
     render: (parameters) => ({
-      message: 'an aggregate inside of a cycle, so no order of evaluation exists',
+      message: 'recursion through an aggregate within one tick, so the role cannot be stratified',
       ...cycleText(parameters),
     }),
   },
   IR0403: {
-    title: 'a lattice that is used too early',
+    title: 'recursion through a non-monotone use of a lattice',
     render: (parameters) => ({
-      message: `\`${parameters.from}\` may still grow when this uses it: ${parameters.reason}`,
+      message: `the lattice in \`${parameters.from}\` may still grow, but this use is not monotone: ${parameters.reason}`,
       ...cycleText(parameters),
     }),
   },
   IR0404: {
-    title: '`stable` of a relation that is not on disk',
+    title: '`stable` on a relation that is not durable',
     render: ({ name, declared }) => ({
-      message: `\`stable\` reads what is on disk, and \`${name}\` is not a durable relation`,
+      message: `\`stable\` needs a durable relation, but \`${name}\` is not durable`,
       labels: declaredHere(declared),
-      help: [`declare \`durable relation ${name}(..)\`, or leave out \`stable\``],
+      help: [`declare \`durable relation ${name}(..)\`, or remove \`stable\``],
     }),
   },
   IR0405: {
-    title: 'a head that nothing can derive',
+    title: 'head is not a derivable relation',
     render: ({ name, kind, declared }) => ({
-      message: `\`${name}\` is ${kinds[kind] ?? kind}, so no clause derives it`,
+      message: `\`${name}\` is ${kinds[kind] ?? kind}, so no clause can derive it`,
       labels: declaredHere(declared),
-      help: ['derive a relation of this role'],
+      help: ['use a `relation` of this role in the head'],
     }),
   },
   IR0406: {
-    title: 'an argument of `persist` that is no variable',
+    title: 'invalid argument of `persist`',
     render: ({ relation }) => ({
-      message: `\`persist ${relation}(..)\` keeps all facts of \`${relation}\`, so its arguments are different variables or \`_\``,
-      help: [`to keep some facts only, write a clause: \`${relation}(..) :+ ${relation}(..), ..\``],
+      message: `the arguments of \`persist ${relation}(..)\` must be distinct variables or \`_\``,
+      help: [`to keep only some facts, write a clause: \`${relation}(..) :+ ${relation}(..), ..\``],
     }),
   },
   IR0407: {
-    title: 'a delay since something that is no relation',
+    title: '`after .. since` without a relation',
     render: ({ name, kind }) => ({
-      message: `\`after .. since\` waits for a fact of a relation, and \`${name}\` is ${kinds[kind] ?? kind}`,
-      help: [`keep it in a relation first: \`seen(..) :- ${name}(..)\``],
+      message: `\`after .. since\` needs a relation, but \`${name}\` is ${kinds[kind] ?? kind}`,
+      help: [`copy it into a relation first: \`seen(..) :- ${name}(..)\``],
     }),
   },
 };

@@ -1,5 +1,6 @@
-/** Texts of IR03xx: types and arity. */
+/** Errors about types and arity (IR03xx). */
 
+import { counted } from '../../base/counted.ts';
 import type { MessageTable } from '../../base/diagnostic.ts';
 import type { Span } from '../../base/source.ts';
 import { type Column, printType } from '../../ir/type.ts';
@@ -9,7 +10,7 @@ export type TypeTable = {
     text: string;
     found: string;
     expected: string;
-    /** What is expected to have the type. */
+    /** The thing that requires the type, as a noun phrase. */
     of: string;
     declared: Span | null;
   };
@@ -38,7 +39,7 @@ export type TypeTable = {
 
 export const typeMessages: MessageTable<TypeTable> = {
   IR0301: {
-    title: 'a value of another type',
+    title: 'type mismatch',
     render: ({ text, found, expected, of, declared }) => ({
       message: `\`${shortened(text)}\` is ${found}, but ${of} is ${expected}`,
       label: `expected ${expected}`,
@@ -46,31 +47,31 @@ export const typeMessages: MessageTable<TypeTable> = {
     }),
   },
   IR0302: {
-    title: 'the wrong number of columns',
+    title: 'wrong number of columns',
     render: ({ name, columns, given, declared }) => {
       const missing = columns.slice(given).map((c) => `\`${c.name}: ${printType(c.type)}\``);
       return {
-        message: `\`${name}\` has ${counted(columns.length, 'column')}, but this gives ${given}`,
+        message: `\`${name}\` has ${counted(columns.length, 'column')}, but is used with ${given}`,
         label:
           missing.length > 0
             ? `missing ${missing.join(', ')}`
             : `${given - columns.length} too many`,
         labels: declaredHere(declared),
-        help: missing.length > 0 ? ['write `_` for a column that is not needed in a body'] : [],
+        help: missing.length > 0 ? ['in a body, write `_` for a column that you do not need'] : [],
       };
     },
   },
   IR0303: {
-    title: 'a comparison of values without an order',
+    title: 'comparison of unordered values',
     render: ({ operator, found }) => ({
-      message: `\`${operator}\` compares values that have an order, but this is ${found}`,
-      help: ['ordered are integers, strings, ids, tuples of these, and declared types'],
+      message: `\`${operator}\` needs ordered values, but this is ${found}`,
+      help: ['only integers, strings, ids, declared types and tuples are ordered'],
     }),
   },
   IR0304: {
-    title: 'the wrong number of arguments of a function',
+    title: 'wrong number of function arguments',
     render: ({ name, parameters, given, declared }) => ({
-      message: `\`${name}\` takes ${counted(parameters.length, 'argument')}, but this gives ${given}`,
+      message: `\`${name}\` takes ${counted(parameters.length, 'argument')}, but is called with ${given}`,
       label: `\`${name}(${parameters.join(', ')})\``,
       labels: declaredHere(declared),
     }),
@@ -78,117 +79,118 @@ export const typeMessages: MessageTable<TypeTable> = {
   IR0305: {
     title: '`_` where a value is needed',
     render: () => ({
-      message: '`_` stands for any value, and a value is needed here',
-      help: ['`_` is an argument of a relation or channel in a body; give the value a name'],
+      message: 'expected a value, found `_`',
+      help: ['`_` is allowed only as an argument of a body atom; use a variable here'],
     }),
   },
   IR0306: {
-    title: '`me` where no node is',
+    title: '`me` where there is no current node',
     render: () => ({
-      message: '`me` is the id of the node that runs a clause, and nothing runs here',
-      help: ['in an invariant, name the node that holds a fact: `r@p(..)`'],
+      message: '`me` is not available here, because there is no current node',
+      help: ['in an invariant, bind the node that holds a fact: `r@p(..)`'],
     }),
   },
   IR0307: {
-    title: 'something that must be a constant',
+    title: 'expression is not a constant',
     render: ({ what, reason }) => ({
-      message: `${what} must be an integer made of constants and parameters`,
+      message: `${what} must be an integer computed from constants and parameters`,
       label: reason,
     }),
   },
   IR0308: {
-    title: 'a role without members',
+    title: 'role without members or partitions',
     render: ({ role, what, text, value }) => ({
-      message: `role \`${role}\` gets no ${what}: \`${text}\` is ${value}`,
+      message: `role \`${role}\` would have no ${what === 'parts' ? 'partitions' : what}: \`${text}\` is ${value}`,
       label: 'must be at least 1',
-      help: text === String(value) ? [] : ['choose other values for the parameters in it'],
+      help:
+        text === String(value) ? [] : ['change the values of the parameters in this expression'],
     }),
   },
   IR0309: {
-    title: 'something that must be a lattice',
+    title: 'type is not a lattice',
     render: () => ({
-      message: 'the values of a `map` and the second part of a `lex` merge, so they are lattices',
+      message: 'expected a lattice, because the values of a `map` or `lex` are merged',
       help: [
         'write `max<..>`, `min<..>`, `set<..>`, `or`, `map<..>`, `lex<..>` or a declared lattice',
       ],
     }),
   },
   IR0310: {
-    title: 'a component that is not there',
+    title: 'tuple component does not exist',
     render: ({ index, found }) => ({
-      message: `there is no component ${index} in ${found}`,
-      help: ['components are those of tuples, counted from 0'],
+      message: `${found} has no component ${index}`,
+      help: ['only tuples have components, and they are numbered from 0'],
     }),
   },
   IR0311: {
-    title: 'a rank beside something that it does not rank',
+    title: 'invalid use of `index`',
     render: ({ problem, name }) =>
       problem === 'aggregate'
         ? {
-            message: 'a head has one `index<..>`, and no aggregate beside it',
-            help: ['derive the other one in a clause of its own'],
+            message: 'a head with `index<..>` cannot have another `index` or an aggregate',
+            help: ['compute the other one in a separate clause'],
           }
         : {
-            message: `\`index<..>\` ranks each value once, but \`${name}\` is not part of the value`,
-            label: 'one rank would stand in several facts',
-            help: [`rank it too: \`index<.., ${name}>\``],
+            message: `\`${name}\` is in the head, but is not among the values that \`index<..>\` ranks`,
+            label: 'several facts could get the same rank',
+            help: [`add it to the ranked values: \`index<.., ${name}>\``],
           },
   },
   IR0312: {
-    title: 'groups that have no values',
+    title: 'invalid use of `default .. over`',
     render: ({ problem, name }) =>
       problem === 'several'
         ? {
-            message: 'the aggregates of one head share their groups, so all have the same `over`',
-            help: ['write the same `default .. over ..` behind each, or split the clause'],
+            message:
+              'all aggregates of a head must have the same `over`, because they share their groups',
+            help: ['write the same `over ..` after each aggregate, or split the clause'],
           }
         : {
-            message: `an empty group has no \`${name}\``,
-            label: 'not a variable of the atom behind `over`',
-            help: ['the groups are the facts behind `over`; name all that the head keeps there'],
+            message: `\`${name}\` has no value in an empty group`,
+            label: 'not bound by the atom after `over`',
+            help: [
+              'the facts of the atom after `over` define the groups, so use this variable in that atom',
+            ],
           },
   },
   IR0313: {
-    title: 'a lattice made from a declared lattice',
+    title: 'lattice built from a declared lattice',
     render: ({ name }) => ({
-      message: `the elements of lattice \`${name}\` are made from a declared lattice`,
-      help: ['use the built-in ones, or plain types'],
+      message: `the element type of lattice \`${name}\` cannot contain a declared lattice`,
+      help: ['use plain types or built-in lattices'],
     }),
   },
   IR0314: {
-    title: 'a relation inside of an expression',
+    title: 'relation inside an expression',
     render: ({ name }) => ({
-      message: `\`${name}\` holds facts and has no value`,
-      help: [`read it in a literal of its own, separated by \`,\`: \`.., ${name}(..)\``],
+      message: `\`${name}\` is not a function, so it cannot be used in an expression`,
+      help: [`read it in a separate literal: \`.., ${name}(..)\``],
     }),
   },
   IR0318: {
-    title: '`_` inside of a tuple under `!`',
+    title: '`_` inside a tuple of a negated atom',
     render: () => ({
-      message: 'under `!` a tuple is compared as a whole, so `_` cannot stand in it',
-      help: ['derive a relation that has the components as columns, and negate that'],
+      message: 'a tuple in a negated atom is compared as a whole, so it cannot contain `_`',
+      help: ['derive a relation with the components as columns, and negate that instead'],
     }),
   },
   IR0319: {
-    title: 'a lattice of two types',
+    title: 'lattice parameters of different types',
     render: ({ name, first }) => ({
-      message: `\`${name}\` merges two elements of one type`,
-      labels: [{ span: first, message: 'the type of the first' }],
+      message: `both parameters of lattice \`${name}\` must have the same type`,
+      labels: [{ span: first, message: 'the first parameter has this type' }],
     }),
   },
   IR0317: {
-    title: 'a built-in function that does not take these arguments',
+    title: 'wrong argument types for a built-in function',
     render: ({ name, found, signatures }) => ({
-      message: `\`${name}\` does not take ${found.join(' and ')}`,
-      notes: signatures.map((signature) => ({ message: `it is \`${signature}\`` })),
+      message: `\`${name}\` cannot be called with ${found.join(' and ')}`,
+      notes: signatures.map((signature) => ({ message: `it accepts \`${signature}\`` })),
     }),
   },
 };
 
-export function counted(count: number, noun: string): string {
-  return `${count} ${noun}${count === 1 ? '' : 's'}`;
-}
-
+/** Returns a "declared here" label, or none if the declaration has no span. */
 export function declaredHere(
   declared: Span | null,
 ): readonly { readonly span: Span; readonly message: string }[] {

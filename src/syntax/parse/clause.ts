@@ -1,8 +1,8 @@
-/** Atoms, literals, heads and whole clauses. */
+/** Parses atoms, literals, heads and clauses. */
 
 import type { Atom, ClauseKind, Head, HeadArgument, Literal } from '../../ir/clause.ts';
 import type { Expression } from '../../ir/expression.ts';
-import type { ClauseMember } from '../ast.ts';
+import type { ClauseStatement } from '../ast.ts';
 import { syntaxMessages } from '../messages.ts';
 import type { Cursor } from './cursor.ts';
 import {
@@ -12,22 +12,25 @@ import {
   parseExpressions,
   parseSum,
 } from './expression.ts';
-import { aggregateWords } from './words.ts';
+import { aggregateWords } from './keywords.ts';
 
-/** `head (":-" | ":+" | ":~") body`. */
-export function parseClause(c: Cursor): ClauseMember | null {
+/** Parses `head (":-" | ":+" | ":~") body`. */
+export function parseClause(c: Cursor): ClauseStatement | null {
   const start = c.start();
   const head = parseHead(c);
   if (head === null) return null;
   const operator = clauseKindOf(c.kind());
   if (operator === null) {
     return c.report(
-      syntaxMessages.report('IR0107', c.here(), { relation: head.relation, found: c.found() }),
+      syntaxMessages.report('IR0107', c.currentSpan(), {
+        relation: head.relation,
+        found: c.found(),
+      }),
     );
   }
   c.advance();
   const body = parseBody(c);
-  return body === null ? null : { kind: 'clause', operator, head, body, span: c.from(start) };
+  return body === null ? null : { kind: 'clause', operator, head, body, span: c.spanFrom(start) };
 }
 
 export function clauseKindOf(token: string): ClauseKind | null {
@@ -43,7 +46,7 @@ export function clauseKindOf(token: string): ClauseKind | null {
   }
 }
 
-/** One or more literals, separated by commas. */
+/** Parses one or more comma-separated literals. */
 export function parseBody(
   c: Cursor,
   of: 'clause' | 'invariant' | 'lemma' = 'clause',
@@ -53,7 +56,7 @@ export function parseBody(
     const literal = of === 'lemma' && isNever(c) ? parseNever(c) : parseLiteral(c);
     if (literal === null) return null;
     literals.push(literal);
-    const comma = c.here();
+    const comma = c.currentSpan();
     if (!c.accept(',')) return literals;
     if (c.atClause() || c.kind() === '}' || c.kind() === 'end') {
       c.report(syntaxMessages.report('IR0117', comma, {}));
@@ -62,7 +65,7 @@ export function parseBody(
   }
 }
 
-/** `name@x(..)` or `name(..)`. */
+/** Parses `name@x(..)` or `name(..)`. `what` describes the expected name in errors. */
 export function parseAtom(c: Cursor, what: string): Atom | null {
   const start = c.start();
   const name = c.name(what);
@@ -71,17 +74,17 @@ export function parseAtom(c: Cursor, what: string): Atom | null {
   if (at === undefined) return null;
   const args = parseArguments(c);
   if (args === null) return null;
-  return c.at({ relation: name.text, args, at }, start);
+  return c.withSpan({ relation: name.text, args, at }, start);
 }
 
-/** Undefined after an error. */
+/** Parses the `@x` of an atom. Returns undefined after an error. */
 function parseHolder(c: Cursor): Expression | undefined {
   c.advance();
   const start = c.start();
-  const name = c.name('the variable that is bound to the node');
+  const name = c.name('a variable for the node');
   if (name === null) return undefined;
-  if (name.text === 'me') return c.at({ kind: 'me' } as const, start);
-  return c.at({ kind: 'variable', name: name.text } as const, start);
+  if (name.text === 'me') return c.withSpan({ kind: 'me' } as const, start);
+  return c.withSpan({ kind: 'variable', name: name.text } as const, start);
 }
 
 function parseLiteral(c: Cursor): Literal | null {
@@ -89,22 +92,22 @@ function parseLiteral(c: Cursor): Literal | null {
   if (c.isWord('stable') && c.kind(1) === 'name') {
     c.advance();
     const atom = parseAtom(c, 'a durable relation');
-    return atom === null ? null : c.at({ kind: 'stable', atom } as const, start);
+    return atom === null ? null : c.withSpan({ kind: 'stable', atom } as const, start);
   }
   if (c.isWord('ever') && c.kind(1) === 'name') return parseEver(c);
   if (c.isWord('after')) return parseExpired(c);
   if (c.isWord('not') && c.kind(1) === 'name') {
     const relation = c.word(1);
-    return c.report(syntaxMessages.report('IR0108', c.here(), { relation }));
+    return c.report(syntaxMessages.report('IR0108', c.currentSpan(), { relation }));
   }
   if (c.kind() === '!' && c.kind(1) === 'name' && c.kind(2) === '@') {
     c.advance();
     const atom = parseAtom(c, 'a relation');
-    return atom === null ? null : c.at({ kind: 'negated', atom } as const, start);
+    return atom === null ? null : c.withSpan({ kind: 'negated', atom } as const, start);
   }
   if (c.kind() === 'name' && c.kind(1) === '@') {
     const atom = parseAtom(c, 'a relation');
-    return atom === null ? null : c.at({ kind: 'atom', atom } as const, start);
+    return atom === null ? null : c.withSpan({ kind: 'atom', atom } as const, start);
   }
   if (c.kind() === 'name' && c.kind(1) === '=') return parseBind(c);
   return parseAtomOrCondition(c);
@@ -114,7 +117,7 @@ function isNever(c: Cursor): boolean {
   return c.kind() === '!' && (c.isWord('ever', 1) || c.isWord('stable', 1)) && c.kind(2) === 'name';
 }
 
-/** `!ever r(..)`, `!stable r(..)` or `!ever stable r(..)`. */
+/** Parses `!ever r(..)`, `!stable r(..)` or `!ever stable r(..)`. */
 function parseNever(c: Cursor): Literal | null {
   const start = c.start();
   c.advance();
@@ -123,11 +126,11 @@ function parseNever(c: Cursor): Literal | null {
   const from = c.start();
   const atom = parseAtom(c, 'a relation or channel');
   if (atom === null) return null;
-  const never = c.at({ ...atom, ...ever, ...stable }, from);
-  return c.at({ kind: 'negated', atom: never } as const, start);
+  const never = c.withSpan({ ...atom, ...ever, ...stable }, from);
+  return c.withSpan({ kind: 'negated', atom: never } as const, start);
 }
 
-/** `ever r(..)` or `ever stable r(..)`. */
+/** Parses `ever r(..)` or `ever stable r(..)`. */
 function parseEver(c: Cursor): Literal | null {
   const start = c.start();
   c.advance();
@@ -136,33 +139,36 @@ function parseEver(c: Cursor): Literal | null {
   const from = c.start();
   const atom = parseAtom(c, 'a relation or channel');
   if (atom === null) return null;
-  return c.at({ kind, atom: c.at({ ...atom, ever: true } as const, from) } as const, start);
+  return c.withSpan(
+    { kind, atom: c.withSpan({ ...atom, ever: true } as const, from) } as const,
+    start,
+  );
 }
 
-/** `f(x)` and `!f(x)` alone are atoms here; lowering knows which names are functions. */
+/** Parses `f(x)` and `!f(x)` as atoms. Lowering turns them into conditions if `f` is a function. */
 function parseAtomOrCondition(c: Cursor): Literal | null {
   const start = c.start();
   const expression = parseExpression(c);
   if (expression === null) return null;
   if (c.kind() === '=') {
     const found = c.text.slice(start, c.previousEnd());
-    return c.report(syntaxMessages.report('IR0111', c.here(), { found }));
+    return c.report(syntaxMessages.report('IR0111', c.currentSpan(), { found }));
   }
   if (expression.kind === 'call') {
-    return c.at({ kind: 'atom', atom: atomOfCall(c, expression) } as const, start);
+    return c.withSpan({ kind: 'atom', atom: atomOfCall(c, expression) } as const, start);
   }
   if (expression.kind === 'unary' && expression.operator === '!') {
     const { operand } = expression;
     if (operand.kind === 'call') {
-      return c.at({ kind: 'negated', atom: atomOfCall(c, operand) } as const, start);
+      return c.withSpan({ kind: 'negated', atom: atomOfCall(c, operand) } as const, start);
     }
   }
-  return c.at({ kind: 'condition', expression } as const, start);
+  return c.withSpan({ kind: 'condition', expression } as const, start);
 }
 
 function atomOfCall(c: Cursor, call: Extract<Expression, { readonly kind: 'call' }>): Atom {
   const atom: Atom = { relation: call.function, args: call.args, at: null };
-  c.spans.set(atom, c.spans.get(call) ?? c.here());
+  c.spans.set(atom, c.spans.get(call) ?? c.currentSpan());
   return atom;
 }
 
@@ -172,7 +178,7 @@ function parseBind(c: Cursor): Literal | null {
   if (name === null || !c.expect('=')) return null;
   const value = parseExpression(c);
   if (value === null) return null;
-  return c.at({ kind: 'bind', variable: name.text, value } as const, start);
+  return c.withSpan({ kind: 'bind', variable: name.text, value } as const, start);
 }
 
 function parseExpired(c: Cursor): Literal | null {
@@ -181,7 +187,7 @@ function parseExpired(c: Cursor): Literal | null {
   const delayMs = parseExpression(c);
   if (delayMs === null || !c.expectWord('since')) return null;
   const atom = parseAtom(c, 'a relation');
-  return atom === null ? null : c.at({ kind: 'expired', delayMs, atom } as const, start);
+  return atom === null ? null : c.withSpan({ kind: 'expired', delayMs, atom } as const, start);
 }
 
 function parseHead(c: Cursor): Head | null {
@@ -190,26 +196,26 @@ function parseHead(c: Cursor): Head | null {
   if (name === null) return null;
   const destination = c.accept('@') ? parseDestination(c) : null;
   if (destination === undefined) return null;
-  const opened = c.here();
+  const opened = c.currentSpan();
   if (!c.expect('(', destination === null ? '`(` or `@`' : '`(`')) return null;
   const args = c.accept(')') ? [] : parseHeadArguments(c, opened);
   if (args === null) return null;
-  return c.at({ relation: name.text, args, destination }, start);
+  return c.withSpan({ relation: name.text, args, destination }, start);
 }
 
-/** A variable, `me`, or an expression in parentheses; undefined after an error. */
+/** Parses a variable, `me` or a parenthesized expression. Returns undefined after an error. */
 function parseDestination(c: Cursor): Expression | undefined {
   const start = c.start();
   if (c.kind() !== '(') {
-    const name = c.name('the logical id to send to');
+    const name = c.name('the id of the receiver');
     if (name === null) return undefined;
     return name.text === 'me'
-      ? c.at({ kind: 'me' } as const, start)
-      : c.at({ kind: 'variable', name: name.text } as const, start);
+      ? c.withSpan({ kind: 'me' } as const, start)
+      : c.withSpan({ kind: 'variable', name: name.text } as const, start);
   }
-  const opened = c.here();
+  const opened = c.currentSpan();
   c.advance();
-  const expression = c.inside(() => parseExpression(c));
+  const expression = c.descend(() => parseExpression(c));
   if (expression === null || !close(c, ')', 'this parenthesis', opened)) return undefined;
   return expression;
 }
@@ -233,11 +239,11 @@ function parseHeadArgument(c: Cursor): HeadArgument | null {
     if (aggregateWords.has(c.word())) return parseAggregate(c);
     if (c.word() === 'index') {
       const of = parseAggregated(c);
-      return of === null ? null : c.at({ kind: 'index', of } as const, start);
+      return of === null ? null : c.withSpan({ kind: 'index', of } as const, start);
     }
   }
   const value = parseExpression(c);
-  return value === null ? null : c.at({ kind: 'plain', value } as const, start);
+  return value === null ? null : c.withSpan({ kind: 'plain', value } as const, start);
 }
 
 function parseAggregate(c: Cursor): HeadArgument | null {
@@ -246,21 +252,24 @@ function parseAggregate(c: Cursor): HeadArgument | null {
   const of = parseAggregated(c);
   if (of === null) return null;
   if (!c.acceptWord('default')) {
-    return c.at({ kind: 'aggregate', aggregate, of, fallback: null } as const, start);
+    return c.withSpan({ kind: 'aggregate', aggregate, of, fallback: null } as const, start);
   }
   const value = parseExpression(c);
   if (value === null || !c.expectWord('over')) return null;
   const over = parseAtom(c, 'the relation that lists the groups');
   if (over === null) return null;
-  return c.at({ kind: 'aggregate', aggregate, of, fallback: { value, over } } as const, start);
+  return c.withSpan(
+    { kind: 'aggregate', aggregate, of, fallback: { value, over } } as const,
+    start,
+  );
 }
 
-/** `NAME < exprs >` from its name on. */
+/** Parses `NAME<e, ..>` and returns the expressions. */
 export function parseAggregated(c: Cursor): Expression[] | null {
   c.advance();
-  const opened = c.here();
+  const opened = c.currentSpan();
   c.advance();
-  const of = c.inside(() => parseExpressions(c, parseSum));
+  const of = c.descend(() => parseExpressions(c, parseSum));
   return of !== null && close(c, '>', 'this aggregate', opened) ? of : null;
 }
 

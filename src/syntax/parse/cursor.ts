@@ -1,4 +1,7 @@
-/** The parser's place in the tokens, what it has reported, and how it finds its feet after an error. */
+/**
+ * The parser's state: its position in the token stream, the spans and diagnostics collected so far,
+ * and panic-mode error recovery.
+ */
 
 import { defined } from '../../base/assert.ts';
 import type { Diagnostic } from '../../base/diagnostic.ts';
@@ -6,22 +9,26 @@ import type { Span } from '../../base/source.ts';
 import type { Expression } from '../../ir/expression.ts';
 import type { Name } from '../ast.ts';
 import { syntaxMessages } from '../messages.ts';
-import { clauseStarts, isItemStart, isMemberStart, matchingBrackets } from './landmarks.ts';
+import { reservedWords } from './keywords.ts';
 import type { TokenKind, Tokens } from './lexer.ts';
-import { reservedWords } from './words.ts';
+import { clauseStarts, isItemStart, isStatementStart, matchingBrackets } from './lookahead.ts';
 
-/** Deepest nesting of expressions and types; later phases walk them by recursion. */
-export const nestingMax = 200;
+/** The deepest allowed nesting of expressions and types. Later phases traverse them recursively. */
+const nestingMax = 200;
 
+/**
+ * A position in the token stream. By convention, a parsing function returns null after it has
+ * reported an error, and its caller then fails too.
+ */
 export class Cursor {
   readonly text: string;
   readonly tokens: Tokens;
   readonly diagnostics: Diagnostic[] = [];
   readonly spans: Map<object, Span> = new Map();
-  /** Names that broken declarations were about to declare. */
-  readonly broken: Set<string> = new Set();
+  /** Names whose declarations failed to parse. */
+  readonly unparsedNames: Set<string> = new Set();
   index = 0;
-  /** Open brackets of the expression or type that is being read. */
+  /** The current nesting depth of the expression or type being parsed. */
   nesting = 0;
   readonly #depths: Map<object, number> = new Map();
   readonly #closers: ReadonlyMap<number, number>;
@@ -42,7 +49,7 @@ export class Cursor {
     return this.tokens.starts[this.index + ahead] ?? this.text.length;
   }
 
-  /** The text of a token; empty at the end. */
+  /** Returns the text of a token, or the empty string at the end of the file. */
   word(ahead: number = 0): string {
     return this.text.slice(this.start(ahead), this.tokens.ends[this.index + ahead]);
   }
@@ -51,19 +58,20 @@ export class Cursor {
     return this.kind(ahead) === 'name' && this.word(ahead) === word;
   }
 
-  /** The end of the token before this one. */
+  /** Returns the offset at which the previous token ends. */
   previousEnd(): number {
     return this.index === 0 ? 0 : (this.tokens.ends[this.index - 1] ?? 0);
   }
 
-  here(): Span {
+  currentSpan(): Span {
     return {
       start: this.start(),
       end: defined(this.tokens.ends[Math.min(this.index, this.tokens.ends.length - 1)], 'a token'),
     };
   }
 
-  from(start: number): Span {
+  /** Returns the span from `start` to the end of the previous token. */
+  spanFrom(start: number): Span {
     return { start, end: Math.max(start, this.previousEnd()) };
   }
 
@@ -83,7 +91,7 @@ export class Cursor {
     return true;
   }
 
-  /** False, and a report, when the next token is another one. */
+  /** Consumes a token of the given kind. Otherwise reports an error and returns false. */
   expect(kind: TokenKind, expected: string = `\`${kind}\``): boolean {
     if (this.accept(kind)) return true;
     this.unexpected(expected);
@@ -96,18 +104,18 @@ export class Cursor {
     return false;
   }
 
-  /** Any name; `what` says in a report what it would have named. */
+  /** Consumes a name. `what` describes the expected name in the error message. */
   name(what: string): Name | null {
     if (this.kind() !== 'name' || this.word() === '_') {
       this.unexpected(what);
       return null;
     }
-    const name: Name = { text: this.word(), span: this.here() };
+    const name: Name = { text: this.word(), span: this.currentSpan() };
     this.advance();
     return name;
   }
 
-  /** A name that is to stand where words of the language also do. */
+  /** Consumes the name of a declaration, and reports an error if it is a reserved word. */
   declaredName(what: string): Name | null {
     const name = this.name(`the name of ${what}`);
     if (name !== null && reservedWords.has(name.text)) {
@@ -118,7 +126,9 @@ export class Cursor {
 
   unexpected(expected: string, help: string | null = null): null {
     const found = this.found();
-    return this.report(syntaxMessages.report('IR0101', this.here(), { expected, found, help }));
+    return this.report(
+      syntaxMessages.report('IR0101', this.currentSpan(), { expected, found, help }),
+    );
   }
 
   report(diagnostic: Diagnostic): null {
@@ -126,20 +136,24 @@ export class Cursor {
     return null;
   }
 
-  /** The next token as a report names it. */
+  /** Describes the current token for an error message. */
   found(): string {
     if (this.kind() === 'end') return 'the end of the file';
     const word = this.word();
     return `\`${word.length > 40 ? `${word.slice(0, 37)}...` : word}\``;
   }
 
-  /** Remembers where a node stands; for nodes that nest, call `nested` instead. */
-  at<Node extends object>(node: Node, start: number): Node {
-    this.spans.set(node, this.from(start));
+  /**
+   * Records the span of a node that began at `start`. Compound expressions use `nested` instead.
+   */
+  withSpan<Node extends object>(node: Node, start: number): Node {
+    this.spans.set(node, this.spanFrom(start));
     return node;
   }
 
-  /** `at`, refusing trees that later phases couldn't walk. */
+  /**
+   * Like `withSpan`, but reports an error and returns null if the tree is deeper than `nestingMax`.
+   */
   nested<Node extends Expression>(
     node: Node,
     start: number,
@@ -151,17 +165,23 @@ export class Cursor {
       if (inner >= depth) depth = inner + 1;
     }
     if (depth > nestingMax) {
-      return this.report(syntaxMessages.report('IR0103', this.from(start), { limit: nestingMax }));
+      return this.report(
+        syntaxMessages.report('IR0103', this.spanFrom(start), { limit: nestingMax }),
+      );
     }
-    // One level is the rule, and is what a node counts that isn't in the table.
+    // Most nodes have depth 1, which is the default and is not stored.
     if (depth > 1) this.#depths.set(node, depth);
-    return this.at(node, start);
+    return this.withSpan(node, start);
   }
 
-  /** Reads what stands inside one more bracket; a report and null when there are too many. */
-  inside<Node>(read: () => Node | null): Node | null {
+  /**
+   * Runs `read` one nesting level deeper. Reports an error and returns null beyond `nestingMax`.
+   */
+  descend<Node>(read: () => Node | null): Node | null {
     if (this.nesting >= nestingMax) {
-      return this.report(syntaxMessages.report('IR0103', this.here(), { limit: nestingMax }));
+      return this.report(
+        syntaxMessages.report('IR0103', this.currentSpan(), { limit: nestingMax }),
+      );
     }
     this.nesting += 1;
     const node = read();
@@ -169,35 +189,38 @@ export class Cursor {
     return node;
   }
 
-  /** Whether a clause can be seen to start here: a head with its operator. */
+  /** Returns true if a clause starts here: a head followed by a clause operator. */
   atClause(): boolean {
     return this.#clauseStarts.has(this.index);
   }
 
-  /** After an error in a member: on to the next member, or to the end of its block. */
-  skipToMember(): void {
+  /** Recovers from an error by skipping to the next statement or to the end of the block. */
+  skipToStatement(): void {
     while (this.kind() !== 'end') {
       if (this.kind() === '}' || this.atClause()) return;
-      if (this.#startsLine() && (isMemberStart(this) || isItemStart(this))) return;
+      if (this.startsLine() && (isStatementStart(this) || isItemStart(this))) return;
       this.#skipToken();
     }
   }
 
-  /** After an error in a declaration: on to the next one. */
+  /** Recovers from an error by skipping to the next top-level declaration. */
   skipToItem(): void {
     while (this.kind() !== 'end') {
-      if (this.#startsLine() && isItemStart(this)) return;
+      if (this.startsLine() && isItemStart(this)) return;
       this.advance();
     }
   }
 
-  /** Steps over one token, or over a whole pair of braces, so that its `}` ends no block. */
+  /**
+   * Skips one token, or a whole `{ .. }` group so that its `}` does not end the enclosing block.
+   */
   #skipToken(): void {
     const closer = this.kind() === '{' ? this.#closers.get(this.index) : undefined;
     this.index = closer === undefined ? this.index + 1 : closer + 1;
   }
 
-  #startsLine(): boolean {
+  /** Returns true if the current token is the first on its line. */
+  startsLine(): boolean {
     return /[\n\r]/.test(this.text.slice(this.previousEnd(), this.start())) || this.index === 0;
   }
 }

@@ -1,26 +1,26 @@
-/** Expressions, by precedence. Null means that the error has been reported and the caller gives up too. */
+/** Parses expressions by recursive descent, with one level per operator precedence. */
 
 import type { BinaryOperator, Expression } from '../../ir/expression.ts';
 import { syntaxMessages } from '../messages.ts';
 import type { Cursor } from './cursor.ts';
+import { aggregateWords } from './keywords.ts';
 import { decodeString, type TokenKind } from './lexer.ts';
-import { aggregateWords } from './words.ts';
 
 type Reader = (c: Cursor) => Expression | null;
 
 const comparisons: ReadonlySet<string> = new Set(['==', '!=', '<', '<=', '>', '>=']);
 
 export function parseExpression(c: Cursor): Expression | null {
-  if (c.isWord('if')) return c.inside(() => parseIf(c));
+  if (c.isWord('if')) return c.descend(() => parseIf(c));
   return parseChain(c, ['||'], (d) => parseChain(d, ['&&'], parseComparison));
 }
 
-/** What may stand between the `<` and `>` of an aggregate: no comparison outside of parentheses. */
+/** Parses an arithmetic expression. Aggregates use this level, so that `>` can close them. */
 export function parseSum(c: Cursor): Expression | null {
   return parseChain(c, ['+', '-'], (d) => parseChain(d, ['*', '/', '%'], parseUnary));
 }
 
-/** One or more expressions, separated by commas. */
+/** Parses one or more comma-separated expressions. */
 export function parseExpressions(c: Cursor, read: Reader = parseExpression): Expression[] | null {
   const list: Expression[] = [];
   do {
@@ -31,17 +31,20 @@ export function parseExpressions(c: Cursor, read: Reader = parseExpression): Exp
   return list;
 }
 
-/** `( .. )` with nothing or expressions inside, from its `(` on. */
+/** Parses a parenthesized, possibly empty list of expressions. */
 export function parseArguments(c: Cursor): Expression[] | null {
-  const opened = c.here();
+  const opened = c.currentSpan();
   if (!c.expect('(')) return null;
   if (c.accept(')')) return [];
-  const args = c.inside(() => parseExpressions(c));
+  const args = c.descend(() => parseExpressions(c));
   if (args === null) return null;
   return close(c, ')', 'this list of arguments', opened) ? args : null;
 }
 
-/** Expects a closing bracket, and otherwise says which one is open. */
+/**
+ * Consumes a closing bracket, or reports an error and returns false. `what` names the open
+ * construct.
+ */
 export function close(
   c: Cursor,
   closer: TokenKind,
@@ -51,7 +54,7 @@ export function close(
   if (c.accept(closer)) return true;
   const canContinue = c.kind() !== 'end' && c.kind() !== '}' && !c.atClause();
   if (canContinue) c.unexpected(`\`,\` or \`${closer}\``);
-  else c.report(syntaxMessages.report('IR0102', c.here(), { what, opened, closer }));
+  else c.report(syntaxMessages.report('IR0102', c.currentSpan(), { what, opened, closer }));
   return false;
 }
 
@@ -98,8 +101,8 @@ function parseComparison(c: Cursor): Expression | null {
   if (compared === null || !isComparison(c.kind())) return compared;
   const isAggregate = left.kind === 'variable' && aggregateWords.has(left.name) && operator === '<';
   return isAggregate
-    ? c.report(syntaxMessages.report('IR0115', c.from(start), { aggregate: left.name }))
-    : c.report(syntaxMessages.report('IR0110', c.here(), {}));
+    ? c.report(syntaxMessages.report('IR0115', c.spanFrom(start), { aggregate: left.name }))
+    : c.report(syntaxMessages.report('IR0110', c.currentSpan(), {}));
 }
 
 function isComparison(kind: string): kind is BinaryOperator {
@@ -125,9 +128,13 @@ function parseUnary(c: Cursor): Expression | null {
   if (operator === '-' && c.kind() === 'int') {
     const value = Number(c.word());
     c.advance();
-    return parseComponents(c, c.at({ kind: 'int', value: value === 0 ? 0 : -value }, start), start);
+    return parseComponents(
+      c,
+      c.withSpan({ kind: 'int', value: value === 0 ? 0 : -value }, start),
+      start,
+    );
   }
-  const operand = c.inside(() => parseUnary(c));
+  const operand = c.descend(() => parseUnary(c));
   if (operand === null) return null;
   return c.nested({ kind: 'unary', operator, operand } as const, start, [operand]);
 }
@@ -138,7 +145,7 @@ function parsePostfix(c: Cursor): Expression | null {
   return primary === null ? null : parseComponents(c, primary, start);
 }
 
-/** `.0.1`: components of components. */
+/** Parses any number of tuple projections, such as `.0.1`. */
 function parseComponents(c: Cursor, of: Expression, start: number): Expression | null {
   let whole: Expression | null = of;
   while (whole !== null && c.kind() === '.' && c.kind(1) === 'int') {
@@ -156,13 +163,13 @@ function parsePrimary(c: Cursor): Expression | null {
     case 'int': {
       const value = Number(c.word());
       c.advance();
-      return c.at({ kind: 'int', value } as const, start);
+      return c.withSpan({ kind: 'int', value } as const, start);
     }
     case 'string': {
-      // A string with a reported escape stands for an empty one.
+      // The lexer has already reported an invalid string, so any value will do.
       const value = decodeString(c.word()) ?? '';
       c.advance();
-      return c.at({ kind: 'string', value } as const, start);
+      return c.withSpan({ kind: 'string', value } as const, start);
     }
     case 'name':
       return parseName(c);
@@ -178,7 +185,7 @@ function parsePrimary(c: Cursor): Expression | null {
 function parseName(c: Cursor): Expression | null {
   const start = c.start();
   const name = c.word();
-  if (name === 'if') return c.inside(() => parseIf(c));
+  if (name === 'if') return c.descend(() => parseIf(c));
   if (c.kind(1) === '(') {
     c.advance();
     const args = parseArguments(c);
@@ -189,19 +196,19 @@ function parseName(c: Cursor): Expression | null {
     return c.unexpected('an expression');
   }
   c.advance();
-  if (name === '_') return c.at({ kind: 'wildcard' } as const, start);
-  if (name === 'me') return c.at({ kind: 'me' } as const, start);
+  if (name === '_') return c.withSpan({ kind: 'wildcard' } as const, start);
+  if (name === 'me') return c.withSpan({ kind: 'me' } as const, start);
   if (name === 'true' || name === 'false') {
-    return c.at({ kind: 'bool', value: name === 'true' } as const, start);
+    return c.withSpan({ kind: 'bool', value: name === 'true' } as const, start);
   }
-  return c.at({ kind: 'variable', name } as const, start);
+  return c.withSpan({ kind: 'variable', name } as const, start);
 }
 
 function parseParenthesized(c: Cursor): Expression | null {
   const start = c.start();
-  const opened = c.here();
+  const opened = c.currentSpan();
   c.advance();
-  const items = c.inside(() => parseExpressions(c));
+  const items = c.descend(() => parseExpressions(c));
   if (items === null || !close(c, ')', 'this parenthesis', opened)) return null;
   const [first] = items;
   if (items.length === 1 && first !== undefined) return first;
@@ -210,10 +217,10 @@ function parseParenthesized(c: Cursor): Expression | null {
 
 function parseBraces(c: Cursor): Expression | null {
   const start = c.start();
-  const opened = c.here();
+  const opened = c.currentSpan();
   c.advance();
-  if (c.accept('}')) return c.at({ kind: 'set', items: [] } as const, start);
-  const braces = c.inside(() => parseBracesInside(c));
+  if (c.accept('}')) return c.withSpan({ kind: 'set', items: [] } as const, start);
+  const braces = c.descend(() => parseBracesInside(c));
   if (braces === null || !close(c, '}', 'this brace', opened)) return null;
   const parts =
     braces.kind === 'set' ? braces.items : braces.entries.flatMap((e) => [e.key, e.value]);

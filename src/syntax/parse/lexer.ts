@@ -1,16 +1,16 @@
 /**
- * Text to tokens. Tokens live in parallel arrays, so that a program of 10^5 clauses costs a few words
- * a token; comments are kept beside them for the formatter.
+ * The lexer. Tokens are stored in parallel arrays, which keeps programs with 10^5 clauses small in
+ * memory. Comments are collected separately for the formatter.
  */
 
 import type { Diagnostic } from '../../base/diagnostic.ts';
 import type { Span } from '../../base/source.ts';
 import { syntaxMessages } from '../messages.ts';
 
-/** A name, an integer or a string has its class as kind; punctuation and the end are their own kind. */
+/** The kind of a token. Each punctuation symbol is its own kind. */
 export type TokenKind = 'name' | 'int' | 'string' | 'end' | Punctuation;
 
-export const punctuation = [
+const punctuation = [
   ':-',
   ':+',
   ':~',
@@ -48,7 +48,7 @@ export type Punctuation = (typeof punctuation)[number];
 
 export interface Comment {
   readonly span: Span;
-  /** Without the line end and trailing blanks; starts with `//`. */
+  /** The text, including `//` but without trailing whitespace. */
   readonly text: string;
 }
 
@@ -69,10 +69,10 @@ const stringPattern = /"(?:[^"\\\n\r]|\\[^\n\r])*"/y;
 const blankPattern = /[ \t\n\r\uFEFF]+/y;
 const lineRestPattern = /[^\n\r]*/y;
 
-/** What no token starts with, up to the next thing that could be one: reported as one finding. */
+/** A run of characters that cannot start a token. The whole run is reported as one error. */
 const strayPattern = /[^A-Za-z0-9_ \t\n\r"(){}[\]<>@,:=!+\-*/%.;&|]+/y;
 
-/** Never fails: what isn't a token is reported and skipped. The last token is `end`. */
+/** Splits a text into tokens, ending with `end`. Invalid characters are reported and skipped. */
 export function lex(text: string): Tokens {
   const kinds: TokenKind[] = [];
   const starts: number[] = [];
@@ -103,7 +103,7 @@ export function lex(text: string): Tokens {
       offset = closed < 0 ? text.length : closed + 2;
       continue;
     }
-    const word = wordAt(text, offset);
+    const word = tokenAt(text, offset);
     if (word !== null) {
       if (word.problem !== null) diagnostics.push(word.problem);
       push(word.kind, offset, word.end);
@@ -116,13 +116,13 @@ export function lex(text: string): Tokens {
   return { kinds, starts, ends, comments, diagnostics };
 }
 
-interface Word {
+interface Token {
   readonly kind: TokenKind;
   readonly end: number;
   readonly problem: Diagnostic | null;
 }
 
-function wordAt(text: string, offset: number): Word | null {
+function tokenAt(text: string, offset: number): Token | null {
   const nameEnd = matchEnd(namePattern, text, offset);
   if (nameEnd > offset) return { kind: 'name', end: nameEnd, problem: null };
   const integerEnd = matchEnd(integerPattern, text, offset);
@@ -141,7 +141,7 @@ function wordAt(text: string, offset: number): Word | null {
   return null;
 }
 
-function stringAt(text: string, start: number): Word {
+function stringAt(text: string, start: number): Token {
   const end = matchEnd(stringPattern, text, start);
   if (end === start) {
     const lineEnd = matchEnd(lineRestPattern, text, start);
@@ -155,10 +155,10 @@ function stringAt(text: string, start: number): Word {
   return { kind: 'string', end, problem };
 }
 
-/** The value of a string token, written with the escapes of JSON; null when it has others. */
+/** Decodes a string token with JSON escapes. Returns null if it is malformed. */
 export function decodeString(token: string): string | null {
   if (!/^"(?:[^"\\]|\\(?:["\\/bfnrt]|u[0-9a-fA-F]{4}))*"$/.test(token)) return null;
-  // JSON allows no raw control characters; the language does (a tab inside a string).
+  // Unlike JSON, the language allows raw control characters, such as tabs, inside strings.
   const escaped = Array.from(token, (c) => (c < ' ' ? JSON.stringify(c).slice(1, -1) : c)).join('');
   const value: unknown = JSON.parse(escaped);
   return typeof value === 'string' ? value : null;
@@ -187,7 +187,8 @@ function skipStray(text: string, start: number, diagnostics: Diagnostic[]): numb
     return end;
   }
   const strayEnd = matchEnd(strayPattern, text, start);
-  // A lone `&` or `|` is a stray character too, although it can be the start of a token.
+  // `strayPattern` excludes `&` and `|` because they can start a token, but alone they are invalid
+  // too.
   const end = strayEnd > start ? strayEnd : start + 1;
   const found = text.slice(start, end);
   diagnostics.push(syntaxMessages.report('IR0001', { start, end }, { found }));

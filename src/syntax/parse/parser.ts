@@ -1,6 +1,6 @@
 /**
- * Recursive descent over the declarations of a program. An error ends the declaration or clause it
- * stands in; reading goes on at the next one, so that all errors are found at once.
+ * A recursive-descent parser for top-level declarations. After an error it resumes at the next
+ * declaration or clause, so that one run reports all errors.
  */
 
 import type { Source, Span } from '../../base/source.ts';
@@ -19,10 +19,11 @@ import type {
 import { syntaxMessages } from '../messages.ts';
 import { Cursor } from './cursor.ts';
 import { close, parseExpression, parseExpressions } from './expression.ts';
-import { isItemStart } from './landmarks.ts';
+import { itemWords } from './keywords.ts';
 import { lex } from './lexer.ts';
-import { parseMembers } from './member.ts';
+import { isItemStart } from './lookahead.ts';
 import { parseHistory, parseInvariant, parseWorkload } from './specification.ts';
+import { parseStatements } from './statement.ts';
 import {
   atDependency,
   parseColumn,
@@ -31,9 +32,11 @@ import {
   parseDependency,
   parseType,
 } from './type.ts';
-import { itemWords } from './words.ts';
 
-/** Never fails: what could be read, and what is wrong with the rest. */
+/**
+ * Parses a source text. Always returns a tree, with the parts that parsed and the diagnostics for
+ * the rest.
+ */
 export function parse(source: Source): Ast {
   const tokens = lex(source.text);
   const c = new Cursor(source.text, tokens);
@@ -46,7 +49,7 @@ export function parse(source: Source): Ast {
       items.push(item);
       continue;
     }
-    if (declared !== null) c.broken.add(declared);
+    if (declared !== null) c.unparsedNames.add(declared);
     if (c.index === before) c.advance();
     c.nesting = 0;
     c.skipToItem();
@@ -55,7 +58,7 @@ export function parse(source: Source): Ast {
     items,
     spans: c.spans,
     comments: tokens.comments,
-    broken: c.broken,
+    unparsedNames: c.unparsedNames,
     diagnostics: [...tokens.diagnostics, ...c.diagnostics],
   };
 }
@@ -85,12 +88,13 @@ function parseItem(c: Cursor): Item | null {
   }
 }
 
-/** Something at the top of the program that starts no declaration. */
+/** Reports a top-level token that does not start a declaration. */
 function strayItem(c: Cursor): null {
   if (c.atClause()) {
-    return c.report(syntaxMessages.report('IR0106', c.here(), { relation: c.word() }));
+    return c.report(syntaxMessages.report('IR0106', c.currentSpan(), { relation: c.word() }));
   }
-  if (c.kind() === ';') return c.report(syntaxMessages.report('IR0109', c.here(), { found: ';' }));
+  if (c.kind() === ';')
+    return c.report(syntaxMessages.report('IR0109', c.currentSpan(), { found: ';' }));
   if (c.kind() !== 'name') return c.unexpected('a declaration');
   const found = c.word();
   const isItemWord = itemWords.some((word) => word === found);
@@ -99,7 +103,7 @@ function strayItem(c: Cursor): null {
     return found === 'workload' ? c.unexpected('`{`') : c.unexpected(`the name of a ${found}`);
   }
   const nearest = nearestName(found, itemWords) ?? null;
-  return c.report(syntaxMessages.report('IR0114', c.here(), { found, nearest }));
+  return c.report(syntaxMessages.report('IR0114', c.currentSpan(), { found, nearest }));
 }
 
 function parseParameter(c: Cursor): ParameterItem | null {
@@ -108,14 +112,14 @@ function parseParameter(c: Cursor): ParameterItem | null {
   const name = c.declaredName('a parameter');
   if (name === null || !c.expect('=')) return null;
   const definition = parseExpression(c);
-  return definition && { kind: 'parameter', name, definition, span: c.from(start) };
+  return definition && { kind: 'parameter', name, definition, span: c.spanFrom(start) };
 }
 
 function parseTypeItem(c: Cursor): TypeItem | null {
   const start = c.start();
   c.advance();
   const name = c.declaredName('a type');
-  return name && { kind: 'type', name, span: c.from(start) };
+  return name && { kind: 'type', name, span: c.spanFrom(start) };
 }
 
 function parseFunction(c: Cursor): FunctionItem | null {
@@ -135,14 +139,22 @@ function parseFunction(c: Cursor): FunctionItem | null {
   }
   const dependencies = parseDependencies(c);
   if (dependencies === null) return null;
-  return { kind: 'function', name, parameters, result, body, dependencies, span: c.from(start) };
+  return {
+    kind: 'function',
+    name,
+    parameters,
+    result,
+    body,
+    dependencies,
+    span: c.spanFrom(start),
+  };
 }
 
 function parseLattice(c: Cursor): LatticeItem | null {
   const start = c.start();
   c.advance();
   const name = c.declaredName('a lattice');
-  const opened = c.here();
+  const opened = c.currentSpan();
   if (name === null || !c.expect('(')) return null;
   const first = parseColumn(c);
   if (first === null || !c.expect(',')) return null;
@@ -150,7 +162,7 @@ function parseLattice(c: Cursor): LatticeItem | null {
   if (second === null || !close(c, ')', 'this list', opened) || !c.expect('=')) return null;
   const merge = parseExpression(c);
   if (merge === null) return null;
-  return { kind: 'lattice', name, parameters: [first, second], merge, span: c.from(start) };
+  return { kind: 'lattice', name, parameters: [first, second], merge, span: c.spanFrom(start) };
 }
 
 function parseRole(c: Cursor): RoleItem | null {
@@ -160,7 +172,7 @@ function parseRole(c: Cursor): RoleItem | null {
   if (name === null) return null;
   let size: RoleItem['size'] = null;
   if (c.kind() === '[') {
-    const opened = c.here();
+    const opened = c.currentSpan();
     c.advance();
     size = parseExpression(c);
     if (size === null || !close(c, ']', 'the size of the role', opened)) return null;
@@ -170,13 +182,13 @@ function parseRole(c: Cursor): RoleItem | null {
   const parts = c.acceptWord('parts') ? parseExpression(c) : undefined;
   if (parts === null) return null;
   const external = c.acceptWord('external');
-  const opened = c.here();
+  const opened = c.currentSpan();
   if (external && c.kind() === '{') {
     return c.report(syntaxMessages.report('IR0501', opened, { role: name.text }));
   }
   if (!external && !c.expect('{', '`{` or `external`')) return null;
-  const header = c.from(start);
-  const members = external ? [] : parseMembers(c, name.text, opened).members;
+  const header = c.spanFrom(start);
+  const statements = external ? [] : parseStatements(c, name.text, opened).statements;
   return {
     kind: 'role',
     name,
@@ -184,9 +196,9 @@ function parseRole(c: Cursor): RoleItem | null {
     size,
     of: of ?? null,
     parts: parts ?? null,
-    members,
+    statements,
     header,
-    span: c.from(start),
+    span: c.spanFrom(start),
   };
 }
 
@@ -197,19 +209,21 @@ function parseChannel(c: Cursor): ChannelItem | null {
   if (name === null) return null;
   const columns = parseColumns(c);
   if (columns === null || !c.expect(':', '`: SENDER -> RECEIVER`')) return null;
-  const from = c.name('the role that sends');
+  const from = c.name('the sending role');
   if (from === null || !c.expect('->')) return null;
-  const to = c.name('the role that receives');
+  const to = c.name('the receiving role');
   if (to === null) return null;
-  const traits = parseTraits(c);
-  return traits && { kind: 'channel', name, columns, from, to, ...traits, span: c.from(start) };
+  const options = parseChannelOptions(c);
+  return (
+    options && { kind: 'channel', name, columns, from, to, ...options, span: c.spanFrom(start) }
+  );
 }
 
-type Traits = Pick<ChannelItem, 'flags' | 'dependencies' | 'route'>;
+type ChannelOptions = Pick<ChannelItem, 'flags' | 'dependencies' | 'route'>;
 
 const flagNames: readonly FlagName[] = ['reliable', 'lossy', 'duplicating', 'ordered', 'bag'];
 
-function parseTraits(c: Cursor): Traits | null {
+function parseChannelOptions(c: Cursor): ChannelOptions | null {
   const flags: ChannelItem['flags'][number][] = [];
   const dependencies: ChannelItem['dependencies'][number][] = [];
   let route: ChannelItem['route'] = [];
@@ -221,15 +235,15 @@ function parseTraits(c: Cursor): Traits | null {
       dependencies.push(dependency);
     } else if (c.isWord('by')) {
       if (routed !== null) {
-        c.report(syntaxMessages.report('IR0113', c.here(), { flag: 'by', first: routed }));
+        c.report(syntaxMessages.report('IR0113', c.currentSpan(), { flag: 'by', first: routed }));
       }
-      routed = c.here();
+      routed = c.currentSpan();
       const by = parseRoute(c);
       if (by === null) return null;
       route = by;
     } else {
       const name = flagNames.find((flag) => c.isWord(flag));
-      if (name === undefined) return endOfTraits(c) ? { flags, dependencies, route } : null;
+      if (name === undefined) return endsChannelOptions(c) ? { flags, dependencies, route } : null;
       addFlag(c, flags, name);
       c.advance();
     }
@@ -238,9 +252,9 @@ function parseTraits(c: Cursor): Traits | null {
 
 function parseRoute(c: Cursor): ChannelItem['route'] | null {
   c.advance();
-  const opened = c.here();
+  const opened = c.currentSpan();
   if (!c.expect('(')) return null;
-  const route = c.inside(() => parseExpressions(c));
+  const route = c.descend(() => parseExpressions(c));
   return route !== null && close(c, ')', 'this `by`', opened) ? route : null;
 }
 
@@ -255,16 +269,16 @@ function addFlag(c: Cursor, flags: ChannelItem['flags'][number][], name: FlagNam
         (flag.name === 'reliable' || name === 'reliable')),
   );
   if (earlier !== undefined) {
-    c.report(syntaxMessages.report('IR0113', c.here(), { flag: name, first: earlier.span }));
+    c.report(syntaxMessages.report('IR0113', c.currentSpan(), { flag: name, first: earlier.span }));
   }
-  flags.push({ name, span: c.here() });
+  flags.push({ name, span: c.currentSpan() });
 }
 
-function endOfTraits(c: Cursor): boolean {
+function endsChannelOptions(c: Cursor): boolean {
   if (c.kind() === 'end' || isItemStart(c) || c.kind() !== 'name' || c.atClause()) return true;
   const found = c.word();
   const nearest = nearestName(found, [...flagNames, 'key', 'fd', 'by']);
   if (nearest === undefined) return true;
-  c.unexpected('a flag of the channel', `did you mean \`${nearest}\`?`);
+  c.unexpected('a channel flag', `did you mean \`${nearest}\`?`);
   return false;
 }

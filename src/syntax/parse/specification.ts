@@ -1,4 +1,4 @@
-/** Invariants, the history and the workload: what is said about a program's runs. */
+/** Parses invariants, lemmas, the history and the workload. */
 
 import { nearestName } from '../../base/suggest.ts';
 import type { Counted } from '../../ir/program.ts';
@@ -12,7 +12,7 @@ import type {
 import { syntaxMessages } from '../messages.ts';
 import { parseAggregated, parseAtom, parseBody } from './clause.ts';
 import type { Cursor } from './cursor.ts';
-import { isItemStart } from './landmarks.ts';
+import { isItemStart } from './lookahead.ts';
 
 export function parseInvariant(c: Cursor): InvariantItem | null {
   const start = c.start();
@@ -27,15 +27,15 @@ export function parseInvariant(c: Cursor): InvariantItem | null {
   const conclusion = parseBody(c, kind);
   if (conclusion === null) return null;
   if (kind === 'invariant' || !c.acceptWord('where')) {
-    return { kind, name, scope, body, conclusion, span: c.from(start) };
+    return { kind, name, scope, body, conclusion, span: c.spanFrom(start) };
   }
   const counted = parseCounted(c);
   return counted === null
     ? null
-    : { kind, name, scope, body, conclusion, counted, span: c.from(start) };
+    : { kind, name, scope, body, conclusion, counted, span: c.spanFrom(start) };
 }
 
-/** `n = count<a>: ..` */
+/** Parses `n = count<a>: body`, which follows `where`. */
 function parseCounted(c: Cursor): Counted | null {
   const variable = c.name('a variable');
   if (variable === null || !c.expect('=')) return null;
@@ -50,9 +50,9 @@ export function parseHistory(c: Cursor): HistoryItem | null {
   const start = c.start();
   c.advance();
   const name = c.declaredName('a history');
-  const opened = c.here();
+  const opened = c.currentSpan();
   if (name === null || !c.expect('{')) return null;
-  const header = c.from(start);
+  const header = c.spanFrom(start);
   const operations: SurfaceOperation[] = [];
   while (!c.accept('}')) {
     if (endsBlock(c)) return unclosed(c, `the block of history \`${name.text}\``, opened);
@@ -60,7 +60,7 @@ export function parseHistory(c: Cursor): HistoryItem | null {
     if (operation === null) return null;
     operations.push(operation);
   }
-  return { kind: 'history', name, operations, header, span: c.from(start) };
+  return { kind: 'history', name, operations, header, span: c.spanFrom(start) };
 }
 
 function parseOperation(c: Cursor): SurfaceOperation | null {
@@ -76,7 +76,7 @@ function parseOperation(c: Cursor): SurfaceOperation | null {
   if (key === null || !c.expectWord('value')) return null;
   const value = c.name('the variable that holds the value');
   if (value === null) return null;
-  return { kind, call, reply, key, value, span: c.from(start) };
+  return { kind, call, reply, key, value, span: c.spanFrom(start) };
 }
 
 const entryWords = ['issue', 'keys', 'clients', 'retry'] as const;
@@ -84,9 +84,9 @@ const entryWords = ['issue', 'keys', 'clients', 'retry'] as const;
 export function parseWorkload(c: Cursor): WorkloadItem | null {
   const start = c.start();
   c.advance();
-  const opened = c.here();
+  const opened = c.currentSpan();
   if (!c.expect('{')) return null;
-  const header = c.from(start);
+  const header = c.spanFrom(start);
   const entries: WorkloadEntry[] = [];
   while (!c.accept('}')) {
     if (endsBlock(c)) return unclosed(c, 'the block of the workload', opened);
@@ -94,7 +94,7 @@ export function parseWorkload(c: Cursor): WorkloadItem | null {
     if (entry !== null) entries.push(entry);
     else skipToEntry(c);
   }
-  return { kind: 'workload', entries, header, span: c.from(start) };
+  return { kind: 'workload', entries, header, span: c.spanFrom(start) };
 }
 
 function parseEntry(c: Cursor): WorkloadEntry | null {
@@ -104,24 +104,24 @@ function parseEntry(c: Cursor): WorkloadEntry | null {
   if (word === 'keys' || word === 'clients' || word === 'retry') {
     c.advance();
     const value = parseInteger(c);
-    return value === null ? null : { kind: word, value, span: c.from(start) };
+    return value === null ? null : { kind: word, value, span: c.spanFrom(start) };
   }
-  if (c.kind() !== 'name') return c.unexpected('an item of the workload');
+  if (c.kind() !== 'name') return c.unexpected('a workload entry');
   const nearest = nearestName(word, entryWords) ?? null;
   const known = entryWords.map((entry) => `\`${entry}\``).join(', ');
-  return c.report(syntaxMessages.report('IR0116', c.here(), { word, nearest, known }));
+  return c.report(syntaxMessages.report('IR0116', c.currentSpan(), { word, nearest, known }));
 }
 
 function parseIssue(c: Cursor, start: number): WorkloadEntry | null {
   const send = parseAtom(c, 'the channel of the command');
   if (send === null || !c.expectWord('to')) return null;
-  const to = c.name('the role that takes the command');
+  const to = c.name('the role that receives the command');
   if (to === null || !c.expectWord('until')) return null;
   const until = parseAtom(c, 'the channel of the reply');
   if (until === null) return null;
   const weight = c.acceptWord('weight') ? parseInteger(c) : undefined;
   if (weight === null) return null;
-  return { kind: 'issue', send, to, until, weight: weight ?? null, span: c.from(start) };
+  return { kind: 'issue', send, to, until, weight: weight ?? null, span: c.spanFrom(start) };
 }
 
 function parseInteger(c: Cursor): number | null {
@@ -145,5 +145,5 @@ function unclosed(
   what: string,
   opened: { readonly start: number; readonly end: number },
 ): null {
-  return c.report(syntaxMessages.report('IR0102', c.here(), { what, opened, closer: '}' }));
+  return c.report(syntaxMessages.report('IR0102', c.currentSpan(), { what, opened, closer: '}' }));
 }

@@ -1,4 +1,4 @@
-/** Types, columns and dependencies. */
+/** Parses types, column lists and functional dependencies. */
 
 import type {
   Name,
@@ -10,7 +10,7 @@ import type {
 import { syntaxMessages } from '../messages.ts';
 import type { Cursor } from './cursor.ts';
 import { close } from './expression.ts';
-import { expressionWords } from './words.ts';
+import { expressionWords } from './keywords.ts';
 
 const constructors: ReadonlyMap<
   string,
@@ -31,28 +31,28 @@ export function parseType(c: Cursor): SurfaceType | null {
   const word = c.word();
   const applied = c.kind(1) === '<' ? constructors.get(word) : undefined;
   c.advance();
-  if (applied === undefined) return { kind: 'name', name: word, span: c.from(start) };
-  const opened = c.here();
+  if (applied === undefined) return { kind: 'name', name: word, span: c.spanFrom(start) };
+  const opened = c.currentSpan();
   c.advance();
   const args: SurfaceType[] = [];
   for (let position = 0; position < applied.arity; position++) {
     if (position > 0 && !c.expect(',')) return null;
-    const arg = c.inside(() => parseType(c));
+    const arg = c.descend(() => parseType(c));
     if (arg === null) return null;
     args.push(arg);
   }
   if (!close(c, '>', `this \`${word}\``, opened)) return null;
-  return { kind: 'apply', constructor: applied.name, args, span: c.from(start) };
+  return { kind: 'apply', constructor: applied.name, args, span: c.spanFrom(start) };
 }
 
-/** `(T)` is `T`. */
+/** Parses a tuple type. `(T)` is the same as `T`. */
 function parseTupleType(c: Cursor): SurfaceType | null {
   const start = c.start();
-  const opened = c.here();
+  const opened = c.currentSpan();
   c.advance();
   const items: SurfaceType[] = [];
   do {
-    const item = c.inside(() => parseType(c));
+    const item = c.descend(() => parseType(c));
     if (item === null) return null;
     items.push(item);
   } while (c.accept(','));
@@ -60,12 +60,12 @@ function parseTupleType(c: Cursor): SurfaceType | null {
   const [first] = items;
   return items.length === 1 && first !== undefined
     ? first
-    : { kind: 'tuple', items, span: c.from(start) };
+    : { kind: 'tuple', items, span: c.spanFrom(start) };
 }
 
-/** `( NAME : type, .. )`, perhaps empty, from its `(` on. */
+/** Parses a parenthesized, possibly empty list of `name: type`. */
 export function parseColumns(c: Cursor): SurfaceColumn[] | null {
-  const opened = c.here();
+  const opened = c.currentSpan();
   if (!c.expect('(')) return null;
   const columns: SurfaceColumn[] = [];
   if (c.accept(')')) return columns;
@@ -90,7 +90,7 @@ export function parseColumn(c: Cursor): SurfaceColumn | null {
   return type === null ? null : { name, type };
 }
 
-/** `key (a, b)` and `fd (a -> b)`, as many as follow. */
+/** Parses any number of `key (a, b)` and `fd (a -> b)`. */
 export function parseDependencies(c: Cursor): SurfaceDependency[] | null {
   const dependencies: SurfaceDependency[] = [];
   while (atDependency(c)) {
@@ -109,7 +109,7 @@ export function parseDependency(c: Cursor): SurfaceDependency | null {
   const start = c.start();
   const kind = c.word() === 'key' ? 'key' : 'fd';
   c.advance();
-  const opened = c.here();
+  const opened = c.currentSpan();
   c.advance();
   const from = parseNames(c);
   if (from === null) return null;
@@ -121,12 +121,12 @@ export function parseDependency(c: Cursor): SurfaceDependency | null {
     to = names;
   }
   if (!close(c, ')', `this \`${kind}\``, opened)) return null;
-  return { kind, from, to, span: c.from(start) };
+  return { kind, from, to, span: c.spanFrom(start) };
 }
 
 function parseNames(c: Cursor): Name[] | null {
   const names: Name[] = [];
-  // No names before the arrow, or in `key ()`: at most one fact.
+  // The list may be empty: `key ()` declares that there is at most one fact.
   if (c.kind() === ')' || c.kind() === '->') return names;
   do {
     const name = c.name('the name of a column');

@@ -1,99 +1,141 @@
-/** The search of all runs of a plan member by member (walk.ts), each history and each ending compared with the original. */
+/**
+ * Refinement checking on top of the compositional search (product-search.ts). Every history and
+ * every terminal state of the plan is compared with the original.
+ */
 
 import { type Trail, trailOf } from '../model/trail.ts';
 import type { Transition } from '../model/transitions.ts';
-import { Comparison, type Seen } from '../refinement/comparison.ts';
-import { lossesToEnd } from '../refinement/completeness.ts';
-import type { Ending } from '../refinement/reference.ts';
+import { Comparison, type HistoryState } from '../refinement/comparison.ts';
+import { lossesToEnd } from '../refinement/quiescence.ts';
+import type { TerminalCondition } from '../refinement/specification.ts';
+import type { ExploreOptions } from '../search/explicit-state.ts';
 import type { Exploration } from '../search/exploration.ts';
-import type { ExploreOptions } from '../search/explore.ts';
 import type { Setting } from './member.ts';
-import { Precedents } from './precedents.ts';
-import { type Observer, type Rest, type Retrace, type View, walk } from './walk.ts';
+import {
+  type ClientView,
+  type LazyRun,
+  type Observer,
+  searchProduct,
+  type TerminalState,
+} from './product-search.ts';
+import { SpecificationTraces } from './specification-traces.ts';
 
-/** Null when a role turned out never to settle, or what was known of the original's worlds is stale: to be searched again. */
-export function exploreByMembers(options: ExploreOptions, original: Setting): Exploration | null {
-  const { plan, policy, planFree, from, limits } = options;
-  const judge = new Judge(options, new Precedents(original, options.reference, limits.statesMax));
-  const walked = walk({ system: plan, policy, free: planFree, from }, judge, limits.statesMax);
-  const { comparison, broken } = judge;
-  if (plan.restless.size > 0 || comparison.isStale) return null;
-  return { ...comparison.result, ...walked, broken };
+/**
+ * Checks one configuration compositionally. Returns null if the search must be repeated, because a
+ * role turned out never to settle or an ample set of the original turned out to be invalid.
+ */
+export function exploreCompositionally(
+  options: ExploreOptions,
+  original: Setting,
+): Exploration | null {
+  const { plan, environment, planFree, from, limits } = options;
+  const observer = new RefinementObserver(
+    options,
+    new SpecificationTraces(original, options.specification, limits.statesMax),
+  );
+  const searchResult = searchProduct(
+    { system: plan, environment, free: planFree, from },
+    observer,
+    limits.statesMax,
+  );
+  const { comparison, broken } = observer;
+  if (plan.nonSettlingRoles.size > 0 || comparison.isStale) return null;
+  return { ...comparison.result, ...searchResult, broken };
 }
 
-class Judge implements Observer {
+class RefinementObserver implements Observer {
   readonly comparison: Comparison;
   broken: Exploration['broken'] = null;
   readonly #options: ExploreOptions;
-  readonly #precedents: Precedents;
-  /** By view; null where the original isn't known to have it. */
-  readonly #seen: (Seen | null)[];
-  /** Views and losses with which the original may stay silent. No ending asks for more, so no others are looked for. */
+  readonly #traces: SpecificationTraces;
+  /** Indexed by view id. Null if the original is not known to have the view's history. */
+  readonly #historyStates: (HistoryState | null)[];
+  /**
+   * Pairs of a view and a loss count for which the original can stay silent. That satisfies every
+   * terminal condition, so other terminal states with the same pair are skipped.
+   */
   readonly #silence = new Set<string>();
 
-  constructor(options: ExploreOptions, precedents: Precedents) {
-    this.#precedents = precedents;
+  constructor(options: ExploreOptions, traces: SpecificationTraces) {
+    this.#traces = traces;
     this.#options = options;
     this.comparison = new Comparison(options);
-    this.#seen = [this.comparison.start(options.from)];
+    this.#historyStates = [this.comparison.start(options.from)];
   }
 
   isOver(): boolean {
-    return this.broken !== null || this.comparison.isOver || this.#options.plan.restless.size > 0;
+    return (
+      this.broken !== null || this.comparison.isOver || this.#options.plan.nonSettlingRoles.size > 0
+    );
   }
 
-  sees(view: View, before: View, run: Retrace): void {
-    const seen = this.#seen[before.id] ?? null;
+  onHistory(view: ClientView, before: ClientView, run: LazyRun): void {
+    const historyState = this.#historyStates[before.id] ?? null;
     const events = view.events.slice(before.events.length);
-    if (seen === null) this.#seen[view.id] = null;
-    else if (this.#precedents.has(view))
-      this.#seen[view.id] = this.comparison.granted(seen, events);
-    else this.#seen[view.id] = this.comparison.after(seen, events, () => this.#trail(view, run));
+    if (historyState === null) this.#historyStates[view.id] = null;
+    else if (this.#traces.has(view))
+      this.#historyStates[view.id] = this.comparison.afterKnown(historyState, events);
+    else
+      this.#historyStates[view.id] = this.comparison.after(historyState, events, () =>
+        this.#trail(view, run),
+      );
   }
 
-  rests(view: View, states: Iterable<Rest>): void {
-    const seen = this.#seen[view.id] ?? null;
+  onTerminalStates(view: ClientView, states: Iterable<TerminalState>): void {
+    const historyState = this.#historyStates[view.id] ?? null;
     let isFirst = true;
-    for (const rest of states) {
-      if (isFirst) this.#watch(rest.run);
+    for (const terminalState of states) {
+      if (isFirst) this.#checkInvariants(terminalState.run);
       isFirst = false;
-      if (seen === null || this.isOver() || this.#silence.has(`${view.id} 0`)) return;
-      this.#judgeEnd(view, seen, rest);
+      if (historyState === null || this.isOver() || this.#silence.has(`${view.id} 0`)) return;
+      this.#checkTerminal(view, historyState, terminalState);
     }
   }
 
-  #judgeEnd(view: View, seen: Seen, { world, run }: Rest): void {
+  #checkTerminal(
+    view: ClientView,
+    historyState: HistoryState,
+    { state, run }: TerminalState,
+  ): void {
     const { plan, planFree, originalFree } = this.#options;
-    const lossesMax = world.used.losses + lossesToEnd(plan, world, planFree);
+    const lossesMax = state.used.losses + lossesToEnd(plan, state, planFree);
     const key = `${view.id} ${lossesMax}`;
     if (this.#silence.has(key)) return;
     const trail = (): Trail => this.#trail(view, run);
-    const isPrecedent = (ending: Ending): boolean => this.#precedents.ends(view, ending);
-    if (!this.comparison.judgeEnd({ ...seen, isPrecedent }, world, trail)) return;
-    const losing = { lossesMax, free: originalFree };
-    if (isPrecedent({ emitted: view.emitted, losing, quiet: 'staying' })) this.#silence.add(key);
+    const isCached = (terminal: TerminalCondition): boolean => this.#traces.ends(view, terminal);
+    if (!this.comparison.checkTerminal({ ...historyState, isCached }, state, trail)) return;
+    const allowance = { lossesMax, free: originalFree };
+    if (isCached({ emitted: view.emitted, allowance, quiet: 'staying' })) this.#silence.add(key);
   }
 
-  /** Declared invariants, on this run for as long as its clients wait for their answers. */
-  #watch(run: Retrace): void {
-    const { watching, clients, symmetry, from } = this.#options;
-    if (watching === null) return;
+  /** Checks the declared invariants along this run, for as long as its clients are closed-loop. */
+  #checkInvariants(run: LazyRun): void {
+    const { invariantContext, clients, symmetry, from } = this.#options;
+    if (invariantContext === null) return;
     const taken: Transition[] = [];
-    let ever = watching.from;
+    let exposed = invariantContext.from;
     for (const step of run()) {
-      const world = taken.at(-1)?.next ?? from;
-      if (!clients.haveWaited(world, step.next)) return;
-      const watched = watching.watch.afterStep({ ever, back: 0 }, world, step, symmetry);
+      const state = taken.at(-1)?.next ?? from;
+      if (!clients.allowsStep(state, step.next)) return;
+      const checked = invariantContext.checker.afterStep(
+        { exposed, back: 0 },
+        state,
+        step,
+        symmetry,
+      );
       taken.push(step);
-      ever = watched.ever;
-      if (watched.violation === null) continue;
-      this.broken = { trail: trailOf(from, taken, this.#options), violation: watched.violation };
+      exposed = checked.exposed;
+      if (checked.violation === null) continue;
+      this.broken = { trail: trailOf(from, taken, this.#options), violation: checked.violation };
       return;
     }
   }
 
-  /** The original is asked for the history of the view, which all its runs have, not for that of this one. */
-  #trail({ events }: View, run: Retrace): Trail {
+  /**
+   * The trail carries the view's history, which all runs of the view share, and not the history of
+   * this particular run.
+   */
+  #trail({ events }: ClientView, run: LazyRun): Trail {
     return { transitions: run(), events, marked: events };
   }
 }

@@ -1,35 +1,35 @@
 /**
- * One logical member by itself: its states, with all that is on its way to its processes, and its steps.
+ * The transition system of one logical member in isolation. Its states include the messages in
+ * flight to its processes.
  *
- * A state is a row of numbers: the faults and timers that the member has used up, then a state for each *site*. A site is one
- * process with what waits there, and its steps are computed once, whatever its siblings are at. Only processes that may crash
- * together share a site.
+ * A state is a row of numbers: the member's used fault and timer budget, then one state per *site*.
+ * A site is one process with its pending messages. The steps of a site are computed once,
+ * independently of the other sites. Processes that may crash together share a site.
  */
 import { at } from '../../base/assert.ts';
-import { delivered } from '../model/crashed-world.ts';
+import { dropUndeliverable } from '../model/crash.ts';
+import type { GlobalState, Used } from '../model/global-state.ts';
 import { Interner, packNumbers } from '../model/packed-numbers.ts';
-import { insertQueued, streamOf } from '../model/queued-messages.ts';
 import { mergeSorted } from '../model/sorted-lists.ts';
-import type { System } from '../model/system.ts';
-import { type Move, type Policy, transitionsWithin } from '../model/transitions.ts';
-import type { Used, WorldState } from '../model/world-state.ts';
-import { type Losing, lossesToEnd } from '../refinement/completeness.ts';
-import { noParcel, type Parcel, type Post, type SendingId } from './post.ts';
-import { Rows, remembered } from './rows.ts';
+import { insertQueued, type System, streamOf } from '../model/system.ts';
+import { type Environment, type Move, transitionsWithin } from '../model/transitions.ts';
+import { type LossAllowance, lossesToEnd } from '../refinement/quiescence.ts';
+import { type ActionId, type ActionTable, type Delivery, noDelivery } from './actions.ts';
+import { memoizePair, RowTable } from './row-table.ts';
 
-/** The runs that are searched. */
+/** The system, environment and start state that define the runs to search. */
 export interface Setting {
   readonly system: System;
-  /** All of its crashes are of one member. */
-  readonly policy: Policy;
-  /** Messages that may count as lost without limit. */
-  readonly free: Losing['free'];
-  readonly from: WorldState;
+  /** All crash targets must belong to one member. */
+  readonly environment: Environment;
+  /** Selects the messages whose loss does not count against the loss bound. */
+  readonly free: LossAllowance['free'];
+  readonly from: GlobalState;
 }
 
-interface SiteState extends Pick<WorldState, 'flight' | 'queued'> {
+interface SiteState extends Pick<GlobalState, 'flight' | 'queued'> {
   readonly site: number;
-  /** Of the site's processes. */
+  /** The local states of the site's processes. */
   readonly locals: readonly number[];
 }
 
@@ -37,114 +37,121 @@ interface SiteStep {
   readonly move: Move;
   readonly next: number;
   readonly used: number;
-  /** To the other sites. */
-  readonly parcel: Parcel;
-  readonly sending: SendingId;
+  /** The messages sent to the member's other sites. */
+  readonly delivery: Delivery;
+  readonly action: ActionId;
 }
 
 export interface MemberStep {
   readonly move: Move;
   readonly next: number;
-  readonly sending: SendingId;
+  readonly action: ActionId;
 }
 
 export class Member {
   readonly processes: readonly number[];
   readonly #setting: Setting;
-  readonly #post: Post;
-  readonly #policy: Policy;
+  readonly #actionTable: ActionTable;
+  readonly #environment: Environment;
   readonly #sites: readonly (readonly number[])[];
   readonly #siteStates = new Interner<SiteState>();
   readonly #used = new Interner<Used>();
-  readonly #states = new Rows();
+  readonly #states = new RowTable();
 
-  constructor(setting: Setting, post: Post, member: number) {
-    const { system, policy } = setting;
-    const own = at(system.engine.deployment.domains, member).processes;
-    const crashes = policy.crashes.filter(({ processes }) => own.includes(at(processes, 0)));
+  constructor(setting: Setting, actionTable: ActionTable, member: number) {
+    const { system, environment } = setting;
+    const own = at(system.engine.deployment.domains, member).nodes;
+    const crashes = environment.crashes.filter(({ processes }) => own.includes(at(processes, 0)));
     this.processes = own;
     this.#setting = setting;
-    this.#post = post;
-    // Commands come like any other message.
-    this.#policy = { ...policy, crashes, choices: [] };
+    this.#actionTable = actionTable;
+    // Commands are delivered like any other message, so the member has no send choices.
+    this.#environment = { ...environment, crashes, choices: [] };
     this.#sites = crashes.length > 0 ? [own] : own.map((process) => [process]);
   }
 
-  /** States that were met. */
+  /** The number of states seen so far. */
   get size(): number {
     return this.#states.size;
   }
 
-  /** The member's part of a world. */
-  stateIn(world: WorldState): number {
-    const sites = this.#sites.map((_, site) => this.#siteIn(world, site));
-    return this.#states.idOf([this.#usedOf(world.used), ...sites]);
+  /** Projects a global state onto this member. */
+  stateIn(globalState: GlobalState): number {
+    const sites = this.#sites.map((_, site) => this.#siteIn(globalState, site));
+    return this.#states.idOf([this.#usedOf(globalState.used), ...sites]);
   }
 
-  /** The world with the member in this state; nothing in it may be on its way to the member. */
-  placed(state: number, world: WorldState): WorldState {
+  /**
+   * Embeds the member's state in a global state, which must have no message in flight to the
+   * member.
+   */
+  embed(state: number, globalState: GlobalState): GlobalState {
     const [, ...sites] = this.#states.at(state);
-    return sites.reduce((soFar, id) => this.#withSite(soFar, id), world);
+    return sites.reduce((soFar, id) => this.#withSite(soFar, id), globalState);
   }
 
   usedIn(state: number): Used {
     return this.#used.at(this.#states.item(state, 0));
   }
 
-  /** A run may end with the member in this state, by the losses that it has left. */
-  mayRest(state: number): boolean {
+  /**
+   * Returns whether a run can end with the member in this state, given its remaining loss budget.
+   */
+  mayEnd(state: number): boolean {
     const used = this.#states.item(state, 0);
     let { losses } = this.#used.at(used);
-    for (let place = 1; place <= this.#sites.length; place++) {
-      losses += this.#lossesToEnd(this.#states.item(state, place), used);
+    for (let index = 1; index <= this.#sites.length; index++) {
+      losses += this.#lossesToEnd(this.#states.item(state, index), used);
     }
-    return losses <= this.#policy.bounds.losses;
+    return losses <= this.#environment.bounds.losses;
   }
 
-  received(state: number, parcel: Parcel): number {
-    return this.#withParcel(this.#states.at(state), parcel);
+  received(state: number, delivery: Delivery): number {
+    return this.#withDelivery(this.#states.at(state), delivery);
   }
 
   steps(state: number): readonly MemberStep[] {
     const row = this.#states.at(state);
     const steps: MemberStep[] = [];
-    for (let place = 1; place < row.length; place++) {
-      for (const { move, next, used, parcel, sending } of this.#siteSteps(
-        at(row, place),
+    for (let index = 1; index < row.length; index++) {
+      for (const { move, next, used, delivery, action } of this.#siteSteps(
+        at(row, index),
         at(row, 0),
       )) {
         const after = row.slice();
         after[0] = used;
-        after[place] = next;
-        steps.push({ move, next: this.#withParcel(after, parcel), sending });
+        after[index] = next;
+        steps.push({ move, next: this.#withDelivery(after, delivery), action });
       }
     }
     return steps;
   }
 
-  #withParcel(row: number[], parcel: Parcel): number {
-    for (let place = 1; parcel !== noParcel && place < row.length; place++) {
-      row[place] = this.#siteReceived(at(row, place), parcel);
+  #withDelivery(row: number[], delivery: Delivery): number {
+    for (let index = 1; delivery !== noDelivery && index < row.length; index++) {
+      row[index] = this.#siteReceived(at(row, index), delivery);
     }
     return this.#states.idOf(row);
   }
 
-  /** With those of the messages that are for the site. */
-  readonly #siteReceived = remembered((id, parcel): number => {
+  /** Adds the messages of a delivery that are addressed to the site. */
+  readonly #siteReceived = memoizePair((id, delivery): number => {
     const { system } = this.#setting;
     const { site } = this.#siteStates.at(id);
-    const messages = this.#post.messages(parcel).filter((each) => this.#siteOf(each) === site);
+    const messages = this.#actionTable
+      .messages(delivery)
+      .filter((each) => this.#siteOf(each) === site);
     if (messages.length === 0) return id;
-    const alone = this.#alone(id, 0);
-    const world = withMessages(system, alone, alone.nodes, messages);
-    return this.#siteIn(delivered(system, world), site);
+    const isolated = this.#isolated(id, 0);
+    const globalState = withMessages(system, isolated, isolated.nodes, messages);
+    return this.#siteIn(dropUndeliverable(system, globalState), site);
   });
 
-  readonly #siteSteps = remembered((id, used): readonly SiteStep[] => {
+  readonly #siteSteps = memoizePair((id, used): readonly SiteStep[] => {
     const { site } = this.#siteStates.at(id);
     const { system } = this.#setting;
-    const alone = this.#alone(id, used);
-    const { list } = transitionsWithin(system, alone, this.#policy, at(this.#sites, site));
+    const isolated = this.#isolated(id, used);
+    const { list } = transitionsWithin(system, isolated, this.#environment, at(this.#sites, site));
     return list.map(({ move, next }) => {
       const sent = [...next.flight, ...next.queued].filter((each) => this.#siteOf(each) !== site);
       const leaving = sent.filter((each) => this.#siteOf(each) < 0);
@@ -152,19 +159,19 @@ export class Member {
         move,
         next: this.#siteIn(next, site),
         used: this.#usedOf(next.used),
-        parcel: this.#post.parcelOf(sent.filter((each) => this.#siteOf(each) >= 0)),
-        sending: this.#post.sendingOf(leaving, next.emitted),
+        delivery: this.#actionTable.deliveryOf(sent.filter((each) => this.#siteOf(each) >= 0)),
+        action: this.#actionTable.actionOf(leaving, next.emitted),
       };
     });
   });
 
-  readonly #lossesToEnd = remembered((id, used): number => {
+  readonly #lossesToEnd = memoizePair((id, used): number => {
     const { system, free } = this.#setting;
-    return lossesToEnd(system, this.#alone(id, used), free);
+    return lossesToEnd(system, this.#isolated(id, used), free);
   });
 
-  /** A world in which nothing is on its way to any other site, and clients were sent nothing. */
-  #alone(id: number, used: number): WorldState {
+  /** Builds a global state with no outputs and no messages in flight to other sites. */
+  #isolated(id: number, used: number): GlobalState {
     const { nodes } = this.#setting.from;
     const empty = {
       nodes,
@@ -177,24 +184,24 @@ export class Member {
     return this.#withSite(empty, id);
   }
 
-  #withSite(world: WorldState, id: number): WorldState {
+  #withSite(globalState: GlobalState, id: number): GlobalState {
     const { site, locals, flight, queued } = this.#siteStates.at(id);
-    const nodes = world.nodes.slice();
-    for (const [place, process] of at(this.#sites, site).entries()) {
-      nodes[process] = at(locals, place);
+    const nodes = globalState.nodes.slice();
+    for (const [index, process] of at(this.#sites, site).entries()) {
+      nodes[process] = at(locals, index);
     }
-    return withMessages(this.#setting.system, world, nodes, [...flight, ...queued]);
+    return withMessages(this.#setting.system, globalState, nodes, [...flight, ...queued]);
   }
 
-  #siteIn(world: WorldState, site: number): number {
-    const locals = at(this.#sites, site).map((process) => at(world.nodes, process));
-    const flight = world.flight.filter((each) => this.#siteOf(each) === site);
-    const queued = world.queued.filter((each) => this.#siteOf(each) === site);
+  #siteIn(globalState: GlobalState, site: number): number {
+    const locals = at(this.#sites, site).map((process) => at(globalState.nodes, process));
+    const flight = globalState.flight.filter((each) => this.#siteOf(each) === site);
+    const queued = globalState.queued.filter((each) => this.#siteOf(each) === site);
     const key = packNumbers([site, ...locals, ...flight, ...queued]);
     return this.#siteStates.idOf(key, () => ({ site, locals, flight, queued }));
   }
 
-  /** -1 for a message to another member. */
+  /** Returns -1 for a message to another member. */
   #siteOf(message: number): number {
     const { process } = this.#setting.system.input(message);
     return this.#sites.findIndex((site) => site.includes(process));
@@ -207,16 +214,19 @@ export class Member {
   }
 }
 
-/** With other local states, and more on its way: unordered messages are ascending, those of a stream in its order. */
+/**
+ * Replaces the local states and adds messages. Unordered messages must be ascending, and ordered
+ * ones in stream order.
+ */
 function withMessages(
   system: System,
-  world: WorldState,
+  globalState: GlobalState,
   nodes: readonly number[],
   messages: readonly number[],
-): WorldState {
+): GlobalState {
   const unordered = messages.filter((id) => streamOf(system, id) < 0);
   const ordered = messages.filter((id) => streamOf(system, id) >= 0);
-  const queued = ordered.reduce((list, id) => insertQueued(system, list, id), world.queued);
-  const { used, sent, emitted } = world;
-  return { nodes, used, sent, flight: mergeSorted(world.flight, unordered), queued, emitted };
+  const queued = ordered.reduce((list, id) => insertQueued(system, list, id), globalState.queued);
+  const { used, sent, emitted } = globalState;
+  return { nodes, used, sent, flight: mergeSorted(globalState.flight, unordered), queued, emitted };
 }

@@ -1,48 +1,56 @@
 /**
- * A member as the others see it: the set of all states that it may be in after what it was sent and has sent (the subset
- * construction, with silent steps). In which order it takes its messages, and all that its parts tell each other, is
- * searched here once, not once for every state of the others.
+ * Determinizes one member with the subset construction (Rabin and Scott, "Finite Automata and Their
+ * Decision Problems", 1959), treating its internal steps as silent. A set holds every state that
+ * the member can be in after a sequence of deliveries and actions. The order in which it consumes
+ * messages, and the traffic between its processes, are thus explored once and not once per state of
+ * the other members.
  */
 import { isWithin } from '../model/sorted-lists.ts';
+import { type ActionId, type Delivery, noDelivery, silent } from './actions.ts';
 import type { Member } from './member.ts';
-import { noParcel, type Parcel, type SendingId, silent } from './post.ts';
-import { Rows, remembered, withRoom } from './rows.ts';
+import { ensureCapacity, memoizePair, RowTable } from './row-table.ts';
 
-/** With a state it has all that silent steps lead to. */
+/** The id of a set of member states that is closed under silent steps. */
 export type StateSet = number;
 
 export const noStates: StateSet = 0;
 
 export class StateSets {
   readonly member: Member;
-  readonly #isSpent: () => boolean;
-  readonly #sets = new Rows();
-  readonly #sendings = new Map<StateSet, ReadonlyMap<SendingId, StateSet>>();
-  readonly #resting = new Map<StateSet, readonly number[]>();
-  /** For one state after the other: where its steps end, then for each a sending and a state. */
+  readonly #isOverBudget: () => boolean;
+  readonly #sets = new RowTable();
+  readonly #actions = new Map<StateSet, ReadonlyMap<ActionId, StateSet>>();
+  readonly #terminalStates = new Map<StateSet, readonly number[]>();
+  /**
+   * The steps of all states. Each state has its end offset, followed by pairs of an action and a
+   * successor.
+   */
   #steps: Int32Array = new Int32Array(256);
   #stepsEnd = 1;
-  /** By state: its place in that; 0 if it has none yet. */
-  #places: Int32Array = new Int32Array(64);
+  /** Each state's offset in `#steps`, or 0 if its steps are not computed yet. */
+  #offsets: Int32Array = new Int32Array(64);
 
-  /** Once `isSpent` says so sets lack states: silent steps need have no end. */
-  constructor(member: Member, isSpent: () => boolean) {
+  /**
+   * Silent steps may be unbounded. Once `isOverBudget` returns true, expansion stops and sets are
+   * incomplete.
+   */
+  constructor(member: Member, isOverBudget: () => boolean) {
     this.member = member;
-    this.#isSpent = isSpent;
+    this.#isOverBudget = isOverBudget;
     this.of([]);
   }
 
   of(states: Iterable<number>): StateSet {
     const all = new Set(states);
     for (const state of all) {
-      this.forEachStep(state, (sending, next) => {
-        if (sending === silent) all.add(next);
+      this.forEachStep(state, (action, next) => {
+        if (action === silent) all.add(next);
       });
     }
     return this.#sets.idOf(Int32Array.from(all).sort());
   }
 
-  /** Ascending. */
+  /** Returns the states of a set, ascending. */
   states(set: StateSet): readonly number[] {
     return this.#sets.at(set);
   }
@@ -56,59 +64,59 @@ export class StateSets {
     return this.of([...this.states(one), ...this.states(other)]);
   }
 
-  received(set: StateSet, parcel: Parcel): StateSet {
-    return parcel === noParcel ? set : this.#received(set, parcel);
+  received(set: StateSet, delivery: Delivery): StateSet {
+    return delivery === noDelivery ? set : this.#received(set, delivery);
   }
 
-  readonly #received = remembered((set, parcel) =>
-    this.of(this.states(set).map((state) => this.member.received(state, parcel))),
+  readonly #received = memoizePair((set, delivery) =>
+    this.of(this.states(set).map((state) => this.member.received(state, delivery))),
   );
 
-  /** All that the member may send next, each with the states that it may then be in. */
-  sendings(set: StateSet): ReadonlyMap<SendingId, StateSet> {
-    const known = this.#sendings.get(set);
+  /** Maps each action that the member can perform next to the resulting set. */
+  actions(set: StateSet): ReadonlyMap<ActionId, StateSet> {
+    const known = this.#actions.get(set);
     if (known !== undefined) return known;
-    const after = new Map<SendingId, Set<number>>();
+    const after = new Map<ActionId, Set<number>>();
     for (const state of this.states(set)) {
-      this.forEachStep(state, (sending, next) => {
-        if (sending !== silent) after.set(sending, (after.get(sending) ?? new Set()).add(next));
+      this.forEachStep(state, (action, next) => {
+        if (action !== silent) after.set(action, (after.get(action) ?? new Set()).add(next));
       });
     }
-    const made = new Map([...after].map(([sending, states]) => [sending, this.of(states)]));
-    this.#sendings.set(set, made);
-    return made;
+    const result = new Map([...after].map(([action, states]) => [action, this.of(states)]));
+    this.#actions.set(set, result);
+    return result;
   }
 
-  /** Those of its states in which a run may end, ascending. */
-  resting(set: StateSet): readonly number[] {
-    const known = this.#resting.get(set);
+  /** Returns the states of the set in which a run can end, ascending. */
+  terminalStates(set: StateSet): readonly number[] {
+    const known = this.#terminalStates.get(set);
     if (known !== undefined) return known;
-    const made = this.states(set).filter((state) => this.member.mayRest(state));
-    this.#resting.set(set, made);
-    return made;
+    const result = this.states(set).filter((state) => this.member.mayEnd(state));
+    this.#terminalStates.set(set, result);
+    return result;
   }
 
-  /** The member's `steps`, kept. */
-  forEachStep(state: number, visit: (sending: SendingId, next: number) => void): void {
-    const place = this.#places[state] || this.#keepSteps(state);
+  /** Visits the member's steps from a state, which are cached. */
+  forEachStep(state: number, visit: (action: ActionId, next: number) => void): void {
+    const offset = this.#offsets[state] || this.#cacheSteps(state);
     const steps = this.#steps;
-    for (let at = place + 1; at < (steps[place] as number); at += 2) {
+    for (let at = offset + 1; at < (steps[offset] as number); at += 2) {
       visit(steps[at] as number, steps[at + 1] as number);
     }
   }
 
-  #keepSteps(state: number): number {
-    if (this.#isSpent()) return 0;
+  #cacheSteps(state: number): number {
+    if (this.#isOverBudget()) return 0;
     const steps = this.member.steps(state);
-    const place = this.#stepsEnd++;
-    this.#steps = withRoom(this.#steps, this.#stepsEnd + 2 * steps.length);
-    for (const { sending, next } of steps) {
-      this.#steps[this.#stepsEnd++] = sending;
+    const offset = this.#stepsEnd++;
+    this.#steps = ensureCapacity(this.#steps, this.#stepsEnd + 2 * steps.length);
+    for (const { action, next } of steps) {
+      this.#steps[this.#stepsEnd++] = action;
       this.#steps[this.#stepsEnd++] = next;
     }
-    this.#steps[place] = this.#stepsEnd;
-    this.#places = withRoom(this.#places, state + 1);
-    this.#places[state] = place;
-    return place;
+    this.#steps[offset] = this.#stepsEnd;
+    this.#offsets = ensureCapacity(this.#offsets, state + 1);
+    this.#offsets[state] = offset;
+    return offset;
   }
 }

@@ -1,49 +1,58 @@
 /**
- * Recorded client histories: what each client process asked and was answered, in real-time order, one JSON object a
- * line. The form is that of the field's recorders, so histories of other systems can be judged too (docs/histories.md).
+ * Parses and prints recorded client histories: invocations and responses in real-time order, one
+ * JSON object per line. The format follows the convention of Jepsen histories, so histories of
+ * other systems can be checked too (docs/histories.md).
  */
 import type { Diagnostic } from '../../base/diagnostic.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 
-/** Arrays and objects are compared by their text. */
+/** A register value. Arrays and objects are represented by their JSON text. */
 export type ClientValue = string | number | boolean | null;
 
-/** `cas` compares and sets: it takes effect only on a register that holds what is expected. */
+/** `cas` is compare-and-set: it takes effect only if the register holds the expected value. */
 export type ClientFunction = 'read' | 'write' | 'cas';
 
 /**
- * `invoke` opens an operation of a process; `ok` and `fail` close it (`fail`: it certainly had no effect); `info`
- * says that the outcome is unknown, so it may take effect at any later time, or never.
+ * One line of a history. `invoke` opens an operation, and `ok` or `fail` closes it; `fail` means
+ * that it had no effect. `info` means that the outcome is unknown, so the operation may take effect
+ * at any later time or never.
  */
 export interface ClientEvent {
   readonly process: string | number;
   readonly type: 'invoke' | 'ok' | 'fail' | 'info';
   readonly f: ClientFunction;
   readonly key: string | number;
-  /** Of a write or cas: what is written. Of a read: null when invoked, and what was read when `ok`; null reads nothing. */
+  /**
+   * The value written by a write or cas, or returned by a read that is `ok`. A read of an unwritten
+   * register returns null.
+   */
   readonly value: ClientValue;
-  /** Of a cas: what the register must hold. */
+  /** The value that a cas expects. */
   readonly expected?: ClientValue;
 }
 
-/** One operation: an invocation with what became of it. */
+/** An invocation paired with its response. */
 export interface ClientOperation {
   readonly process: string | number;
   readonly f: ClientFunction;
   readonly key: string | number;
   readonly value: ClientValue;
-  /** Of a cas: what the register must hold. */
+  /** The value that a cas expects. */
   readonly expected?: ClientValue;
-  /** Position of the invocation in the history. */
+  /** The position of the invocation in the history. */
   readonly invoked: number;
-  /** Position of the answer; null when none came, so the operation may take effect at any later time or never. */
+  /**
+   * The position of the response. Null if there is none, so the operation may take effect at any
+   * later time or never.
+   */
   readonly returned: number | null;
 }
 
 /**
- * Pairs invocations with answers. Operations that certainly had no effect, and reads without an answer, are left out:
- * they constrain nothing. An answer without an invocation, or a second invocation of a process whose first is
- * still open, is an error. `lines` are the lines of the events, for messages.
+ * Pairs invocations with responses. Failed operations and unanswered reads are dropped, because
+ * they constrain nothing. Returns an error for a response that matches no open invocation, and for
+ * an invocation by a process that has one open. `lines` gives each event's line number for error
+ * messages.
  */
 export function operationsOf(
   events: readonly ClientEvent[],
@@ -52,7 +61,7 @@ export function operationsOf(
   const open = new Map<string | number, Started>();
   const operations: ClientOperation[] = [];
   const bad = (at: number, message: string): Result<never, readonly Diagnostic[]> =>
-    wrong(lines?.[at] ?? at + 1, message);
+    lineError(lines?.[at] ?? at + 1, message);
   for (const [at, event] of events.entries()) {
     const started = open.get(event.process);
     if (event.type === 'invoke') {
@@ -90,11 +99,11 @@ interface Started {
 
 export interface ParsedHistory {
   readonly events: readonly ClientEvent[];
-  /** The line of each event, from 1. */
+  /** The 1-based line number of each event. */
   readonly lines: readonly number[];
 }
 
-/** Reads JSON lines; blank lines are skipped. */
+/** Parses JSON lines, skipping blank ones. Returns an error for the first malformed line. */
 export function parseClientHistory(
   text: string,
 ): Result<readonly ClientEvent[], readonly Diagnostic[]> {
@@ -102,7 +111,10 @@ export function parseClientHistory(
   return parsed.kind === 'ok' ? ok(parsed.value.events) : parsed;
 }
 
-/** The same with line numbers. Times, where they are given, must not decrease: the order of the lines is what counts. */
+/**
+ * Like `parseClientHistory`, but also returns line numbers. The order of the lines defines real
+ * time, so the optional `time` fields must not decrease.
+ */
 export function parseHistoryLines(text: string): Result<ParsedHistory, readonly Diagnostic[]> {
   const events: ClientEvent[] = [];
   const lines: number[] = [];
@@ -110,9 +122,12 @@ export function parseHistoryLines(text: string): Result<ParsedHistory, readonly 
   for (const [at, json] of text.split('\n').entries()) {
     if (json.trim() === '') continue;
     const found = parseEvent(json);
-    if (typeof found === 'string') return wrong(at + 1, found);
+    if (typeof found === 'string') return lineError(at + 1, found);
     if (found.time !== null && found.time < latest) {
-      return wrong(at + 1, `the time ${found.time} comes after ${latest}: sort the events by time`);
+      return lineError(
+        at + 1,
+        `the time ${found.time} comes after ${latest}: sort the events by time`,
+      );
     }
     latest = found.time ?? latest;
     events.push(found.event);
@@ -121,6 +136,7 @@ export function parseHistoryLines(text: string): Result<ParsedHistory, readonly 
   return ok({ events, lines });
 }
 
+/** Prints events in the format that `parseClientHistory` reads. */
 export function printClientHistory(events: readonly ClientEvent[]): string {
   return events
     .map(({ process, type, f, key, value, expected }) => {
@@ -152,7 +168,7 @@ const functions = {
 
 const types = ['invoke', 'ok', 'fail', 'info'] as const;
 
-/** The event, or what is wrong with it. */
+/** Returns the parsed event, or an error message. */
 function parseEvent(
   json: string,
 ): { readonly event: ClientEvent; readonly time: number | null } | string {
@@ -168,24 +184,25 @@ function parseEvent(
   const fields: ReadonlyMap<string, unknown> = new Map(Object.entries(parsed));
   const type = types.find((each) => each === fields.get('type'));
   if (type === undefined)
-    return `\`type\` is ${shown(fields.get('type'))}, expected ${types.join(', ')}`;
+    return `\`type\` is ${printJson(fields.get('type'))}, expected ${types.join(', ')}`;
   const named = fields.get('operation') ?? fields.get('f');
   const f = new Map<unknown, ClientFunction>(Object.entries(functions)).get(named);
   if (f === undefined) {
-    return `\`operation\` is ${shown(named)}, expected ${Object.keys(functions).join(', ')}`;
+    return `\`operation\` is ${printJson(named)}, expected ${Object.keys(functions).join(', ')}`;
   }
   const process = fields.get('process');
-  if (!isName(process)) return `\`process\` is ${shown(process)}, expected a string or a number`;
+  if (!isName(process))
+    return `\`process\` is ${printJson(process)}, expected a string or a number`;
   const key = fields.get('key') ?? '';
-  if (!isName(key)) return `\`key\` is ${shown(key)}, expected a string or a number`;
+  if (!isName(key)) return `\`key\` is ${printJson(key)}, expected a string or a number`;
   const time = fields.get('time') ?? null;
   if (time !== null && typeof time !== 'number')
-    return `\`time\` is ${shown(time)}, expected a number`;
+    return `\`time\` is ${printJson(time)}, expected a number`;
   const value = fields.get('value') ?? null;
   const shared = { process, type, f, key };
   if (f !== 'cas') return { event: { ...shared, value: registerValue(value) }, time };
   if (!Array.isArray(value) || value.length !== 2) {
-    return `the value of a cas is ${shown(value)}, expected [what it expects, what it writes]`;
+    return `the value of a cas is ${printJson(value)}, expected [expected value, new value]`;
   }
   const [expected, written] = value as readonly unknown[];
   return {
@@ -206,11 +223,11 @@ function registerValue(value: unknown): ClientValue {
   return JSON.stringify(value);
 }
 
-function shown(value: unknown): string {
+function printJson(value: unknown): string {
   return value === undefined ? 'missing' : JSON.stringify(value);
 }
 
-function wrong(line: number, message: string): Result<never, readonly Diagnostic[]> {
+function lineError(line: number, message: string): Result<never, readonly Diagnostic[]> {
   return err([
     {
       code: 'JU0001',

@@ -1,15 +1,19 @@
 /**
- * Is a client history linearizable, for registers that are read, written and compared-and-set? The search of Wing and
- * Gong (1993) with Lowe's memory of visited configurations (2017), one key at a time: a history is linearizable
- * exactly when its restriction to each object is (Herlihy and Wing 1990).
+ * A linearizability checker for registers with read, write and compare-and-set.
+ *
+ * It uses the search of Wing and Gong ("Testing and Verifying Concurrent Objects", JPDC 1993) with
+ * Lowe's memoization of visited configurations ("Testing for Linearizability", 2017). Keys are
+ * checked separately, because linearizability is local (Herlihy and Wing, TOPLAS 1990).
  */
 
 import { defined } from '../../base/assert.ts';
-import { groupBy } from '../../base/order.ts';
+import { groupBy } from '../../base/collections.ts';
 import type { ClientOperation, ClientValue } from './client-history.ts';
 
 export interface LinearizabilityLimits {
-  /** Operations tried, over all keys, before the answer is `unknown`. */
+  /**
+   * The number of operations that the search may try, over all keys, before it returns `unknown`.
+   */
   readonly workMax: number;
 }
 
@@ -20,16 +24,18 @@ export type LinearizabilityVerdict =
   | {
       readonly kind: 'violated';
       readonly key: string | number;
-      /** The longest prefix that could be ordered, in that order. */
+      /** The longest linearization prefix that was found. */
       readonly ordered: readonly ClientOperation[];
-      /** The operation whose answer fits nowhere after it. */
+      /** The operation that cannot be linearized after that prefix. */
       readonly stuck: ClientOperation;
     }
   | { readonly kind: 'unknown'; readonly key: string | number; readonly workMax: number };
 
 /**
- * A violation of any key wins over an unknown one, so every key first gets an equal share of the work, and those that
- * need more get what is left. A register that was never written reads null.
+ * Checks whether the operations are linearizable. An unwritten register reads null.
+ *
+ * A violation on any key takes precedence over `unknown` on another. Every key therefore gets an
+ * equal share of the work first, and unfinished keys then get the remainder.
  */
 export function checkLinearizable(
   operations: readonly ClientOperation[],
@@ -66,8 +72,9 @@ type KeyOutcome =
     };
 
 /**
- * Depth first over the orders of the operations. An operation may come next when it was invoked before the first
- * answer of all that aren't ordered yet; one without an answer may be left out for ever.
+ * Searches the orders of one key's operations, depth first. An operation can come next if it was
+ * invoked before the earliest response among the remaining operations. An operation without a
+ * response can be omitted.
  */
 function searchKey(group: readonly ClientOperation[], workMax: number): KeyOutcome {
   const search = newSearch(
@@ -90,7 +97,9 @@ function searchKey(group: readonly ClientOperation[], workMax: number): KeyOutco
   }
 }
 
-/** What was written without an answer and never seen may as well never have happened. */
+/**
+ * Drops unanswered writes whose value is never observed. They can be assumed not to have happened.
+ */
 function withoutUnseen(group: readonly ClientOperation[]): readonly ClientOperation[] {
   const seen = new Set<ClientValue>();
   for (const each of group) {
@@ -100,10 +109,12 @@ function withoutUnseen(group: readonly ClientOperation[]): readonly ClientOperat
   return group.filter((each) => each.returned !== null || seen.has(each.value));
 }
 
-/** One operation of the order so far, after those of its parent. */
+/** One operation of the current linearization, linked to its predecessor. */
 interface Step {
   readonly index: number;
-  /** The register, and the highest operation taken, before it. */
+  /**
+   * The register's value and the highest linearized index before this operation, for backtracking.
+   */
   readonly before: ClientValue;
   readonly highBefore: number;
   readonly parent: Step | null;
@@ -112,14 +123,17 @@ interface Step {
 
 interface Search {
   readonly operations: readonly ClientOperation[];
-  /** Operations that aren't taken, as a ring in the order of invocation that starts and ends at `end`. */
+  /**
+   * The remaining operations as a circular doubly linked list in invocation order, with the
+   * sentinel `end`.
+   */
   readonly next: Int32Array;
   readonly previous: Int32Array;
   readonly end: number;
   readonly seen: Set<string>;
   last: Step | null;
   value: ClientValue;
-  /** The highest operation that is taken; -1 for none. */
+  /** The highest index of a linearized operation, or -1. */
   high: number;
   answeredLeft: number;
   work: number;
@@ -144,10 +158,13 @@ function newSearch(operations: readonly ClientOperation[]): Search {
 }
 
 function operationAt(search: Search, index: number): ClientOperation {
-  return defined(search.operations[index], 'an index of the search is one of an operation');
+  return defined(search.operations[index], 'the index refers to an operation');
 }
 
-/** Takes the first operation from there on that may come next and leads to a configuration not seen before. */
+/**
+ * Linearizes the first operation at or after `from` that is legal and leads to an unvisited
+ * configuration. Returns false if there is none.
+ */
 function takeNext(search: Search, from: number): boolean {
   const { deadline } = firstAnswer(search);
   for (let index = from; index !== search.end; index = search.next[index] ?? search.end) {
@@ -163,7 +180,10 @@ function takeNext(search: Search, from: number): boolean {
   return false;
 }
 
-/** The earliest answer among the operations that aren't taken: whatever is invoked later must come after it. */
+/**
+ * Finds the earliest response among the remaining operations. Operations invoked after it cannot
+ * come next.
+ */
 function firstAnswer(search: Search): { readonly deadline: number; readonly index: number } {
   let deadline = Number.POSITIVE_INFINITY;
   let found = -1;
@@ -194,7 +214,7 @@ function take(search: Search, index: number, operation: ClientOperation): void {
   search.high = Math.max(search.high, index);
 }
 
-/** Puts the last operation back; its index, or -1 when none was taken. */
+/** Undoes the last linearized operation. Returns its index, or -1 if there is none. */
 function undo(search: Search): number {
   const { last, next, previous } = search;
   if (last === null) return -1;
@@ -208,7 +228,7 @@ function undo(search: Search): number {
   return index;
 }
 
-/** The present configuration leads nowhere. */
+/** Records the current configuration as a dead end. */
 function remember(search: Search): void {
   search.seen.add(configuration(search));
   if (search.stuck >= 0 && (search.last?.depth ?? 0) <= (search.best?.depth ?? 0)) return;
@@ -216,7 +236,10 @@ function remember(search: Search): void {
   search.stuck = firstAnswer(search).index;
 }
 
-/** Which operations are taken, and the register's value: short, since few below the highest taken one are not. */
+/**
+ * Encodes the register's value and the set of linearized operations. The key lists only the gaps
+ * below the highest linearized index, so it is short.
+ */
 function configuration(search: Search): string {
   let key = `${typeof search.value}${String(search.value)}|${search.high}`;
   let index = search.next[search.end] ?? search.end;

@@ -1,32 +1,35 @@
 /**
- * What two programs must share to be compared: the commands that clients send and the outputs that they are sent,
- * each with one number for both.
+ * The client-visible alphabet: commands and outputs. A plan and its original share one table, so
+ * that their histories can be compared by id.
  */
 
 import { defined } from '../../base/assert.ts';
 import { type Fact, keyOfFact, printValue } from '../../exec/value.ts';
 import type { Program } from '../../ir/program.ts';
-import type { ClientCommand, ClientPool } from './client-pool.ts';
+import type { ClientCommand, CommandSet } from './command-set.ts';
 import { Interner } from './packed-numbers.ts';
 
 export interface ClientOutput {
   readonly channel: string;
   readonly client: number;
   readonly fact: Fact;
-  /** Repeated outputs count. */
+  /** True if repeated outputs count as separate events. */
   readonly bag: boolean;
 }
 
-/** A command of the pool on its way to one member. */
+/** A command addressed to one member. */
 export interface ClientSend {
   readonly command: ClientCommand;
   readonly member: number;
 }
 
-/** No channel has a blank in its name. */
+/**
+ * The prefix of the pseudo-channels that report runtime errors. A real channel name cannot contain
+ * a space.
+ */
 const failurePrefix = 'fault in ';
 
-/** Numbers of sends and outputs, shared by the systems that are compared. */
+/** Interns sends and outputs for all systems that are compared. */
 export class ClientInterface {
   readonly program: Program;
   readonly #outputs = new Interner<ClientOutput>();
@@ -46,7 +49,7 @@ export class ClientInterface {
     return this.#outputs.idOf(`${channel} ${client} ${keyOfFact(fact)}`, make);
   }
 
-  /** Some process has failed, in some run: it stopped, and took with it whatever else it did. */
+  /** True if a process has stopped with a runtime error in any run so far. */
   get hasFailures(): boolean {
     for (let id = 0; id < this.#outputs.size; id++) {
       if (this.#outputs.at(id).channel.startsWith(failurePrefix)) return true;
@@ -54,6 +57,7 @@ export class ClientInterface {
     return false;
   }
 
+  /** Returns the pseudo-output that makes a runtime error visible in the history. */
   failureOf(role: string, kind: string): number {
     return this.outputOf(`${failurePrefix}${role}`, 0, [kind], { bag: false });
   }
@@ -94,23 +98,26 @@ export class ClientInterface {
   }
 }
 
-/** The sends that a pool allows, each with the bits that must be free and that it takes. */
+/** A send that a command set allows, with the bits of `GlobalState.sent` that it consumes. */
 export interface SendChoice {
   readonly send: number;
-  /** Taken by the first sending. */
+  /** The bit consumed by the first attempt. */
   readonly bit: number;
-  /** Taken by the retry; 0 when none is allowed. */
+  /** The bit consumed by the retry, or 0 if retries are not allowed. */
   readonly retryBit: number;
 }
 
-/** Every command to every member it may go to. The retry bit is shared: one command is tried again, whichever. */
+/**
+ * Returns one choice per command and possible receiver. All choices share the retry bit, so at most
+ * one command is retried.
+ */
 export function sendChoices(
   clients: ClientInterface,
-  pool: ClientPool,
+  commandSet: CommandSet,
   members: (channel: string) => number,
 ): readonly SendChoice[] {
-  const retryBit = pool.retries > 0 ? 1 << pool.commands.length : 0;
-  return pool.commands.flatMap((command, at) => {
+  const retryBit = commandSet.retries > 0 ? 1 << commandSet.commands.length : 0;
+  return commandSet.commands.flatMap((command, at) => {
     const count = command.member === null ? members(command.channel) : 1;
     return Array.from({ length: count }, (_, member) => ({
       send: clients.sendOf(command, command.member ?? member),
@@ -120,7 +127,9 @@ export function sendChoices(
   });
 }
 
-/** The bit that sending the command takes now; 0 when it was sent as often as it may be. */
+/**
+ * Returns the bit that sending the command would consume, or 0 if the command cannot be sent again.
+ */
 export function bitOf(sent: number, choice: SendChoice): number {
   if ((sent & choice.bit) === 0) return choice.bit;
   return (sent & choice.retryBit) === 0 ? choice.retryBit : 0;

@@ -1,36 +1,46 @@
-/** The processes of a program as searches use them: what `deploy` says, and what the judge needs beside it. */
+/**
+ * Adapts a deployed program to the model checker: process metadata, a pure tick function, and
+ * message routing.
+ */
 import { defined } from '../../base/assert.ts';
 import type { RuntimeFault } from '../../exec/fault.ts';
 import type { ExternalFunctions } from '../../exec/functions.ts';
 import { initialState, restart, step } from '../../exec/node.ts';
 import type { NodeInput, NodeState, Outgoing, StepResult } from '../../exec/node-state.ts';
+import { memberCount } from '../../exec/topology.ts';
 import type { Channel, Program } from '../../ir/program.ts';
 import {
   type Deployment,
   defaultDeployOptions,
   deploy,
-  memberCount,
   type Process,
 } from '../../sim/deployment.ts';
 import { restartsAlone } from '../../sim/faults.ts';
 import { eagerChannels } from '../reduction/eager-channels.ts';
 import { StateStore } from './state-store.ts';
 
-/** One process: a part of a logical member. */
+/** The static description of one process. */
 export interface Place {
   readonly role: string;
-  /** The logical member that it is a part of: `leader 0`. The same in a program and in its plans. */
+  /**
+   * The name of the process's logical member, such as `leader 0`. It is the same in a program and
+   * in its plans.
+   */
   readonly origin: string;
-  /** Number of the logical member; all its parts have the same. */
+  /** The index of the logical member. All processes of a member share it. */
   readonly group: number;
-  /** `me`, and which of the role's parts. */
+  /** The value of `me`. `part` is the partition index. */
   readonly member: number;
   readonly part: number;
-  /** `leader`, `participant:1`, `collector:0/1`. */
+  /** The display name, such as `leader`, `participant:1` or `collector:0/1`. */
   readonly label: string;
   readonly timers: readonly string[];
+  /** The inbound channels whose messages can be delivered eagerly (eager-channels.ts). */
   readonly eager: ReadonlySet<string>;
-  /** It may restart without its siblings: whatever it carries from tick to tick is on disk. */
+  /**
+   * True if all state that outlives a tick is on disk, so that the process can restart without the
+   * rest of its member.
+   */
   readonly durable: boolean;
 }
 
@@ -39,7 +49,7 @@ export type RouteTarget =
   | { readonly kind: 'client'; readonly channel: Channel }
   | { readonly kind: 'fault'; readonly fault: RuntimeFault };
 
-/** A fact on its way to a logical member. */
+/** A fact addressed to a logical member. */
 export type Addressed = Pick<Outgoing, 'channel' | 'destination' | 'fact'>;
 
 export interface Engine {
@@ -52,7 +62,7 @@ export interface Engine {
   readonly restart: (process: number, state: NodeState, flush: 'kept' | 'lost') => NodeState;
   readonly states: StateStore;
   readonly route: (message: Addressed) => RouteTarget;
-  /** Logical members of the role that receives the channel. */
+  /** Returns the number of members of the role that receives the channel. */
   readonly receivers: (channel: string) => number;
 }
 
@@ -67,7 +77,7 @@ export function makeEngine(program: Program, options: EngineOptions): Engine {
   const at = (index: number): Process => defined(processes[index], 'a process of the program');
   const roles = new Map(program.roles.map((role) => [role.name, role]));
   const places = processes.map((process): Place => {
-    const role = defined(roles.get(process.role), 'processes are of roles');
+    const role = defined(roles.get(process.role), 'every process has a role');
     const domain = defined(domains[process.domain], 'a process is in a domain');
     return {
       role: role.name,
@@ -90,9 +100,10 @@ export function makeEngine(program: Program, options: EngineOptions): Engine {
     step: (process, state, inbox) => step(at(process).code, state, inbox),
     restart: (process, state, flush) => restart(at(process).code, state, { lastFlush: flush }),
     states: new StateStore(),
-    receivers: (name) => memberCount(program, channels.get(name)?.to ?? '', options.clients),
+    receivers: (name) =>
+      memberCount(program, channels.get(name)?.channel.to ?? '', options.clients),
     route: ({ channel: name, destination, fact }) => {
-      const channel = defined(channels.get(name), 'only channels are sent');
+      const channel = defined(channels.get(name)?.channel, 'a message names a channel');
       const address = deployment.resolve(name, destination, fact);
       switch (address.kind) {
         case 'process':

@@ -1,18 +1,19 @@
 /**
- * Faults by logical member (docs/theory.md#faults). The parts of one member are one fault domain: when a part restarts that
- * holds anything in memory, the whole member starts anew, and what its parts had sent each other is gone. A part
- * whose state is all on disk may restart alone; in the original, that is the member losing messages.
+ * The fault model (docs/theory.md#faults). The processes of one logical member form one fault
+ * domain. If a process with volatile state restarts, the whole member restarts, and the messages
+ * between its processes are lost. A process whose state is all on disk may restart alone; in the
+ * original, this corresponds to the member losing messages.
  */
-import { groupBy } from '../../base/order.ts';
+import { groupBy } from '../../base/collections.ts';
 import { baseRole } from '../../ir/schema.ts';
-import type { Losing } from '../refinement/completeness.ts';
+import type { LossAllowance } from '../refinement/quiescence.ts';
+import type { CrashTarget } from './crash.ts';
 import type { InputInfo } from './local-steps.ts';
 import type { System } from './system.ts';
-import type { CrashTarget } from './transitions.ts';
 
-/** The faults that one search allows. */
+/** The faults that one configuration allows. */
 export interface FaultAssignment {
-  /** As the report says it. */
+  /** The name shown in reports. */
   readonly name: string;
   readonly duplicates: number;
   readonly losses: number;
@@ -25,13 +26,16 @@ export interface FaultOptions {
   readonly crashes: number;
   readonly crashing: string | null;
   /**
-   * `joint` is what the runtime does. `separate` lets every part restart alone, whatever it holds: a deployment without
-   * incarnations, under which splitting state that is in memory is wrong.
+   * `joint` models the runtime. `separate` lets every process restart alone, whatever its state.
+   * That models a deployment without incarnations, in which splitting volatile state is incorrect.
    */
   readonly incarnations: 'joint' | 'separate';
 }
 
-/** One search without crashes, one with duplicates, one for each member or part that may crash. */
+/**
+ * Returns one assignment with message loss, one with duplication, and one for each way in which a
+ * member or process can crash.
+ */
 export function faultAssignments(
   system: System,
   options: FaultOptions,
@@ -65,35 +69,50 @@ export function faultAssignments(
   return found;
 }
 
-/** The same member of the original: it may crash in the same way, at any time, or not at all. */
-export function originOf(system: System, assignment: FaultAssignment): readonly CrashTarget[] {
+/**
+ * Maps a crash of the plan to the original: the same member may crash in the same way, at any time
+ * or not at all.
+ */
+export function originalCrashTargets(
+  system: System,
+  assignment: FaultAssignment,
+): readonly CrashTarget[] {
   if (assignment.crash === null) return [];
   const { origin, target } = assignment.crash;
   const processes = [...system.engine.places.keys()].filter(
     (process) => system.engine.places[process]?.origin === origin,
   );
-  // A member that the plan has added fails unseen.
+  // A member that only the plan has corresponds to no crash of the original.
   return processes.length === 0 ? [] : [{ processes, how: target.how }];
 }
 
 /**
- * Messages that a crash takes with it in the plan: those to the processes that crashed, and those between them and
- * their siblings.
+ * Selects the messages that a crash may lose in the plan: those addressed to the crashed processes,
+ * and those within their member.
  */
-export function lostWithParts(system: System, assignment: FaultAssignment): Losing['free'] {
+export function crashLossesInPlan(
+  system: System,
+  assignment: FaultAssignment,
+): LossAllowance['free'] {
   const { crash } = assignment;
   if (crash === null) return () => false;
   const { processes } = crash.target;
   const group = groupOf(system, assignment);
-  // What parts of another member send each other survives: nothing of theirs has crashed.
+  // Internal messages of other members survive, because none of their processes crashed.
   const isOwn = (message: InputInfo): boolean =>
     message.kind === 'message' && message.internal && system.place(message.process).group === group;
-  return (message, world) =>
-    world.used.crashes > 0 && (processes.includes(message.process) || isOwn(message));
+  return (message, state) =>
+    state.used.crashes > 0 && (processes.includes(message.process) || isOwn(message));
 }
 
-/** In the original, the restart of a part is the loss of any messages to and from its member. */
-export function lostWithMember(system: System, assignment: FaultAssignment): Losing['free'] {
+/**
+ * Selects the messages that a crash may lose in the original: all messages to and from the crashing
+ * member.
+ */
+export function crashLossesInOriginal(
+  system: System,
+  assignment: FaultAssignment,
+): LossAllowance['free'] {
   const group = groupOf(system, assignment);
   if (group < 0) return () => false;
   return (message) =>
@@ -101,7 +120,10 @@ export function lostWithMember(system: System, assignment: FaultAssignment): Los
     (message.kind === 'message' && message.from === group);
 }
 
-/** What the original sends to clients from the member that crashes may be lost, if its channel loses messages. */
+/**
+ * Selects the outputs of the original that a crash may lose: those that the crashing role sends on
+ * lossy channels.
+ */
 export function lostOutputs(
   system: System,
   assignment: FaultAssignment,

@@ -1,22 +1,32 @@
-/** What processes take and do in a search: their inputs, their steps, and how their states came about. Everything has a number. */
+/**
+ * The inputs and steps of a single process. Inputs, outputs and local states are referred to by
+ * their ids in the `System`.
+ */
 import type { Fact } from '../../exec/value.ts';
 import type { Channel } from '../../ir/program.ts';
 
+/**
+ * An input of a process: a message, the firing of a periodic timer, or the expiry of a per-fact
+ * timer.
+ */
 export type InputInfo =
   | {
       readonly kind: 'message';
       readonly process: number;
       readonly channel: Channel;
       readonly fact: Fact;
-      /** Number of its stream, for an ordered channel: one sender, one receiver; else -1. */
+      /**
+       * The id of the message's FIFO stream (one channel, sender and receiver), or -1 on an
+       * unordered channel.
+       */
       readonly stream: number;
-      /** The logical member that sent it; -1 for a client. */
+      /** The index of the sending member, or -1 for a client. */
       readonly from: number;
-      /** The process or client that sent it, by name. */
+      /** The name of the sending process or client. */
       readonly sender: string;
-      /** Between two parts of one member: gone when the member starts anew. */
+      /** True for a message within one member. It is lost when the member restarts. */
       readonly internal: boolean;
-      /** May be taken as soon as it is sent (eager-channels.ts). */
+      /** True if the message can be delivered as soon as it is sent (eager-channels.ts). */
       readonly eager: boolean;
     }
   | { readonly kind: 'timer'; readonly process: number; readonly timer: string }
@@ -27,13 +37,13 @@ export type InputInfo =
       readonly fact: Fact;
     };
 
-/** What a process sends in one step, by number. */
+/** The messages and outputs that a process sends in one step. */
 export interface Emission {
-  /** Unordered channels, sorted. */
+  /** Messages on unordered channels, ascending. */
   readonly flight: readonly number[];
-  /** Ordered channels, in the order of sending. */
+  /** Messages on ordered channels, in sending order. */
   readonly queued: readonly number[];
-  /** To clients, sorted. */
+  /** Outputs to clients, ascending. */
   readonly outputs: readonly number[];
 }
 
@@ -41,7 +51,10 @@ export interface LocalStep extends Emission {
   readonly next: number;
 }
 
-/** What one process does: the ticks from a local state with a batch; null for all until it is settled. */
+/**
+ * The ticks that one process executes from a local state with a batch. `ticks` is null if it runs
+ * until it settles.
+ */
 export interface LocalRun {
   readonly process: number;
   readonly local: number;
@@ -49,11 +62,11 @@ export interface LocalRun {
   readonly ticks: number | null;
 }
 
-/** How a local state was first met. */
+/** How a local state was first reached. Symmetry reduction replays this to permute the state. */
 export type Derivation =
   | { readonly kind: 'fresh' }
-  /** All ticks until it is settled. */
+  /** By consuming a batch and ticking until settled. */
   | { readonly kind: 'settled'; readonly from: number; readonly batch: readonly number[] }
   | { readonly kind: 'tick'; readonly from: number; readonly batch: readonly number[] }
-  | { readonly kind: 'doomed'; readonly from: number; readonly flush: 'kept' | 'lost' }
+  | { readonly kind: 'crashing'; readonly from: number; readonly flush: 'kept' | 'lost' }
   | { readonly kind: 'restarted'; readonly from: number };

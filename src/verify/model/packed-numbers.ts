@@ -1,11 +1,15 @@
 /**
- * Sequences of small numbers as strings: the keys and the storage of a search over millions of states. A number below
- * 2^15 takes one UTF-16 unit, one below 2^30 takes two.
+ * Compact keys for searches over millions of states: lists of small integers packed into strings,
+ * and a table that interns values by key.
  */
 import { invariant } from '../../base/assert.ts';
 
 const short = 0x8000;
 
+/**
+ * Packs non-negative integers below 2^30. A number below 2^15 takes one UTF-16 code unit, and a
+ * larger one takes two.
+ */
 export function packNumbers(numbers: readonly number[]): string {
   const units: number[] = [];
   for (const number of numbers) {
@@ -18,7 +22,10 @@ export function packNumbers(numbers: readonly number[]): string {
   return textOf(units);
 }
 
-/** In one piece: a text that is put together unit by unit is kept in as many pieces. */
+/**
+ * Builds the string in large chunks. A string built by appending single units would be stored as a
+ * rope with as many nodes.
+ */
 function textOf(units: readonly number[]): string {
   let text = '';
   for (let from = 0; from < units.length; from += argumentsMax) {
@@ -27,7 +34,7 @@ function textOf(units: readonly number[]): string {
   return text;
 }
 
-/** Arguments of one call that no engine refuses. */
+/** An argument count that every JavaScript engine accepts. */
 const argumentsMax = 4096;
 
 export function unpackNumbers(text: string): readonly number[] {
@@ -43,12 +50,15 @@ export function unpackNumbers(text: string): readonly number[] {
   return numbers;
 }
 
-/** Distinct values get distinct numbers, from 0 in order of first sight. */
+/** Assigns ids to distinct values, counting from 0 in order of insertion. */
 export class Interner<T> {
   readonly #ids = new Map<string, number>();
   readonly #values: T[] = [];
 
-  /** `key` is equal exactly for equal values. */
+  /**
+   * Two values must have the same `key` exactly if they are equal. `make` is called only for a new
+   * key.
+   */
   idOf(key: string, make: () => T): number {
     const known = this.#ids.get(key);
     if (known !== undefined) return known;

@@ -1,72 +1,101 @@
-/** Verification size: every bound of the exhaustive search, by name. The report prints them. */
+/** The bounds of model checking. The JSON report includes them under these field names. */
 
-import type { NamedCommand } from './client-pool.ts';
+import type { NamedCommand } from './command-set.ts';
 
 /**
- * What may be left out: messages taken at once (eager-channels.ts), batches that two ticks replace, and, in searches
- * that are large, the order of what different members do (members/walk.ts), or else messages taken alone (independence.ts).
- * `members`, `eager`: the one or the other, in small searches, too.
+ * Selects the search algorithm and its reductions (docs/verification.md).
+ *
+ * - `all`: every reduction. Large searches are compositional, and smaller ones are explicit-state.
+ * - `members`: the compositional search, even for small searches.
+ * - `eager`: the explicit-state search with partial-order reduction, even for small searches.
+ * - `none`: the explicit-state search without any reduction.
  */
 export type Reductions = 'all' | 'members' | 'eager' | 'none';
 
+/** The finite instance that is model-checked, and the limits on the work spent on it. */
 export interface Scope {
-  /** Parameters of both programs at this size, where they have them. */
+  /** Parameter values for both programs. Undeclared names are ignored. */
   readonly parameters: Readonly<Record<string, number>>;
-  /** Parts of a partitioned role. */
+  /** The maximum number of partitions per role. */
   readonly partsMax: number;
-  /** Commands of the largest pool, the clients that send them, the keys that they name. */
+  /**
+   * The size of the largest command set. `clients` and `keys` bound the clients and keys that it
+   * uses.
+   */
   readonly commands: number;
   readonly clients: number;
   readonly keys: number;
-  /** These commands of the workload, on one key, in the place of every choice of so many. */
+  /** If not null, only these workload commands are checked, all on one key. */
   readonly sends: readonly NamedCommand[] | null;
-  /** How often one command of a pool may be sent again. */
+  /** If positive, one command of a set may be sent a second time. */
   readonly retries: number;
-  /** Faults of one run: duplicates, losses, crashes, one kind at a time. */
+  /**
+   * The maximum numbers of duplicates, losses and crashes in one run. A run has only one kind of
+   * fault.
+   */
   readonly duplicates: number;
   readonly losses: number;
   readonly crashes: number;
-  /** The logical member that crashes (`acceptor 1`); null: each in searches of its own. */
+  /**
+   * The member that may crash, such as `acceptor 1`. Null gives each member its own configurations.
+   */
   readonly crashing: string | null;
   readonly incarnations: 'joint' | 'separate';
-  /** Rounds of timers and deliveries before the search, which is made from the first states as well. */
+  /**
+   * Rounds of timers and deliveries in the warm-up (warm-up.ts). The initial state is searched as
+   * well.
+   */
   readonly warmUpRounds: number;
-  /** Members that lead by then, one after the other (warm-up.ts). */
+  /** The number of leader terms in the warm-up. */
   readonly turns: number;
-  /** Firings of periodic timers in one run, all of one logical member. */
+  /** The maximum number of periodic timer firings in one run, all at one member. */
   readonly firings: number;
-  /** That member; null: each in searches of its own. */
+  /** The member whose periodic timers fire. Null gives each member its own configurations. */
   readonly firing: string | null;
-  /** Firings of per-fact timers in one run, by whatever member. */
+  /** The maximum number of per-fact timer firings in one run, at any member. */
   readonly expiries: number;
-  /** Messages and timers that one tick takes. */
+  /** The maximum number of messages and timers that one tick consumes. */
   readonly batchMax: number;
   readonly reductions: Reductions;
-  /** Delays of the runs that are looked at first, for invariants (delays.ts). */
+  /**
+   * The delay bound of the delay-bounded search, which runs first. A negative value skips that
+   * search.
+   */
   readonly delaysMax: number;
-  /** How often the original's bounds are raised, by one each. */
+  /** The number of bound levels for the original. Each level raises the bounds by one. */
   readonly levels: number;
-  /** States of all searches, and of one. */
+  /**
+   * The maximum number of states over all configurations. `statesPerSearchMax` limits a single one.
+   */
   readonly statesMax: number;
   readonly statesPerSearchMax: number;
-  /** States of the original that one event of a history leads through, before one run has to do. */
+  /**
+   * States of the original explored for one history event, before falling back to a single witness
+   * run.
+   */
   readonly statesPerEventMax: number;
-  /** States of the original searched for one run with a history. */
+  /** States of the original explored in search of one witness run. */
   readonly statesPerWitnessMax: number;
-  /** Both again, for a search in which a history isn't found for sure with these; no more than these: it isn't made again. */
+  /**
+   * Replaces the two limits above when a search is repeated after an `unknown` result. There is no
+   * repeat unless it exceeds `statesPerEventMax`.
+   */
   readonly statesUnsureMax: number;
   /**
-   * Steps of the original that all searches may look at together: what it takes to find a history there has nothing to do
-   * with the states of the plan.
+   * Transitions of the original explored over all configurations. This needs its own limit, because
+   * the cost of finding a history in the original is unrelated to the number of plan states.
    */
   readonly originalStepsMax: number;
-  /** States searched to see that timers lead to nothing new. */
+  /** States explored to establish that timers can produce no further output. */
   readonly deadStatesMax: number;
-  /** Rounds of all timers, with all that they send, after which a run that goes on for ever counts as quiet. */
+  /** Fair rounds without an output after which an infinite run counts as quiet (quiescence.ts). */
   readonly quietRounds: number;
-  /** Rounds after which it counts as stalled, where the original always goes on within `quietRounds`. */
+  /**
+   * Fair rounds without an output that count as a liveness violation, if the original always
+   * produces one within `quietRounds`.
+   */
   readonly stalledRounds: number;
-  /** Ticks without input after which a role counts as one that never settles. */
+  /** Ticks without input after which a role is considered never to settle. */
   readonly settleTicksMax: number;
 }
 

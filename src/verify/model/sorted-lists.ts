@@ -1,6 +1,6 @@
-/** Lists of numbers in ascending order. */
+/** Multisets of numbers, represented as ascending lists. */
 
-/** Two ascending lists as one. */
+/** Merges two ascending lists. */
 export function mergeSorted(a: readonly number[], b: readonly number[]): readonly number[] {
   const merged: number[] = [];
   let next = 0;
@@ -12,7 +12,7 @@ export function mergeSorted(a: readonly number[], b: readonly number[]): readonl
   return merged;
 }
 
-/** By count: of a bag's output that was sent twice, one may be lost. */
+/** Computes the multiset difference `emitted` minus `others`. */
 export function without(emitted: readonly number[], others: readonly number[]): readonly number[] {
   const left = [...others];
   return emitted.filter((each) => {
@@ -22,7 +22,7 @@ export function without(emitted: readonly number[], others: readonly number[]): 
   });
 }
 
-/** The second has each number of the first, at least as often. */
+/** Returns whether `some` is a sub-multiset of `all`. */
 export function isWithin(some: ArrayLike<number>, all: ArrayLike<number>): boolean {
   let next = 0;
   for (let at = 0; at < some.length; at++) {
@@ -31,4 +31,7 @@ export function isWithin(some: ArrayLike<number>, all: ArrayLike<number>): boole
     if (all[next++] !== item) return false;
   }
   return true;
+}
+export function sameNumbers(a: readonly number[], b: readonly number[]): boolean {
+  return a.length === b.length && a.every((item, at) => item === b[at]);
 }

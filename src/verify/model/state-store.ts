@@ -1,12 +1,12 @@
 /**
- * Local states as a search keeps them, hundreds of thousands at a time: many combinations of few sets of facts, of which
- * each is kept once.
+ * Hash-conses the fact sets of local states. A search keeps hundreds of thousands of local states,
+ * which are combinations of few distinct sets.
  */
 import { EMPTY, type FactSet } from '../../exec/fact-set.ts';
 import type { NodeState } from '../../exec/node-state.ts';
 import { Interner, packNumbers } from './packed-numbers.ts';
 
-/** Of the set without facts, which is the first. */
+/** The id of the empty set, which is interned first. */
 const emptyId = 0;
 
 export class StateStore {
@@ -17,21 +17,21 @@ export class StateStore {
     this.#sets.idOf(EMPTY.text(), () => EMPTY);
   }
 
-  /** What two states of one role share exactly when they behave alike. */
+  /** Returns a key that two states of one role share exactly if they are equal. */
   keyOf(state: NodeState): string {
     const { phase, settled, carried, disk, held, armed, expired, diskBefore } = state;
     const filled: number[] = [];
-    let place = 0;
+    let index = 0;
     for (const sets of [carried, disk, held, armed, expired, diskBefore ?? []]) {
       for (const set of sets) {
-        if (set.size > 0) filled.push(place, this.#idOf(set));
-        place++;
+        if (set.size > 0) filled.push(index, this.#idOf(set));
+        index++;
       }
     }
     return `${phase} ${settled} ${diskBefore === null} ${packNumbers(filled)}`;
   }
 
-  /** The same state, which shares its sets with all others. */
+  /** Returns an equal state that uses the interned sets. */
   shared(state: NodeState): NodeState {
     return {
       ...state,
@@ -49,7 +49,7 @@ export class StateStore {
   }
 
   #idOf(set: FactSet): number {
-    // Most relations of most states.
+    // Fast path: most relations are empty in most states.
     if (set.size === 0) return emptyId;
     const known = this.#ids.get(set);
     if (known !== undefined) return known;

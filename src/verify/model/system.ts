@@ -1,6 +1,6 @@
 /**
- * One program as a search sees it: processes with numbered local states, numbered inputs, and what a process does when
- * it takes a batch, computed once for each local state and batch however many world states share them.
+ * The transition system of one program. It interns local states and inputs, and caches each
+ * process's step for a local state and a batch, so that global states share that work.
  */
 import { defined, invariant } from '../../base/assert.ts';
 import { compareNumbers } from '../../base/order.ts';
@@ -8,32 +8,33 @@ import type { RuntimeFault } from '../../exec/fault.ts';
 import type { NodeInput, NodeState, Outgoing } from '../../exec/node-state.ts';
 import { type Fact, keyOfFact } from '../../exec/value.ts';
 import type { Channel } from '../../ir/program.ts';
-import { BatchMemo } from './batch-memo.ts';
+import { BatchMemo, BoundedCache } from './caches.ts';
 import type { ClientInterface } from './client-interface.ts';
 import type { Addressed, Engine, Place } from './engine.ts';
+import { type GlobalState, stopped, unused } from './global-state.ts';
 import type { Derivation, Emission, InputInfo, LocalStep } from './local-steps.ts';
 import { Interner } from './packed-numbers.ts';
-import { insertQueued } from './queued-messages.ts';
-import { Recent } from './recent.ts';
 import type { Reductions } from './scope.ts';
 import { mergeSorted } from './sorted-lists.ts';
-import { stopped, unused, type WorldState } from './world-state.ts';
 
 interface LocalState {
   readonly process: number;
   readonly state: NodeState | null;
-  /** It hangs, and will start anew with this state. */
-  readonly doomed: boolean;
+  /** True if the process has crashed in mid-step and will restart with `state`. */
+  readonly crashing: boolean;
 }
 
 export interface SystemLimits {
-  /** Ticks without input within which a node settles; a role that doesn't is searched tick by tick. */
+  /**
+   * Ticks without input within which a process must settle. A role that does not is searched tick
+   * by tick.
+   */
   readonly settleTicksMax: number;
   readonly reductions: Reductions;
 }
 
-/** Steps that are remembered at a time; made again when they are asked for later. */
-const stepsKept = 500_000;
+/** The capacity of each step cache, in entries. */
+const cacheCapacity = 500_000;
 
 export class System {
   readonly engine: Engine;
@@ -43,22 +44,29 @@ export class System {
   readonly #locals = new Interner<LocalState>();
   readonly #derivations: Derivation[] = [{ kind: 'fresh' }];
   readonly #streams = new Interner<string>();
-  readonly #steps = new BatchMemo<LocalStep>(stepsKept);
-  readonly #stages = new BatchMemo<readonly LocalStep[]>(stepsKept);
-  readonly #redundant = new BatchMemo<boolean>(stepsKept);
-  readonly #batches = new Recent<readonly (readonly number[])[]>(stepsKept);
+  readonly #steps = new BatchMemo<LocalStep>(cacheCapacity);
+  readonly #stages = new BatchMemo<readonly LocalStep[]>(cacheCapacity);
+  readonly #redundant = new BatchMemo<boolean>(cacheCapacity);
+  readonly #batches = new BoundedCache<readonly (readonly number[])[]>(cacheCapacity);
   readonly #ownInputs = new Map<number, readonly number[]>();
-  /** Steps of world states that searches have looked at, each time they did. */
+  /** The number of transitions that searches have generated, counting repeats. */
   stepsMet = 0;
-  /** Roles that never settle: they take batches between any two ticks. */
-  readonly restless: Set<string> = new Set();
+  /** Roles found never to settle. Their processes may consume a batch between any two ticks. */
+  readonly nonSettlingRoles: Set<string> = new Set();
 
   constructor(engine: Engine, clients: ClientInterface, limits: SystemLimits) {
     this.engine = engine;
     this.clients = clients;
     this.#limits = limits;
-    const none = this.#locals.idOf('stopped', () => ({ process: -1, state: null, doomed: true }));
-    invariant(none === stopped, 'the stopped state has the first number');
+    const none = this.#locals.idOf('stopped', () => ({
+      process: -1,
+      state: null /**
+       * Returns the local state after a crash in mid-step. `flush` is the fate of the last disk
+       * write.
+       */,
+      crashing: true,
+    }));
+    invariant(none === stopped, 'the stopped state has the first id');
   }
 
   get reduces(): boolean {
@@ -77,7 +85,7 @@ export class System {
     return this.#locals.at(id).state;
   }
 
-  /** A command of a client as it arrives; null when the channel's address doesn't exist. */
+  /** Returns the input that a client's send becomes, or null if its address does not exist. */
   inputOfSend(send: number): number | null {
     const { command, member } = this.clients.send(send);
     const sender = `client:${command.client}`;
@@ -88,7 +96,7 @@ export class System {
     });
   }
 
-  /** Before its first tick. */
+  /** Returns the local state before the first tick. */
   fresh(process: number): number {
     return this.#localOf(process, this.engine.initial(process), { kind: 'fresh' });
   }
@@ -98,12 +106,12 @@ export class System {
   }
 
   derivationOf(local: number): Derivation {
-    return defined(this.#derivations[local], 'a local state that was met');
+    return defined(this.#derivations[local], 'a known local state');
   }
 
-  /** All processes after their first ticks, in which no message takes part. */
-  start(): WorldState {
-    let world: WorldState = {
+  /** Returns the initial global state, in which every process has settled without any input. */
+  start(): GlobalState {
+    let globalState: GlobalState = {
       nodes: this.engine.places.map(() => stopped),
       used: unused,
       sent: 0,
@@ -114,59 +122,70 @@ export class System {
     for (const process of this.engine.places.keys()) {
       const fresh = this.fresh(process);
       const step = this.advance(process, fresh, []);
-      world = this.applied(world, process, step.next, step);
+      globalState = this.applied(globalState, process, step.next, step);
     }
-    return world;
+    return globalState;
   }
 
-  /** The world after a process went to `next` and sent what the emission says. */
-  applied(world: WorldState, process: number, next: number, sent: Emission): WorldState {
-    const nodes = world.nodes.slice();
+  /** Returns the global state after `process` moves to the local state `next` and sends `sent`. */
+  applied(globalState: GlobalState, process: number, next: number, sent: Emission): GlobalState {
+    const nodes = globalState.nodes.slice();
     nodes[process] = next;
-    // Field by field: spreading worlds, which come in many shapes, took a sixth of a search.
+    // The fields are listed explicitly, because object spread took a sixth of the search time here.
     return {
       nodes,
-      used: world.used,
-      sent: world.sent,
-      flight: sent.flight.length === 0 ? world.flight : mergeSorted(world.flight, sent.flight),
+      used: globalState.used,
+      sent: globalState.sent,
+      flight:
+        sent.flight.length === 0
+          ? globalState.flight
+          : mergeSorted(globalState.flight, sent.flight),
       queued: sent.queued.reduce<readonly number[]>(
         (q, id) => insertQueued(this, q, id),
-        world.queued,
+        globalState.queued,
       ),
-      emitted: this.withOutputs(world.emitted, sent.outputs),
+      emitted: this.withOutputs(globalState.emitted, sent.outputs),
     };
   }
 
-  /** Timers and pending expiries of a local state; a timer of a stopped process doesn't fire. */
+  /**
+   * Returns the timers and pending expiries that can fire in a local state. A crashed process has
+   * none.
+   */
   ownInputs(process: number, local: number): readonly number[] {
     const known = this.#ownInputs.get(local);
     if (known !== undefined) return known;
-    const made = this.#makeOwnInputs(process, local);
-    this.#ownInputs.set(local, made);
-    return made;
+    const result = this.#makeOwnInputs(process, local);
+    this.#ownInputs.set(local, result);
+    return result;
   }
 
-  /** Takes the batch and ticks until the process is settled; in a role that never settles, one tick. */
+  /**
+   * Consumes the batch and ticks until the process settles. A non-settling role executes one tick.
+   */
   advance(process: number, local: number, batch: readonly number[]): LocalStep {
     return this.#steps.of(local, batch, () => this.#compute(process, local, batch));
   }
 
-  /** The same after each tick but the last: where a crash finds the process, and what it had sent by then. */
+  /**
+   * Returns the intermediate results of `advance` after each tick but the last. These are the
+   * points at which a crash can interrupt the step.
+   */
   stages(process: number, local: number, batch: readonly number[]): readonly LocalStep[] {
-    // By now a role that never settles is known.
+    // Run the whole step first, which detects a non-settling role.
     this.advance(process, local, batch);
     return this.#stages.of(local, batch, () => this.#computeStages(process, local, batch));
   }
 
-  /** A list of batches, made once. */
-  remembered(
+  /** Caches a list of batches (batches.ts). */
+  cachedBatches(
     key: string,
     make: () => readonly (readonly number[])[],
   ): readonly (readonly number[])[] {
     return this.#batches.of(key, make);
   }
 
-  /** Whether a batch needn't be searched, decided once (batches.ts). */
+  /** Caches whether a batch is redundant (batches.ts). */
   redundant(local: number, batch: readonly number[], decide: () => boolean): boolean {
     return this.#redundant.of(local, batch, decide);
   }
@@ -175,41 +194,44 @@ export class System {
     return this.localState(local)?.settled ?? true;
   }
 
-  /** It hangs after a tick in the midst of a step, until it starts anew; others may take what it has sent. */
-  isDoomed(local: number): boolean {
-    return this.#locals.at(local).doomed;
+  /**
+   * Returns whether the process has crashed in mid-step and has not restarted yet. Other processes
+   * can meanwhile consume what it sent.
+   */
+  isCrashing(local: number): boolean {
+    return this.#locals.at(local).crashing;
   }
 
-  /** Some process hangs in the midst of a crash. */
-  hangs({ nodes }: WorldState): boolean {
-    return nodes.some((local) => local !== stopped && this.isDoomed(local));
+  /** Returns whether any process has crashed in mid-step and has not restarted yet. */
+  hasPendingCrash({ nodes }: GlobalState): boolean {
+    return nodes.some((local) => local !== stopped && this.isCrashing(local));
   }
 
-  doomed(process: number, local: number, flush: 'kept' | 'lost'): number {
+  crashing(process: number, local: number, flush: 'kept' | 'lost'): number {
     const state = this.localState(local);
-    invariant(state !== null, 'a stopped process hangs no more');
-    const anew = this.engine.restart(process, state, flush);
-    const text = `doomed ${process} ${this.engine.states.keyOf(anew)}`;
+    invariant(state !== null, 'a stopped process cannot crash');
+    const afterRestart = this.engine.restart(process, state, flush);
+    const text = `crashing ${process} ${this.engine.states.keyOf(afterRestart)}`;
     return this.#locals.idOf(text, () => {
-      this.#derivations.push({ kind: 'doomed', from: local, flush });
-      return { process, state: this.engine.states.shared(anew), doomed: true };
+      this.#derivations.push({ kind: 'crashing', from: local, flush });
+      return { process, state: this.engine.states.shared(afterRestart), crashing: true };
     });
   }
 
-  /** The process starts anew with what is on its disk, and ticks until it is settled. */
+  /** Restarts the process from its disk and ticks until it settles. */
   restarted(process: number, local: number): LocalStep {
-    return this.advance(process, this.anew(process, local), []);
+    return this.advance(process, this.afterRestart(process, local), []);
   }
 
-  /** The process before its first tick after a restart. */
-  anew(process: number, local: number): number {
+  /** Returns the local state after a restart, before the first tick. */
+  afterRestart(process: number, local: number): number {
     const state = this.localState(local);
     invariant(state !== null, 'a stopped process never starts again');
-    const restarted = this.isDoomed(local) ? state : this.engine.restart(process, state, 'kept');
+    const restarted = this.isCrashing(local) ? state : this.engine.restart(process, state, 'kept');
     return this.#localOf(process, restarted, { kind: 'restarted', from: local });
   }
 
-  /** Where one tick leads; `stopped` when it fails. */
+  /** Returns the local state after one tick, or `stopped` on a runtime error. */
   ticked(process: number, local: number, batch: readonly number[]): number {
     const state = this.localState(local);
     invariant(state !== null, 'a stopped process takes no batch');
@@ -219,7 +241,7 @@ export class System {
     return this.#localOf(process, result.state, { kind: 'tick', from: local, batch });
   }
 
-  /** A message by what it says, whoever has sent it before. */
+  /** Interns a message, whether or not any run has sent it. */
   messageFrom(
     sender: { readonly name: string; readonly group: number },
     message: { readonly process: number; readonly channel: Channel; readonly fact: Fact },
@@ -241,17 +263,17 @@ export class System {
   }
 
   #compute(process: number, local: number, batch: readonly number[]): LocalStep {
-    const sent: Gathered = { flight: [], queued: [], outputs: [] };
-    const state = this.#settled(process, local, batch, sent);
+    const sent: SendBuffer = { flight: [], queued: [], outputs: [] };
+    const state = this.#settle(process, local, batch, sent);
     if (state === null) return stepTo(stopped, sent);
     return stepTo(this.#localOf(process, state, { kind: 'settled', from: local, batch }), sent);
   }
 
   #computeStages(process: number, local: number, batch: readonly number[]): readonly LocalStep[] {
-    const sent: Gathered = { flight: [], queued: [], outputs: [] };
+    const sent: SendBuffer = { flight: [], queued: [], outputs: [] };
     const stages: LocalStep[] = [];
     let from = local;
-    this.#settled(process, local, batch, sent, (state) => {
+    this.#settle(process, local, batch, sent, (state) => {
       const taken = stages.length === 0 ? batch : nothing;
       from = this.#localOf(process, state, { kind: 'tick', from, batch: taken });
       stages.push(stepTo(from, sent));
@@ -259,13 +281,16 @@ export class System {
     return stages;
   }
 
-  /** The state in which all ticks end, null for a process that has failed; `midst` sees those before it. */
-  #settled(
+  /**
+   * Ticks until the process settles and returns its state, or null on a runtime error.
+   * `onIntermediate` receives the state after each earlier tick.
+   */
+  #settle(
     process: number,
     local: number,
     batch: readonly number[],
-    sent: Gathered,
-    midst: (state: NodeState) => void = () => {},
+    sent: SendBuffer,
+    onIntermediate: (state: NodeState) => void = () => {},
   ): NodeState | null {
     const { role } = this.place(process);
     let state = this.localState(local);
@@ -277,21 +302,21 @@ export class System {
       const fault = this.#gather(process, result.outbox, sent);
       if (fault !== null) return this.#failed(role, fault, sent);
       state = result.state;
-      if (state.settled || this.restless.has(role)) return state;
-      midst(state);
+      if (state.settled || this.nonSettlingRoles.has(role)) return state;
+      onIntermediate(state);
     }
-    this.restless.add(role);
+    this.nonSettlingRoles.add(role);
     for (const list of [sent.flight, sent.queued, sent.outputs]) list.length = 0;
-    return this.#settled(process, local, batch, sent, midst);
+    return this.#settle(process, local, batch, sent, onIntermediate);
   }
 
-  /** A process that fails stops, and its failure is something that clients see. */
-  #failed(role: string, fault: RuntimeFault, sent: Gathered): null {
+  /** A runtime error stops the process and appears in the client history. */
+  #failed(role: string, fault: RuntimeFault, sent: SendBuffer): null {
     sent.outputs.push(this.clients.failureOf(role, fault.kind));
     return null;
   }
 
-  #gather(process: number, outbox: readonly Outgoing[], sent: Gathered): RuntimeFault | null {
+  #gather(process: number, outbox: readonly Outgoing[], sent: SendBuffer): RuntimeFault | null {
     for (const message of outbox) {
       const target = this.engine.route(message);
       if (target.kind === 'fault') return target.fault;
@@ -345,7 +370,7 @@ export class System {
 
   #makeOwnInputs(process: number, local: number): readonly number[] {
     const state = this.localState(local);
-    if (state === null || this.isDoomed(local)) return [];
+    if (state === null || this.isCrashing(local)) return [];
     const ids = this.place(process).timers.map((timer) => this.timerOf(process, timer));
     for (const [site, facts] of state.armed.entries()) {
       for (const fact of facts.values()) ids.push(this.expiryOf(process, site, fact));
@@ -364,11 +389,14 @@ export class System {
     const text = `${process} ${this.engine.states.keyOf(state)}`;
     return this.#locals.idOf(text, () => {
       this.#derivations.push(derivation);
-      return { process, state: this.engine.states.shared(state), doomed: false };
+      return { process, state: this.engine.states.shared(state), crashing: false };
     });
   }
 
-  /** What clients were sent after these outputs, too. */
+  /**
+   * Adds outputs to the ascending list `emitted`. A repeated output is dropped unless its channel
+   * is a bag.
+   */
   withOutputs(emitted: readonly number[], outputs: readonly number[]): readonly number[] {
     const fresh = outputs.filter(
       (id, at) =>
@@ -378,20 +406,47 @@ export class System {
   }
 }
 
-/** One list for all steps that send nothing: most of the hundreds of thousands that are kept. */
+/** A shared empty list. It saves memory, because most cached steps send nothing. */
 const nothing: readonly number[] = [];
 
-interface Gathered {
+interface SendBuffer {
   readonly flight: number[];
   readonly queued: number[];
   readonly outputs: number[];
 }
 
-function stepTo(next: number, { flight, queued, outputs }: Gathered): LocalStep {
+function stepTo(next: number, { flight, queued, outputs }: SendBuffer): LocalStep {
   return {
     next,
     flight: flight.length === 0 ? nothing : flight.toSorted(compareNumbers),
     queued: queued.length === 0 ? nothing : queued.slice(),
     outputs: outputs.length === 0 ? nothing : outputs.toSorted(compareNumbers),
   };
+}
+
+/** Inserts an ordered message after the last message of its stream. Streams are sorted by id. */
+export function insertQueued(
+  system: System,
+  queued: readonly number[],
+  id: number,
+): readonly number[] {
+  const stream = streamOf(system, id);
+  let at = queued.length;
+  while (at > 0 && streamOf(system, queued[at - 1] as number) > stream) at--;
+  return [...queued.slice(0, at), id, ...queued.slice(at)];
+}
+
+/** Returns the FIFO stream of an input, or -1 if it is not an ordered message. */
+export function streamOf(system: System, id: number): number {
+  const info = system.input(id);
+  return info.kind === 'message' ? info.stream : -1;
+}
+
+/** Returns the indices in `queued` of the messages that are first in their stream. */
+export function heads(system: System, queued: readonly number[]): readonly number[] {
+  return [...queued.keys()].filter(
+    (at) =>
+      at === 0 ||
+      streamOf(system, queued[at - 1] as number) !== streamOf(system, queued[at] as number),
+  );
 }

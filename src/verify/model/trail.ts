@@ -1,18 +1,18 @@
-/** A run that a search came to, told from its start. */
-import type { HistoryEvent, MarkedEvent } from './history-event.ts';
-import { eventsOf, markedEventsOf } from './step-events.ts';
+/** A trail is a run found by a search, from its start state, together with its client history. */
+
+import type { GlobalState } from './global-state.ts';
+import { eventsOf, type HistoryEvent, type MarkedEvent, markedEventsOf } from './history-event.ts';
 import type { Transition } from './transitions.ts';
-import type { WorldState } from './world-state.ts';
 
 export interface Trail {
   readonly transitions: readonly Transition[];
   readonly events: readonly HistoryEvent[];
-  /** The same with its crashes, where the search marks them. */
+  /** The history with crash marks if the search uses them, and otherwise equal to `events`. */
   readonly marked: readonly MarkedEvent[];
 }
 
 export function trailOf(
-  from: WorldState,
+  from: GlobalState,
   transitions: readonly Transition[],
   { marksCrashes }: { readonly marksCrashes: boolean },
 ): Trail {

@@ -1,60 +1,62 @@
-/** Everything that may happen next in a world state, in a fixed order. */
+/**
+ * The successor function of the model checker: the enabled transitions of a global state, in a
+ * deterministic order.
+ */
 import { defined } from '../../base/assert.ts';
 import { batchesOf, redundantBatchesOf } from '../reduction/batches.ts';
-import { firstEager } from '../reduction/eager-inputs.ts';
 import { bitOf, type SendChoice } from './client-interface.ts';
-import { crashed, delivered, isWholeMember } from './crashed-world.ts';
+import { applyCrash, type CrashTarget, dropUndeliverable, isWholeMember } from './crash.ts';
+import { type GlobalState, stopped, type Used } from './global-state.ts';
 import type { InputInfo } from './local-steps.ts';
-import { heads, streamOf } from './queued-messages.ts';
 import { mergeSorted } from './sorted-lists.ts';
-import type { System } from './system.ts';
-import { stopped, type Used, type WorldState } from './world-state.ts';
+import { heads, type System, streamOf } from './system.ts';
 
-/** A process, or all of a logical member, that may fail. */
-export interface CrashTarget {
-  readonly processes: readonly number[];
-  /** `restart`: it comes back with its disk; `stop`: it never does. */
-  readonly how: 'restart' | 'stop';
-}
-
-/** Bounds on what the environment does. */
+/** The maximum numbers of timer firings and faults in one run. */
 export interface Bounds {
   readonly firings: number;
   /** Firings of per-fact timers. */
   readonly expiries: number;
-  /** The logical member whose timers may fire; null: all of them. */
+  /** The member whose periodic timers may fire. Null allows all members. */
   readonly firingMember: string | null;
   readonly duplicates: number;
   readonly losses: number;
   readonly crashes: number;
-  /** Messages and timers that one tick takes, at most. */
+  /** The maximum number of messages and timers that one tick consumes. */
   readonly batch: number;
 }
 
-export interface Policy {
+/** What clients, timers and faults may do in a search. */
+export interface Environment {
   readonly bounds: Bounds;
   readonly crashes: readonly CrashTarget[];
-  /** Commands that clients may still send; in the original they wait in flight instead. */
+  /**
+   * The commands that clients may send. It is empty for the original, whose commands come from the
+   * plan's history.
+   */
   readonly choices: readonly SendChoice[];
   /**
-   * Whether losing a message of an unordered channel is a step. By default it stays on its way for ever, which is the same to
-   * clients.
+   * If true, losing an unordered message is an explicit transition. By default the message just
+   * stays in flight, which clients cannot distinguish from a loss.
    */
   readonly losesInFlight?: boolean;
-  /** Messages that a lossy stream may lose without limit; they can't stay on their way, since others wait behind them. */
-  readonly free?: (message: InputInfo, world: WorldState) => boolean;
+  /**
+   * Selects the messages that a lossy stream may drop without limit. They cannot just stay in
+   * flight, because they would block their stream.
+   */
+  readonly free?: (message: InputInfo, state: GlobalState) => boolean;
 }
 
+/** The label of a transition: a process consumes a batch, a message is lost, or a crash occurs. */
 export type Move =
   | {
       readonly kind: 'take';
       readonly process: number;
       readonly inputs: readonly number[];
-      /** The message of which a copy stays on its way; -1 for none. */
+      /** The message that leaves a duplicate in flight, or -1. */
       readonly duplicated: number;
-      /** What fails before the process has settled: it hangs there until it starts anew. */
+      /** The crash that interrupts this step before the process settles, or null. */
       readonly crash: CrashTarget | null;
-      /** Ticks by then; null for all that it takes to settle. */
+      /** The number of ticks executed before that crash. Null if the process settles. */
       readonly ticks: number | null;
     }
   | { readonly kind: 'lose'; readonly input: number }
@@ -62,62 +64,72 @@ export type Move =
 
 export interface Transition {
   readonly move: Move;
-  readonly next: WorldState;
-  /** Commands that clients send in this step: they are taken as they are sent. */
+  readonly next: GlobalState;
+  /**
+   * The commands that clients send in this step. A command is consumed at the moment it is sent.
+   */
   readonly sends: readonly number[];
 }
 
 export interface Transitions {
   readonly list: readonly Transition[];
-  /** Something was left out because a bound was reached. */
+  /** True if a bound suppressed a transition. */
   readonly bounded: boolean;
 }
 
-export function transitionsOf(system: System, world: WorldState, policy: Policy): Transitions {
-  const eager = firstEager(system, world, policy.crashes);
-  if (eager === null) return transitionsWithin(system, world, policy, world.nodes.keys());
-  const context: Context = { system, world, policy, list: [], bounded: false };
+/**
+ * Returns the enabled transitions. If a message can be delivered eagerly, only its transitions are
+ * returned.
+ */
+export function transitionsOf(
+  system: System,
+  state: GlobalState,
+  environment: Environment,
+): Transitions {
+  const eager = firstEager(system, state, environment.crashes);
+  if (eager === null) return transitionsWithin(system, state, environment, state.nodes.keys());
+  const context: Context = { system, state, environment, list: [], bounded: false };
   take(context, eager.process, [{ input: eager.input, from: 'flight', choice: null }]);
   lose(context, eager.input, 'flight');
   return context;
 }
 
-/** Every step of these processes, and every fault; no message goes before another. */
+/** Returns every step of the given processes and every fault, without eager delivery. */
 export function transitionsWithin(
   system: System,
-  world: WorldState,
-  policy: Policy,
+  state: GlobalState,
+  environment: Environment,
   processes: Iterable<number>,
 ): Transitions {
-  const context: Context = { system, world, policy, list: [], bounded: false };
+  const context: Context = { system, state, environment, list: [], bounded: false };
   const waiting = waitingInputs(context);
   for (const process of processes) {
-    const local = defined(world.nodes[process], 'a process of the world');
-    if (system.isDoomed(local)) continue;
+    const local = defined(state.nodes[process], 'a process of the global state');
+    if (system.isCrashing(local)) continue;
     if (!system.isSettled(local)) takeEmpty(context, process);
     takeBatches(context, process, waiting.get(process) ?? []);
   }
-  for (const at of heads(system, world.queued)) {
-    lose(context, defined(world.queued[at], 'a place in the list'), 'queue');
+  for (const at of heads(system, state.queued)) {
+    lose(context, defined(state.queued[at], 'an index of the list'), 'queue');
   }
-  if (policy.losesInFlight === true) {
-    for (const input of new Set(world.flight)) lose(context, input, 'flight');
+  if (environment.losesInFlight === true) {
+    for (const input of new Set(state.flight)) lose(context, input, 'flight');
   }
-  for (const target of policy.crashes) crash(context, target);
+  for (const target of environment.crashes) crash(context, target);
   return context;
 }
 
 /**
- * All that some processes may do, and all that may become of what waits there (independence.ts): it is lost, or, if it may be
- * lost without limit, dropped.
+ * Returns the ample set of a closed set of processes (ample-sets.ts): all their steps, and the loss
+ * of each message pending there.
  */
 export function transitionsAt(
   system: System,
-  world: WorldState,
-  policy: Policy,
+  state: GlobalState,
+  environment: Environment,
   { processes, isFree }: Chosen,
 ): Transitions {
-  const context: Context = { system, world, policy, list: [], bounded: false };
+  const context: Context = { system, state, environment, list: [], bounded: false };
   const waiting = waitingInputs(context);
   for (const process of processes) {
     const here = waiting.get(process) ?? [];
@@ -126,24 +138,24 @@ export function transitionsAt(
       if (each.from === 'flight') leave(context, each, isFree(each.input));
     }
   }
-  for (const at of heads(system, world.queued)) {
-    const input = defined(world.queued[at], 'a place in the list');
+  for (const at of heads(system, state.queued)) {
+    const input = defined(state.queued[at], 'an index of the list');
     if (processes.includes(system.input(input).process)) lose(context, input, 'queue');
   }
   return context;
 }
 
 /**
- * One message taken alone (independence.ts): first the step that takes it, then those in which a copy of it stays, it is
- * lost, or, if it may be lost without limit, dropped.
+ * Returns the ample set of one message (ample-sets.ts). Its delivery comes first, followed by its
+ * duplication and its loss.
  */
 export function transitionsTaking(
   system: System,
-  world: WorldState,
-  policy: Policy,
+  state: GlobalState,
+  environment: Environment,
   message: { readonly input: number; readonly isFree: boolean },
 ): Transitions {
-  const context: Context = { system, world, policy, list: [], bounded: false };
+  const context: Context = { system, state, environment, list: [], bounded: false };
   const { input, isFree } = message;
   const from = streamOf(system, input) < 0 ? 'flight' : 'queue';
   const waiting: Waiting = { input, from, choice: null };
@@ -158,7 +170,7 @@ function leave(context: Context, waiting: Waiting, isFree: boolean): void {
     lose(context, waiting.input, 'flight');
     return;
   }
-  const next = withoutBatch(context.system, context.world, [waiting]);
+  const next = withoutBatch(context.system, context.state, [waiting]);
   context.list.push({ move: { kind: 'lose', input: waiting.input }, next, sends: [] });
 }
 
@@ -169,8 +181,8 @@ interface Chosen {
 
 interface Context {
   readonly system: System;
-  readonly world: WorldState;
-  readonly policy: Policy;
+  readonly state: GlobalState;
+  readonly environment: Environment;
   readonly list: Transition[];
   bounded: boolean;
 }
@@ -182,26 +194,26 @@ interface Waiting {
 }
 
 function waitingInputs(context: Context): ReadonlyMap<number, readonly Waiting[]> {
-  const { system, world, policy } = context;
+  const { system, state, environment } = context;
   const waiting = new Map<number, Waiting[]>();
   const add = (process: number, each: Waiting): void => {
     const list = waiting.get(process);
     if (list === undefined) waiting.set(process, [each]);
     else list.push(each);
   };
-  for (const [at, input] of world.flight.entries()) {
-    if (input === world.flight[at - 1]) continue;
+  for (const [at, input] of state.flight.entries()) {
+    if (input === state.flight[at - 1]) continue;
     add(system.input(input).process, { input, from: 'flight', choice: null });
   }
-  for (const input of world.queued) {
+  for (const input of state.queued) {
     add(system.input(input).process, { input, from: 'queue', choice: null });
   }
-  for (const choice of policy.choices) {
-    if (bitOf(world.sent, choice) === 0) continue;
+  for (const choice of environment.choices) {
+    if (bitOf(state.sent, choice) === 0) continue;
     const input = system.inputOfSend(choice.send);
     if (input !== null) add(system.input(input).process, { input, from: 'choice', choice });
   }
-  for (const [process, local] of world.nodes.entries()) {
+  for (const [process, local] of state.nodes.entries()) {
     for (const input of system.ownInputs(process, local)) {
       add(process, { input, from: 'own', choice: null });
     }
@@ -210,33 +222,42 @@ function waitingInputs(context: Context): ReadonlyMap<number, readonly Waiting[]
 }
 
 function takeBatches(context: Context, process: number, waiting: readonly Waiting[]): void {
-  const { system, world, policy } = context;
-  const local = defined(world.nodes[process], 'a process of the world');
-  if (waiting.length > policy.bounds.batch) context.bounded = true;
+  const { system, state, environment } = context;
+  const local = defined(state.nodes[process], 'a process of the global state');
+  if (waiting.length > environment.bounds.batch) context.bounded = true;
   const inputs = waiting.map((each) => each.input);
-  for (const places of batchesOf(system, process, local, inputs, policy.bounds.batch)) {
-    const batch = places.map((at) => defined(waiting[at], 'a place in the list'));
+  for (const places of batchesOf(system, process, local, inputs, environment.bounds.batch)) {
+    const batch = places.map((at) => defined(waiting[at], 'an index of the list'));
     if (isPossible(context, batch)) take(context, process, batch);
   }
-  if (!mayFail(context, process)) return;
-  for (const places of redundantBatchesOf(system, process, local, inputs, policy.bounds.batch)) {
-    const batch = places.map((at) => defined(waiting[at], 'a place in the list'));
-    if (isPossible(context, batch)) failIn(context, process, batch);
+  if (!mayCrash(context, process)) return;
+  for (const places of redundantBatchesOf(
+    system,
+    process,
+    local,
+    inputs,
+    environment.bounds.batch,
+  )) {
+    const batch = places.map((at) => defined(waiting[at], 'an index of the list'));
+    if (isPossible(context, batch)) crashDuring(context, process, batch);
   }
 }
 
-function mayFail({ world, policy }: Context, process: number): boolean {
-  const { crashes, bounds } = policy;
+function mayCrash({ state, environment }: Context, process: number): boolean {
+  const { crashes, bounds } = environment;
   return (
-    world.used.crashes < bounds.crashes && crashes.some((each) => each.processes.includes(process))
+    state.used.crashes < bounds.crashes && crashes.some((each) => each.processes.includes(process))
   );
 }
 
-/** Streams keep their order, bounds hold, and a command is sent once. */
+/**
+ * Returns whether a batch respects stream order and the timer bounds, and sends no command too
+ * often.
+ */
 function isPossible(context: Context, batch: readonly Waiting[]): boolean {
-  const { system, world, policy } = context;
+  const { system, state, environment } = context;
   const timers = batch.filter((each) => system.input(each.input).kind === 'timer');
-  const { firingMember } = policy.bounds;
+  const { firingMember } = environment.bounds;
   if (firingMember !== null) {
     const fires = (each: Waiting): boolean =>
       system.place(system.input(each.input).process).origin === firingMember;
@@ -246,62 +267,62 @@ function isPossible(context: Context, batch: readonly Waiting[]): boolean {
     }
   }
   const firings = timers.length;
-  if (world.used.firings + firings > policy.bounds.firings) {
+  if (state.used.firings + firings > environment.bounds.firings) {
     context.bounded = true;
     return false;
   }
   const inputs = batch.map((each) => each.input);
   const expiries = inputs.filter((input) => system.input(input).kind === 'expiry').length;
-  if (world.used.expiries + expiries > policy.bounds.expiries) {
+  if (state.used.expiries + expiries > environment.bounds.expiries) {
     context.bounded = true;
     return false;
   }
   let bits = 0;
   for (const { choice } of batch) {
-    const bit = choice === null ? 0 : bitOf(world.sent, choice);
+    const bit = choice === null ? 0 : bitOf(state.sent, choice);
     if ((bits & bit) !== 0) return false;
     bits |= bit;
   }
   const queued = inputs.filter((id) => streamOf(system, id) >= 0);
   return queued.every((id) => {
     const stream = streamOf(system, id);
-    const before = world.queued.slice(0, Math.max(world.queued.indexOf(id), 0));
+    const before = state.queued.slice(0, Math.max(state.queued.indexOf(id), 0));
     return before.every((other) => streamOf(system, other) !== stream || inputs.includes(other));
   });
 }
 
-/** A node that never settles ticks without input, which counts as a firing. */
+/** Lets a non-settling process tick without input, which counts as a timer firing. */
 function takeEmpty(context: Context, process: number): void {
-  if (context.world.used.firings < context.policy.bounds.firings) take(context, process, []);
+  if (context.state.used.firings < context.environment.bounds.firings) take(context, process, []);
   else context.bounded = true;
 }
 
 function take(context: Context, process: number, batch: readonly Waiting[]): void {
-  const { system, world, policy } = context;
-  const local = defined(world.nodes[process], 'a process of the world');
+  const { system, state, environment } = context;
+  const local = defined(state.nodes[process], 'a process of the global state');
   const inputs = inputsOf(batch);
   const step = system.advance(process, local, inputs);
   const silent =
     step.next === local && step.flight.length + step.queued.length + step.outputs.length === 0;
   if (silent && batch.every((each) => each.from === 'own')) return;
-  const before = withoutBatch(system, world, batch);
+  const before = withoutBatch(system, state, batch);
   const sends = sendsOf(batch);
-  const add = (next: WorldState, duplicated: number): void => {
+  const add = (next: GlobalState, duplicated: number): void => {
     const move: Move = { kind: 'take', process, inputs, duplicated, crash: null, ticks: null };
-    context.list.push({ move, next: delivered(system, next), sends });
+    context.list.push({ move, next: dropUndeliverable(system, next), sends });
   };
   const next = system.applied(before, process, step.next, step);
   add(next, -1);
   for (const { input } of batch) {
     if (!canDuplicate(system.input(input))) continue;
-    if (world.used.duplicates >= policy.bounds.duplicates) {
+    if (state.used.duplicates >= environment.bounds.duplicates) {
       context.bounded = true;
       continue;
     }
     const used = { ...next.used, duplicates: next.used.duplicates + 1 };
     add({ ...next, used, flight: mergeSorted(next.flight, [input]) }, input);
   }
-  failIn(context, process, batch);
+  crashDuring(context, process, batch);
 }
 
 function inputsOf(batch: readonly Waiting[]): readonly number[] {
@@ -312,47 +333,50 @@ function sendsOf(batch: readonly Waiting[]): readonly number[] {
   return batch.map(({ choice }) => choice?.send).filter((send) => send !== undefined);
 }
 
-/** The process takes the batch and fails after one of its ticks. */
-function failIn(context: Context, process: number, batch: readonly Waiting[]): void {
-  const { system, world, policy, list } = context;
-  if (!mayFail(context, process)) return;
-  const local = defined(world.nodes[process], 'a process of the world');
+/**
+ * Adds the transitions in which the process consumes the batch and crashes after one of its ticks.
+ */
+function crashDuring(context: Context, process: number, batch: readonly Waiting[]): void {
+  const { system, state, environment, list } = context;
+  if (!mayCrash(context, process)) return;
+  const local = defined(state.nodes[process], 'a process of the global state');
   const inputs = inputsOf(batch);
-  const before = withoutBatch(system, world, batch);
-  for (const target of policy.crashes.filter((each) => each.processes.includes(process))) {
+  const before = withoutBatch(system, state, batch);
+  for (const target of environment.crashes.filter((each) => each.processes.includes(process))) {
     for (const [tick, stage] of system.stages(process, local, inputs).entries()) {
       const fails = { crash: target, ticks: tick + 1 };
       const move: Move = { kind: 'take', process, inputs, duplicated: -1, ...fails };
       const ends =
         target.how === 'stop'
           ? [stopped]
-          : (['kept', 'lost'] as const).map((flush) => system.doomed(process, stage.next, flush));
+          : (['kept', 'lost'] as const).map((flush) => system.crashing(process, stage.next, flush));
       for (const end of ends) {
-        const hung = system.applied(before, process, end, stage);
-        const used = { ...hung.used, crashes: hung.used.crashes + 1 };
-        const after = target.how === 'stop' ? crashed(system, hung, target) : { ...hung, used };
-        list.push({ move, next: delivered(system, after), sends: sendsOf(batch) });
+        const midCrash = system.applied(before, process, end, stage);
+        const used = { ...midCrash.used, crashes: midCrash.used.crashes + 1 };
+        const after =
+          target.how === 'stop' ? applyCrash(system, midCrash, target) : { ...midCrash, used };
+        list.push({ move, next: dropUndeliverable(system, after), sends: sendsOf(batch) });
       }
     }
   }
 }
 
-function withoutBatch(system: System, world: WorldState, batch: readonly Waiting[]): WorldState {
-  const flight = world.flight.slice();
-  const queued = world.queued.slice();
-  let { firings, expiries } = world.used;
-  let { sent } = world;
+function withoutBatch(system: System, state: GlobalState, batch: readonly Waiting[]): GlobalState {
+  const flight = state.flight.slice();
+  const queued = state.queued.slice();
+  let { firings, expiries } = state.used;
+  let { sent } = state;
   if (batch.length === 0) firings++;
   for (const { input, from, choice } of batch) {
     if (from === 'flight') flight.splice(flight.indexOf(input), 1);
     else if (from === 'queue') queued.splice(queued.indexOf(input), 1);
-    else if (choice !== null) sent |= bitOf(world.sent, choice);
+    else if (choice !== null) sent |= bitOf(state.sent, choice);
     else if (system.input(input).kind === 'timer') firings++;
     else expiries++;
   }
-  const { duplicates, losses, crashes } = world.used;
+  const { duplicates, losses, crashes } = state.used;
   const used = { firings, expiries, duplicates, losses, crashes };
-  return { nodes: world.nodes, used, sent, flight, queued, emitted: world.emitted };
+  return { nodes: state.nodes, used, sent, flight, queued, emitted: state.emitted };
 }
 
 export function canDuplicate(info: InputInfo): boolean {
@@ -360,40 +384,83 @@ export function canDuplicate(info: InputInfo): boolean {
 }
 
 function lose(context: Context, input: number, from: 'flight' | 'queue'): void {
-  const { system, world, policy } = context;
+  const { system, state, environment } = context;
   const info = system.input(input);
   if (info.kind !== 'message') return;
-  // Parts of one member get what they send each other in order until the member ends, and nothing of it afterwards.
+  // Streams within a member lose nothing while the member lives, and everything when it crashes.
   const isDown = (target: CrashTarget): boolean =>
     target.processes.includes(info.process) &&
     !(info.internal && isWholeMember(system, target, info.from));
-  // No order survives the crash of the receiver: what was on its way may be lost.
-  const isCut = world.used.crashes > 0 && policy.crashes.some(isDown);
-  if (from === 'queue' && (isCut || (info.channel.flags.lossy && policy.free?.(info, world)))) {
+  // After its receiver has crashed, a stream may lose any pending message, even if it is reliable.
+  const isCut = state.used.crashes > 0 && environment.crashes.some(isDown);
+  if (
+    from === 'queue' &&
+    (isCut || (info.channel.flags.lossy && environment.free?.(info, state)))
+  ) {
     leave(context, { input, from, choice: null }, true);
     return;
   }
   if (!info.channel.flags.lossy) return;
-  if (world.used.losses >= policy.bounds.losses) {
+  if (state.used.losses >= environment.bounds.losses) {
     if (from === 'queue') context.bounded = true;
     return;
   }
-  const used: Used = { ...world.used, losses: world.used.losses + 1 };
-  const rest = withoutBatch(system, world, [{ input, from, choice: null }]);
+  const used: Used = { ...state.used, losses: state.used.losses + 1 };
+  const rest = withoutBatch(system, state, [{ input, from, choice: null }]);
   context.list.push({ move: { kind: 'lose', input }, next: { ...rest, used }, sends: [] });
 }
 
 function crash(context: Context, target: CrashTarget): void {
-  const { system, world, policy } = context;
-  const isHung = (process: number): boolean => {
-    const local = defined(world.nodes[process], 'a process of the world');
-    return local !== stopped && system.isDoomed(local);
+  const { system, state, environment } = context;
+  const isPending = (process: number): boolean => {
+    const local = defined(state.nodes[process], 'a process of the global state');
+    return local !== stopped && system.isCrashing(local);
   };
-  // A process that hangs has used up its crash; now the crash is over.
-  const hung = target.processes.some(isHung);
-  if (!hung && world.used.crashes >= policy.bounds.crashes) return;
-  if (target.processes.every((process) => world.nodes[process] === stopped)) return;
-  const after = crashed(system, world, target);
-  const next = hung ? { ...after, used: world.used } : after;
-  context.list.push({ move: { kind: 'crash', target }, next: delivered(system, next), sends: [] });
+  // A crash in mid-step has already been counted, and this transition only completes it.
+  const midCrash = target.processes.some(isPending);
+  if (!midCrash && state.used.crashes >= environment.bounds.crashes) return;
+  if (target.processes.every((process) => state.nodes[process] === stopped)) return;
+  const after = applyCrash(system, state, target);
+  const next = midCrash ? { ...after, used: state.used } : after;
+  context.list.push({
+    move: { kind: 'crash', target },
+    next: dropUndeliverable(system, next),
+    sends: [],
+  });
+}
+
+/**
+ * Finds a message that can be delivered at once without losing a history (eager-channels.ts).
+ * Returns null if there is none.
+ */
+function firstEager(
+  system: System,
+  state: GlobalState,
+  crashes: readonly CrashTarget[],
+): { readonly process: number; readonly input: number } | null {
+  for (const input of state.flight) {
+    const info = system.input(input);
+    if (info.kind !== 'message' || !info.eager) continue;
+    const { process } = info;
+    if (system.isCrashing(defined(state.nodes[process], 'a process of the global state'))) continue;
+    if (system.nonSettlingRoles.has(system.place(process).role)) continue;
+    if (crashes.some((target) => mayLose(system, target, info))) continue;
+    return { process, input };
+  }
+  return null;
+}
+
+/**
+ * Returns whether the crash could lose the message, which an eager delivery would rule out. A crash
+ * affects the messages to the crashed process and those sent by its member (faults.ts).
+ */
+function mayLose(
+  system: System,
+  target: CrashTarget,
+  message: Extract<InputInfo, { readonly kind: 'message' }>,
+): boolean {
+  return (
+    target.processes.includes(message.process) ||
+    target.processes.some((process) => system.place(process).group === message.from)
+  );
 }

@@ -1,12 +1,20 @@
 /**
- * A finding made smaller: fewer commands, fewer clients, fewer kinds of faults, and of the faults that came up only
- * those that it takes. Each smaller run must show the same thing again. Which faults are left out is found by delta
- * debugging (Zeller and Hildebrandt 2002): halves first, then ever smaller pieces.
+ * Shrinks a failing random run: fewer commands, clients, fault kinds and individual faults. Each
+ * smaller run must reproduce the same finding. Individual faults are removed by delta debugging
+ * (Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing Input", TSE 2002).
  */
-import type { RandomFinding, RandomOutcome, RandomRun, RandomSubject } from './random-run.ts';
-import { judgeTask } from './random-run.ts';
+import {
+  checkRandomRun,
+  type RandomFinding,
+  type RandomOutcome,
+  type RandomRun,
+  type RandomSubject,
+} from './random-run.ts';
 
-/** Runs spent on one finding; those of a stall are long, those with a history to look for dear. */
+/**
+ * The number of runs spent on shrinking one finding. Liveness violations have long runs, and
+ * history comparisons are expensive.
+ */
 const runsMax = { violated: 160, stalls: 24, compared: 24 } as const;
 
 interface Attempt {
@@ -15,7 +23,11 @@ interface Attempt {
   readonly shownAfter: number | null;
 }
 
-export function minimized(subject: RandomSubject, found: RandomOutcome): RandomFinding | null {
+/** Returns the smallest reproduction found, or null if the outcome has no finding. */
+export function minimizeFinding(
+  subject: RandomSubject,
+  found: RandomOutcome,
+): RandomFinding | null {
   const { finding, faults, shownAfter } = found;
   if (finding === null) return null;
   const { kind, task } = finding;
@@ -46,14 +58,14 @@ class Shrinker {
     this.#left = runs;
   }
 
-  /** Takes the smaller run if it shows the same. */
+  /** Keeps the changed run if it reproduces the finding, and returns whether it did. */
   try(change: (run: RandomRun) => RandomRun): boolean {
     if (this.#left === 0) return false;
     this.#left--;
     const { finding, shownAfter } = this.best;
     const task = { ...finding.task, run: change(finding.task.run) };
-    // Later than before is no smaller.
-    const outcome = judgeTask(this.#subject, task, { ticksMax: shownAfter, care: 'quick' });
+    // A run that fails later than the best one is not smaller, so it is cut off there.
+    const outcome = checkRandomRun(this.#subject, task, { ticksMax: shownAfter, care: 'quick' });
     if (outcome.finding?.kind !== finding.kind || outcome.finding.what !== finding.what)
       return false;
     const { faults } = outcome;
@@ -61,7 +73,7 @@ class Shrinker {
     return true;
   }
 
-  /** By half, by a quarter and so on, as long as that works. */
+  /** Removes half of the commands, then a quarter, and so on. */
   fewerCommands(): void {
     const commands = (): number => this.best.finding.task.run.commands;
     for (let step = Math.floor(commands() / 2); step >= 1; ) {
@@ -97,7 +109,7 @@ class Shrinker {
   }
 }
 
-/** The list without one piece of the size, for each piece in turn; the last faults are left out first. */
+/** Returns the complement of each chunk of `size` items, starting with the last chunk. */
 function piecesOf(list: readonly number[], size: number): readonly (readonly number[])[] {
   const rests: (readonly number[])[] = [];
   for (let end = list.length; end > 0; end -= size) {

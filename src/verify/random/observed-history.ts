@@ -1,4 +1,7 @@
-/** A simulated run's history in the forms that judges take: operations of registers, and events of the interface. */
+/**
+ * Converts the history of a simulation into the inputs of the linearizability checker and the
+ * refinement checker.
+ */
 import { defined } from '../../base/assert.ts';
 import { keyOfFact, keyOfValue, type Value } from '../../exec/value.ts';
 import type { Atom } from '../../ir/clause.ts';
@@ -9,8 +12,9 @@ import type { ClientInterface } from '../model/client-interface.ts';
 import type { HistoryEvent } from '../model/history-event.ts';
 
 /**
- * Reads and writes by the program's `history` block. Every command is one operation, from its first sending to the
- * reply that ends it. Of a key that was never written a read may say the empty value of its type: `""`, 0 or false.
+ * Extracts register operations according to the program's `history` block. Each command is one
+ * operation, from its first attempt to its reply. A read that returns `""`, 0 or false counts as
+ * reading an unwritten key.
  */
 export function observedOperations(
   history: History,
@@ -66,7 +70,10 @@ function textOf(value: Value | null): string | null {
   return typeof value === 'string' ? value : keyOfValue(value);
 }
 
-/** The same history as the search sees one: outputs by their first arrival, unless their channel is a bag. */
+/**
+ * Converts a history to model checker events. A repeated output is dropped unless its channel is a
+ * bag.
+ */
 export function observedEvents(
   history: History,
   clients: ClientInterface,

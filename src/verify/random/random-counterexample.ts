@@ -1,12 +1,14 @@
-/** A random run that shows what is wrong: made again from its seed, with every event, and the flags that replay it. */
+/**
+ * Builds the counterexample for a finding of random testing, by replaying the run from its seed.
+ */
 import type { ExternalFunctions } from '../../exec/functions.ts';
 import type { Program } from '../../ir/program.ts';
 import type { SimulationResult } from '../../sim/simulate.ts';
 import { printTraceEvent, type TraceEvent } from '../../sim/trace.ts';
 import type { Counterexample } from '../counterexample.ts';
 import { ClientInterface } from '../model/client-interface.ts';
-import { drawSpaceTime, type Happening } from '../space-time.ts';
-import { hotKeys, type RandomFinding, type RandomRun, simulated } from './random-run.ts';
+import { type DiagramEvent, drawSpaceTime } from '../space-time.ts';
+import { hotKeys, type RandomFinding, type RandomRun, simulateRun } from './random-run.ts';
 
 export interface Programs {
   readonly original: Program;
@@ -15,9 +17,9 @@ export interface Programs {
 }
 
 export function randomCounterexample(programs: Programs, finding: RandomFinding): Counterexample {
-  const { run, kind: whose } = finding.task;
-  const program = whose === 'assumed' ? programs.original : programs.plan;
-  const result = simulated(program, run, programs.functions);
+  const { run, kind: taskKind } = finding.task;
+  const program = taskKind === 'assumed' ? programs.original : programs.plan;
+  const result = simulateRun(program, run, programs.functions);
   const columns = (name: string): Program['channels'][number]['columns'] =>
     program.channels.find((each) => each.name === name)?.columns ?? [];
   const clients = new ClientInterface(program);
@@ -31,19 +33,19 @@ export function randomCounterexample(programs: Programs, finding: RandomFinding)
         `client:${client} ${kind === 'send' ? `sends to ${to}` : 'receives'} ${clients.printFact(channel, fact)}`,
     ),
     events,
-    diagram: drawSpaceTime(happeningsOf(trace, events)),
+    diagram: drawSpaceTime(diagramEventsOf(trace, events)),
     replay: {
       commands: [`${run.commands} commands of the workload`],
       faults: run.faults.length === 0 ? 'none' : run.faults.join(','),
       seed: run.seed,
       flags: replayFlags(run),
-      of: whose === 'assumed' ? 'original' : 'plan',
+      of: taskKind === 'assumed' ? 'original' : 'plan',
     },
   };
 }
 
-/** The flags of `sim` that make the same run. */
-export function replayFlags(run: RandomRun): readonly string[] {
+/** Returns the flags of `sim` that reproduce the run. */
+function replayFlags(run: RandomRun): readonly string[] {
   const { seed, commands, clients, faults, keptFaults } = run;
   return [
     ...['--seed', String(seed), '--commands', String(commands)],
@@ -56,18 +58,20 @@ export function replayFlags(run: RandomRun): readonly string[] {
   ];
 }
 
-/** What led to the violation; of a stall or a history, the last events of the run. */
+/**
+ * Returns the events that led to the violation, or the last events if no single event caused it.
+ */
 function traceOf(result: SimulationResult): readonly TraceEvent[] {
   return result.trace ?? result.lastEvents;
 }
 
-/** Sends are drawn where they arrive. */
-function happeningsOf(
+/** Converts a trace to diagram rows. A message is drawn at its arrival, so sends get no row. */
+function diagramEventsOf(
   trace: readonly TraceEvent[],
   texts: readonly string[],
-): readonly Happening[] {
+): readonly DiagramEvent[] {
   const senders = new Map<number, string>();
-  return trace.flatMap((event, at): readonly Happening[] => {
+  return trace.flatMap((event, at): readonly DiagramEvent[] => {
     if (event.kind === 'send') {
       senders.set(event.message, event.node);
       return [];

@@ -1,11 +1,13 @@
-/** One random run of a plan: what is wrong with it, if anything, and what it adds to the report. */
+/**
+ * Simulates one random run and checks it for invariants, declared dependencies, linearizability,
+ * liveness and trace inclusion.
+ */
+
 import { defined } from '../../base/assert.ts';
 import type { ExternalFunctions } from '../../exec/functions.ts';
 import type { Program } from '../../ir/program.ts';
-import {
-  type BrokenDependencyText,
-  describeBrokenDependency,
-} from '../../sim/dependency-monitor.ts';
+import type { BrokenDependencyText } from '../../plan/document.ts';
+import { describeBrokenDependency } from '../../sim/dependency-monitor.ts';
 import { type FaultName, harshFaultRates } from '../../sim/faults.ts';
 import {
   defaultSimulationLimits,
@@ -20,64 +22,81 @@ import { makeEngine } from '../model/engine.ts';
 import type { HistoryEvent } from '../model/history-event.ts';
 import type { Scope } from '../model/scope.ts';
 import { System } from '../model/system.ts';
-import { Independence, settled } from '../reduction/independence.ts';
+import { AmpleSets, untilValid } from '../reduction/partial-order/ample-sets.ts';
 import { Symmetry } from '../reduction/symmetry.ts';
-import type { Answer } from '../refinement/completeness.ts';
-import { judgeTrail } from '../refinement/escalate.ts';
-import { Reference } from '../refinement/reference.ts';
+import { checkHistory } from '../refinement/escalate.ts';
+import type { Answer } from '../refinement/quiescence.ts';
+import { Specification } from '../refinement/specification.ts';
 import { observedEvents, observedOperations } from './observed-history.ts';
 
-/** Simulated time without an answer after which a command counts as never answered: many time-outs and retries. */
+/**
+ * Simulated microseconds without a response after which a command counts as unanswered. This allows
+ * for many timeouts and retries.
+ */
 const idleUsMax = 8_000_000;
 
-/** Few keys, so that commands meet. */
+/** The number of keys in the workload. It is small so that commands conflict. */
 export const hotKeys = 3;
 
 export interface RandomRun {
   readonly seed: number;
   readonly commands: number;
-  /** Null: as many as the simulator takes by itself. */
+  /** Null uses the simulator's default. */
   readonly clients: number | null;
   readonly faults: readonly FaultName[];
-  /** Of the faults that come up, those that happen, by number; null: all of them. */
+  /** The indices of the drawn faults that are injected. Null injects all of them. */
   readonly keptFaults: readonly number[] | null;
 }
 
-/** `assumed`: what the proofs assume of the original. `compared`: is the history one of the original? */
+/**
+ * A run and what to check in it.
+ *
+ * - `assumed` runs the original and checks the declared dependencies that proofs assume.
+ * - `checked` runs the plan and checks invariants, dependencies, linearizability and liveness.
+ * - `compared` runs the plan and searches for its history in the original.
+ */
 export interface RandomTask {
-  readonly kind: 'assumed' | 'judged' | 'compared';
+  readonly kind: 'assumed' | 'checked' | 'compared';
   readonly run: RandomRun;
 }
 
 export interface RandomFinding {
   readonly kind: 'violated' | 'stalls';
-  /** What is violated, for telling whether a smaller run violates the same: `invariant agreement`. */
+  /**
+   * Identifies the violated property, such as `invariant agreement`. Shrinking must preserve it.
+   */
   readonly what: string;
   readonly claim: string;
   readonly task: RandomTask;
 }
 
-/** What was counted in one run, or in many. */
+/** The counters of one run, or their sums over many. */
 export interface RunCounts {
   readonly commands: number;
   readonly answered: number;
-  /** Histories that were found linearizable, and those too large to say. */
+  /**
+   * Histories found linearizable. `linearizabilityUnknown` counts those that exceeded the work
+   * limit.
+   */
   readonly linearizable: number;
   readonly linearizabilityUnknown: number;
-  /** Histories of the plan that were found in the original, and those whose search was too large. */
+  /** Plan histories found in the original. `comparedUnknown` counts the inconclusive searches. */
   readonly compared: number;
   readonly comparedUnknown: number;
 }
 
 export interface RandomOutcome extends RunCounts {
   readonly task: RandomTask;
-  /** Names of invariants that the run violated. */
+  /** The names of the violated invariants. */
   readonly broken: readonly string[];
   readonly dependencies: readonly BrokenDependencyText[];
   readonly finding: RandomFinding | null;
-  /** Ticks after which an invariant, a declaration or the program itself was seen to fail. */
+  /**
+   * The number of ticks until an invariant or dependency was violated or a runtime error occurred,
+   * or null.
+   */
   readonly shownAfter: number | null;
-  /** Faults that came up. */
+  /** The number of faults drawn. */
   readonly faults: number;
 }
 
@@ -89,45 +108,49 @@ export interface RandomSubject {
 }
 
 export interface RunLimits {
-  /** Ticks after which a run is cut off; null for the usual limit. */
+  /** Ticks after which the run is cut off. Null uses the simulator's default. */
   readonly ticksMax: number | null;
-  /** `quick`: that the original answers this run counts as if it always did. */
+  /**
+   * `thorough` confirms a liveness violation against several seeds of the original, and `quick`
+   * against one.
+   */
   readonly care: 'thorough' | 'quick';
 }
 
 const thorough: RunLimits = { ticksMax: null, care: 'thorough' };
 
-export function judgeTask(
+/** Runs one task. The outcome depends only on the arguments. */
+export function checkRandomRun(
   subject: RandomSubject,
   task: RandomTask,
   limits: RunLimits = thorough,
 ): RandomOutcome {
   const program = task.kind === 'assumed' ? subject.original : subject.plan;
-  const result = simulated(program, task.run, subject.functions, limits.ticksMax);
+  const result = simulateRun(program, task.run, subject.functions, limits.ticksMax);
   const { figures, shownAfter } = result;
-  const wrong = verdictOn(subject, task, result, limits);
-  const counts = task.kind === 'judged';
+  const checkResult = checkSimulation(subject, task, result, limits);
+  const counts = task.kind === 'checked';
   return {
     task,
     commands: counts ? figures.issued : 0,
     answered: counts ? figures.answered : 0,
-    linearizable: wrong.linearizable === 'linearizable' ? 1 : 0,
-    linearizabilityUnknown: wrong.linearizable === 'unknown' ? 1 : 0,
-    compared: wrong.compared === 'yes' ? 1 : 0,
-    comparedUnknown: wrong.compared === 'unknown' ? 1 : 0,
+    linearizable: checkResult.linearizable === 'linearizable' ? 1 : 0,
+    linearizabilityUnknown: checkResult.linearizable === 'unknown' ? 1 : 0,
+    compared: checkResult.compared === 'yes' ? 1 : 0,
+    comparedUnknown: checkResult.compared === 'unknown' ? 1 : 0,
     broken:
-      task.kind !== 'judged'
+      task.kind !== 'checked'
         ? []
         : result.invariants.flatMap(({ name, verdict }) => (verdict === 'violated' ? [name] : [])),
     dependencies: result.brokenDependencies.map(describeBrokenDependency),
-    finding: wrong.found === null ? null : { ...wrong.found, task },
+    finding: checkResult.found === null ? null : { ...checkResult.found, task },
     shownAfter,
     faults: figures.faults,
   };
 }
 
-/** The run as the simulator makes it; `sim` makes the same one with the flags that a report prints. */
-export function simulated(
+/** Simulates a run. `sim` reproduces it with the flags that the counterexample prints. */
+export function simulateRun(
   program: Program,
   run: RandomRun,
   functions: ExternalFunctions,
@@ -145,25 +168,25 @@ export function simulated(
   return simulate(withFewerKeys(program, hotKeys), options);
 }
 
-interface Wrong {
+interface CheckResult {
   readonly found: Omit<RandomFinding, 'task'> | null;
   readonly linearizable: 'linearizable' | 'violated' | 'unknown' | null;
   readonly compared: Answer | null;
 }
 
-function verdictOn(
+function checkSimulation(
   subject: RandomSubject,
   { kind, run }: RandomTask,
   result: SimulationResult,
   limits: RunLimits,
-): Wrong {
-  const nothing: Wrong = { found: null, linearizable: null, compared: null };
-  const violated = (what: string, claim: string): Wrong => {
+): CheckResult {
+  const nothing: CheckResult = { found: null, linearizable: null, compared: null };
+  const violated = (what: string, claim: string): CheckResult => {
     return { ...nothing, found: { kind: 'violated', what, claim } };
   };
   if (kind === 'assumed') {
-    const untrue = untrueDependency('original', result);
-    return untrue === null ? nothing : violated(untrue.what, `${untrue.claim}.`);
+    const dependency = brokenDependency('original', result);
+    return dependency === null ? nothing : violated(dependency.what, `${dependency.claim}.`);
   }
   if (kind === 'compared') return compared(subject, run, result);
   const broken = result.invariants.find((each) => each.verdict === 'violated');
@@ -171,30 +194,33 @@ function verdictOn(
     return violated(`invariant ${broken.name}`, `The invariant ${broken.name} is violated.`);
   }
   if (result.fault !== null) return violated('fault', `The plan fails: ${result.fault.message}.`);
-  const untrue = untrueDependency('plan', result);
-  if (untrue !== null) {
-    return violated(untrue.what, `${untrue.claim}; ${untrueInOriginal(subject, run)}.`);
+  const dependency = brokenDependency('plan', result);
+  if (dependency !== null) {
+    return violated(
+      dependency.what,
+      `${dependency.claim}; ${describeOriginalDependencies(subject, run)}.`,
+    );
   }
-  // A run that was cut off isn't over: it shows neither a history nor a stall.
+  // A truncated run is incomplete, so neither linearizability nor liveness is checked.
   if (limits.ticksMax !== null && result.stop === 'ticks') return nothing;
   const linear = linearizability(subject.original, result);
-  const counted: Wrong = { ...nothing, linearizable: linear?.kind ?? null };
-  if (linear?.kind === 'violated' && !forgetsToo(subject, run)) {
+  const counted: CheckResult = { ...nothing, linearizable: linear?.kind ?? null };
+  if (linear?.kind === 'violated' && !originalAlsoLosesWrites(subject, run)) {
     return {
       ...counted,
       found: { kind: 'violated', what: 'linearizability', claim: linear.claim },
     };
   }
   if (result.unanswered.length === 0 && result.stop === 'done') return counted;
-  const same = simulated(subject.original, run, subject.functions);
+  const same = simulateRun(subject.original, run, subject.functions);
   if (same.unanswered.length > 0 || same.stop !== 'done') return counted;
-  if (limits.care === 'thorough' && !answersOften(subject, run)) return counted;
+  if (limits.care === 'thorough' && !originalAlwaysAnswers(subject, run)) return counted;
   const claim = 'A command is never answered, and the original answers every one.';
   return { ...counted, found: { kind: 'stalls', what: 'an answer', claim } };
 }
 
-function untrueDependency(
-  whose: 'original' | 'plan',
+function brokenDependency(
+  owner: 'original' | 'plan',
   result: SimulationResult,
 ): { readonly what: string; readonly claim: string } | null {
   const [first] = result.brokenDependencies.map(describeBrokenDependency);
@@ -202,34 +228,41 @@ function untrueDependency(
   const { relation, dependency, node, facts } = first;
   return {
     what: `${dependency} of ${relation}`,
-    claim: `The ${whose} breaks the declared ${dependency} of ${relation}: ${node} has ${facts.join(' and ')} in one tick`,
+    claim: `The ${owner} breaks the declared ${dependency} of ${relation}: ${node} has ${facts.join(' and ')} in one tick`,
   };
 }
 
-/** Whether what the plan breaks is the rewrites' doing: the original under the same seed and faults. */
-function untrueInOriginal({ original, functions }: RandomSubject, run: RandomRun): string {
-  const same = untrueDependency('original', simulated(original, run, functions));
+/**
+ * Describes whether the original also breaks a dependency with the same seed and faults. If it does
+ * not, the rewrites are the likely cause.
+ */
+function describeOriginalDependencies(
+  { original, functions }: RandomSubject,
+  run: RandomRun,
+): string {
+  const same = brokenDependency('original', simulateRun(original, run, functions));
   return same === null
     ? 'the original breaks none of its own with the same seed and faults'
     : `the original breaks the declared ${same.what} with the same seed and faults`;
 }
 
 /**
- * A member that keeps nothing on disk forgets what it acknowledged when it restarts. That is the original's doing,
- * when its runs with the same faults aren't linearizable either.
+ * Returns whether the original is also non-linearizable under these crash faults, in any of 20
+ * seeds. A member without durable state loses acknowledged writes when it restarts, which is not
+ * the plan's fault.
  */
-function forgetsToo({ original, functions }: RandomSubject, run: RandomRun): boolean {
+function originalAlsoLosesWrites({ original, functions }: RandomSubject, run: RandomRun): boolean {
   if (!run.faults.some((fault) => fault === 'restart' || fault === 'crash')) return false;
   return Array.from({ length: 20 }, (_, at) => run.seed + at).some((seed) => {
-    const same = simulated(original, { ...run, seed, keptFaults: null }, functions);
+    const same = simulateRun(original, { ...run, seed, keptFaults: null }, functions);
     return linearizability(original, same)?.kind === 'violated';
   });
 }
 
-/** The original leaves no command without an answer under these faults, whatever the seed. */
-function answersOften({ original, functions }: RandomSubject, run: RandomRun): boolean {
+/** Returns whether the original answers every command under these faults, in 5 more seeds. */
+function originalAlwaysAnswers({ original, functions }: RandomSubject, run: RandomRun): boolean {
   return Array.from({ length: 5 }, (_, at) => run.seed + 1000 + at).every((seed) => {
-    const { stop } = simulated(original, { ...run, seed, keptFaults: null }, functions);
+    const { stop } = simulateRun(original, { ...run, seed, keptFaults: null }, functions);
     return stop === 'done';
   });
 }
@@ -238,7 +271,7 @@ type Linearizability =
   | { readonly kind: 'linearizable' | 'unknown' }
   | { readonly kind: 'violated'; readonly claim: string };
 
-/** Null where the program doesn't say what its registers are. */
+/** Returns null if the program has no `history` block. */
 function linearizability(original: Program, result: SimulationResult): Linearizability | null {
   const specification = original.history;
   if (specification === null) return null;
@@ -246,12 +279,15 @@ function linearizability(original: Program, result: SimulationResult): Lineariza
   const verdict = checkLinearizable(operations, defaultLinearizabilityLimits);
   if (verdict.kind !== 'violated') return { kind: verdict.kind };
   const { f, process, value } = verdict.stuck;
-  const claim = `The history is not linearizable: the ${f} of ${value} at key ${verdict.key} (client and command ${process}) fits nowhere.`;
+  const claim = `The history is not linearizable: the ${f} of ${value} at key ${verdict.key} (client and command ${process}) has no linearization point.`;
   return { kind: 'violated', claim };
 }
 
-/** A run without crashes: its history must be one of the original under the same faults of the network. */
-function compared(subject: RandomSubject, run: RandomRun, result: SimulationResult): Wrong {
+/**
+ * Checks that the history of a crash-free run is a history of the original under the same network
+ * faults.
+ */
+function compared(subject: RandomSubject, run: RandomRun, result: SimulationResult): CheckResult {
   const { original, scope, functions } = subject;
   const clients = new ClientInterface(original);
   const system = new System(
@@ -272,7 +308,7 @@ function compared(subject: RandomSubject, run: RandomRun, result: SimulationResu
   const never = (): boolean => false;
   const widest = defined(levels.at(-1), 'there is a level');
   const symmetry = new Symmetry(system, { bounds: widest, crashes: [], enabled: false });
-  const independence = new Independence(system, {
+  const ampleSets = new AmpleSets(system, {
     bounds: widest,
     crashes: [],
     symmetry,
@@ -281,32 +317,32 @@ function compared(subject: RandomSubject, run: RandomRun, result: SimulationResu
     enabled: false,
   });
   const starts = [system.start()];
-  const answer = settled(independence, () => {
+  const answer = untilValid(ampleSets, () => {
     const lost = { free: never, lostOutput: never };
-    const referred = {
+    const specificationOptions = {
       levels,
       crashes: [],
       choices: [],
       symmetry,
       starts,
-      independence: levels.map(() => independence),
+      ampleSets: levels.map(() => ampleSets),
       ...lost,
       limits: scope,
     };
-    return isHistoryOf(new Reference(system, referred), events);
+    return isHistoryOf(new Specification(system, specificationOptions), events);
   });
-  const claim = 'Clients saw a history that the original never shows.';
+  const claim = 'The plan produces a client history that the original cannot produce.';
   const found = answer === 'no' ? { kind: 'violated' as const, what: 'history', claim } : null;
   return { found, linearizable: null, compared: answer };
 }
 
-/** One run is looked for at every level, before all of them are. */
-function isHistoryOf(reference: Reference, events: readonly HistoryEvent[]): Answer {
-  for (let level = 0; level < reference.levels; level++) {
-    const { kind } = reference.witness(level, events, null);
+/** Tries the cheap search for a single witness at every level before the full search. */
+function isHistoryOf(specification: Specification, events: readonly HistoryEvent[]): Answer {
+  for (let level = 0; level < specification.levels; level++) {
+    const { kind } = specification.witness(level, events, null);
     if (kind !== 'no') return kind;
   }
-  const verdict = judgeTrail(reference, events);
+  const verdict = checkHistory(specification, events);
   if (verdict.kind === 'unknown') return 'unknown';
   return verdict.kind === 'matched' ? 'yes' : 'no';
 }

@@ -1,20 +1,19 @@
 /**
- * Which sets of waiting inputs a process may take in one tick.
+ * Batch reduction: selects the sets of pending inputs that a process consumes in one tick.
  *
- * All sets up to a size are looked at, and a set is left out when taking it in two ticks, one part after the other,
- * ends in the same state with the same messages: whatever follows the one tick follows the two, and clients have seen
- * the first part's outputs earlier, which only tells more about the order. Identical copies of a message never
- * share a batch: together they are one fact, so that is the loss of one of them.
+ * A batch is *redundant* if splitting it over two ticks gives the same state and the same messages.
+ * The split run has the same future, and its first outputs come earlier, which only adds ordering
+ * constraints to the history. Copies of one message never share a batch, because they would merge
+ * into one fact, which equals the loss of a copy.
  */
 import { sortedBy } from '../../base/order.ts';
 import type { Emission } from '../model/local-steps.ts';
-import { streamOf } from '../model/queued-messages.ts';
-import { mergeSorted } from '../model/sorted-lists.ts';
-import type { System } from '../model/system.ts';
+import { mergeSorted, sameNumbers } from '../model/sorted-lists.ts';
+import { type System, streamOf } from '../model/system.ts';
 
 /**
- * The batches worth taking of what waits at a process, as places in the list: remembered, since many worlds have the
- * same process with the same inputs.
+ * Returns the non-redundant batches of at most `max` inputs, as lists of indices into `waiting`.
+ * The result is cached, because many global states share a local state and its pending inputs.
  */
 export function batchesOf(
   system: System,
@@ -23,14 +22,17 @@ export function batchesOf(
   waiting: readonly number[],
   max: number,
 ): readonly (readonly number[])[] {
-  return system.remembered(`${max} ${local} ${waiting.join(',')}`, () =>
+  return system.cachedBatches(`${max} ${local} ${waiting.join(',')}`, () =>
     distinctBatches(waiting, max).filter(
       (places) => !isRedundant(system, process, local, taken(waiting, places)),
     ),
   );
 }
 
-/** The others: a process that fails in the midst of such a tick has done a part of both halves, which two ticks don't. */
+/**
+ * Returns the redundant batches. They still matter for a crash in mid-step, which can leave both
+ * halves partly done.
+ */
 export function redundantBatchesOf(
   system: System,
   process: number,
@@ -38,7 +40,7 @@ export function redundantBatchesOf(
   waiting: readonly number[],
   max: number,
 ): readonly (readonly number[])[] {
-  return system.remembered(`redundant ${max} ${local} ${waiting.join(',')}`, () => {
+  return system.cachedBatches(`redundant ${max} ${local} ${waiting.join(',')}`, () => {
     const worth = new Set(batchesOf(system, process, local, waiting, max).map(String));
     return distinctBatches(waiting, max).filter((places) => !worth.has(String(places)));
   });
@@ -54,7 +56,7 @@ function taken(waiting: readonly number[], places: readonly number[]): readonly 
   return places.map((at) => waiting[at] as number).sort((a, b) => a - b);
 }
 
-/** The batch may be left out, since two smaller ones do the same. `batch` is ascending. */
+/** Returns whether two smaller batches have the same effect. `batch` must be ascending. */
 export function isRedundant(
   system: System,
   process: number,
@@ -62,10 +64,10 @@ export function isRedundant(
   batch: readonly number[],
 ): boolean {
   if (batch.length < 2 || !system.reduces) return false;
-  return system.redundant(local, batch, () => isInTwo(system, process, local, batch));
+  return system.redundant(local, batch, () => canSplit(system, process, local, batch));
 }
 
-function isInTwo(
+function canSplit(
   system: System,
   process: number,
   local: number,
@@ -77,13 +79,17 @@ function isInTwo(
   for (let subset = 1; subset < last - 1; subset++) {
     const first = batch.filter((_, at) => (subset & (1 << at)) !== 0);
     const second = batch.filter((_, at) => (subset & (1 << at)) === 0);
-    if (isSame(system, whole, inTwo(system, process, local, first, second))) return true;
+    if (haveSameEffect(system, whole, runInSequence(system, process, local, first, second)))
+      return true;
   }
   return false;
 }
 
-/** One part after the other; null when the second can't follow. */
-export function inTwo(
+/**
+ * Runs two batches in sequence and combines their effects. Returns null if the second cannot follow
+ * the first.
+ */
+export function runInSequence(
   system: System,
   process: number,
   local: number,
@@ -92,7 +98,7 @@ export function inTwo(
 ): (Emission & { readonly next: number }) | null {
   const one = system.advance(process, local, first);
   if (system.localState(one.next) === null) return null;
-  // An expiry that the first part forestalls can't follow it.
+  // The first batch may have cancelled an expiry of the second.
   const own = system.ownInputs(process, one.next);
   const possible = second.every((id) => system.input(id).kind !== 'expiry' || own.includes(id));
   if (!possible) return null;
@@ -105,7 +111,8 @@ export function inTwo(
   };
 }
 
-export function isSame(
+/** Returns whether two steps reach the same local state and send the same messages and outputs. */
+export function haveSameEffect(
   system: System,
   whole: Emission & { readonly next: number },
   parts: (Emission & { readonly next: number }) | null,
@@ -119,17 +126,20 @@ export function isSame(
   );
 }
 
-/** Only within a stream does the order count. */
+/** Sorts by stream, because only the order within a stream is observable. */
 function byStream(system: System, queued: readonly number[]): readonly number[] {
   return queued.length < 2 ? queued : sortedBy(queued, (id) => streamOf(system, id));
 }
 
-/** Outputs are compared by their first arrival, unless their channel is a bag. */
+/** Drops repeated outputs, unless their channel is a bag. */
 function countedOnce(system: System, outputs: readonly number[]): readonly number[] {
   return outputs.filter((id, at) => system.clients.output(id).bag || outputs.indexOf(id) === at);
 }
 
-/** Two messages of one stream keep their order when they come apart; such batches are always searched. */
+/**
+ * A batch with two messages of one stream is never redundant, because the stream constrains how it
+ * can be split.
+ */
 function hasStreamTwice(system: System, batch: readonly number[]): boolean {
   const streams = batch.flatMap((id) => {
     const info = system.input(id);
@@ -138,11 +148,7 @@ function hasStreamTwice(system: System, batch: readonly number[]): boolean {
   return new Set(streams).size !== streams.length;
 }
 
-export function sameNumbers(a: readonly number[], b: readonly number[]): boolean {
-  return a.length === b.length && a.every((item, at) => item === b[at]);
-}
-
-/** Subsets of at least one and at most `max` items, smaller ones first, in a fixed order. */
+/** Returns the non-empty subsets with at most `max` items, smaller ones first. */
 export function subsetsUpTo<T>(items: readonly T[], max: number): readonly (readonly T[])[] {
   const found: (readonly T[])[] = [];
   let layer: { readonly chosen: readonly T[]; readonly from: number }[] = [{ chosen: [], from: 0 }];

@@ -1,21 +1,26 @@
 /**
- * Channels whose messages may be taken as soon as they are sent, without losing a history.
+ * A static partial-order reduction: finds the channels whose messages can be delivered as soon as
+ * they are sent, without losing a history.
  *
- * A role treats such a channel fact by fact: what it derives from one fact follows from that fact and from rigid tables
- * alone, is kept for ever or not at all, is read by nothing else, and leads to messages that keep the fact's key, so no
- * two facts meet in one message. Taking the fact now and letting what it sends wait is then the same as letting it wait.
- * A crash of the role, a loss or a duplicate of the message make a difference, and searches with such faults branch
- * there. A clause with a second literal, negation or an aggregate isn't of this kind: `done(x) :- vote(x), !stop(x)`
- * depends on when the vote is taken. Nor is one that drops key columns, or sends what something else sends as well: two facts in
- * one tick would send one message, and apart they send two. Declared keys are believed here, which pools of commands with fresh ids bear out.
+ * The receiving role must handle such a channel fact by fact. Whatever it derives from a fact
+ * depends only on that fact and static tables, is persistent or not stored at all, and is read by
+ * nothing else. The resulting messages keep the fact's key, so two facts never merge into one
+ * message. Delivering the fact now and delaying the resulting messages is then equivalent to
+ * delaying the fact. Crashes, losses and duplicates still make a difference, so the search branches
+ * on them.
+ *
+ * A clause with a join, negation or aggregate does not qualify: `done(x) :- vote(x), !stop(x)`
+ * depends on when the vote arrives. Nor does a clause that drops key columns or shares its head
+ * with other sources, because two facts would send one message in one tick but two in separate
+ * ticks. Declared keys are trusted; command sets use fresh ids and so satisfy them.
  */
 import type { Atom, Clause } from '../../ir/clause.ts';
 import type { Channel, Program, Relation, Role } from '../../ir/program.ts';
 import { inboundChannels } from '../../ir/schema.ts';
 
-/** Names of the channels that the role reads in this way. */
+/** Returns the names of the role's inbound channels that allow eager delivery. */
 export function eagerChannels(program: Program, role: Role): ReadonlySet<string> {
-  const rigid = new Set([
+  const statics = new Set([
     ...role.statics.map((table) => table.name),
     ...program.roles.map((each) => each.name),
   ]);
@@ -23,28 +28,30 @@ export function eagerChannels(program: Program, role: Role): ReadonlySet<string>
     program.channels.filter((channel) => channel.flags.ordered).map((channel) => channel.name),
   );
   const external = new Set(program.roles.filter((each) => each.external).map(({ name }) => name));
-  const told = program.channels.filter(({ to, flags }) => external.has(to) && !flags.bag);
-  const once = new Set(told.map(({ name }) => name));
+  const outputChannels = program.channels.filter(({ to, flags }) => external.has(to) && !flags.bag);
+  const once = new Set(outputChannels.map(({ name }) => name));
   const eager = inboundChannels(program, role.name).filter(
-    (channel) => !channel.flags.ordered && isPerFact(role, channel, { rigid, ordered, once }),
+    (channel) => !channel.flags.ordered && isPerFact(role, channel, { statics, ordered, once }),
   );
   return new Set(eager.map((channel) => channel.name));
 }
 
 interface Names {
-  readonly rigid: ReadonlySet<string>;
+  readonly statics: ReadonlySet<string>;
   readonly ordered: ReadonlySet<string>;
-  /** Channels to clients of which repetitions don't count. */
+  /** The channels to clients on which repeated outputs do not count. */
   readonly once: ReadonlySet<string>;
 }
 
-/** Follows the facts of the channel through the role's clauses, with the columns that hold their key. */
+/**
+ * Traces the channel's facts through the role's clauses, tracking the columns that hold their key.
+ */
 function isPerFact(role: Role, channel: Channel, names: Names): boolean {
   const reached = new Map<string, readonly number[]>([[channel.name, keyColumns(channel)]]);
   const sent = new Map<string, readonly number[]>();
   for (const [name, key] of reached) {
     for (const clause of role.clauses.filter((each) => reads(each, name))) {
-      if (clause.kind === 'next' && isKept(clause, name)) continue;
+      if (clause.kind === 'next' && isPersistence(clause, name)) continue;
       const moved = movedKey(clause, name, key, names);
       if (moved === null) return false;
       if (clause.kind === 'send' && names.once.has(clause.head.relation)) continue;
@@ -63,7 +70,7 @@ function isPerFact(role: Role, channel: Channel, names: Names): boolean {
   );
 }
 
-/** The shortest declared key, or all columns. */
+/** Returns the shortest declared key, or all columns if there is none. */
 function keyColumns(channel: Channel): readonly number[] {
   const all = channel.columns.map((column) => column.name);
   const keys = channel.dependencies
@@ -81,8 +88,8 @@ function readsSome(clause: Clause, names: ReadonlySet<string>): boolean {
   return [...names].some((name) => reads(clause, name));
 }
 
-/** `r(x, ..) :+ r(x, ..)`. */
-function isKept(clause: Clause, name: string): boolean {
+/** Returns whether the clause is the plain persistence rule `r(x, ..) :+ r(x, ..)`. */
+function isPersistence(clause: Clause, name: string): boolean {
   const [literal] = clause.body;
   return (
     clause.written === 'persist' &&
@@ -92,7 +99,10 @@ function isKept(clause: Clause, name: string): boolean {
   );
 }
 
-/** Where the key stands in the head of a clause that reads one such fact and nothing else; null if it doesn't. */
+/**
+ * Returns the head columns that hold the key. Returns null if the clause drops the key or reads
+ * anything besides one such fact and static tables.
+ */
 function movedKey(
   clause: Clause,
   name: string,
@@ -104,7 +114,7 @@ function movedKey(
   for (const literal of clause.body) {
     if (literal.kind === 'condition' || literal.kind === 'bind') continue;
     if (literal.kind !== 'atom' && literal.kind !== 'stable') return null;
-    if (names.rigid.has(literal.atom.relation)) continue;
+    if (names.statics.has(literal.atom.relation)) continue;
     if (own !== null || literal.atom.relation !== name) return null;
     own = literal.atom;
   }
@@ -130,7 +140,10 @@ function keyInHead(clause: Clause, own: Atom, key: readonly number[]): readonly 
   return moved.sort((a, b) => a - b);
 }
 
-/** A plain relation that is derived from reached facts only. */
+/**
+ * Returns whether a relation has no lattice column and no initial facts, and is derived only from
+ * the traced relations.
+ */
 function isOwn(role: Role, name: string, reached: ReadonlySet<string>): boolean {
   const relation = role.relations.find((each) => each.name === name);
   if (relation === undefined || hasLattice(relation)) return false;

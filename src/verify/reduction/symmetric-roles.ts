@@ -1,9 +1,10 @@
 /**
- * Roles whose members no clause tells apart: renaming them in a state gives a state that does the same.
+ * A syntactic analysis that finds the roles whose members are interchangeable. Their ids form a
+ * scalarset (Ip and Dill, "Better Verification Through Symmetry", 1996).
  *
- * An id of such a role is only passed on, joined, compared for equality with another one, and counted. It is never written
- * down, put in an order (`max<s, a>`, `index`), calculated with, given to a function, shown to a client, or used to
- * choose a part: each of that could treat two members unlike. The check reads the clauses and nothing else.
+ * Such an id may only be copied, joined, compared for equality and counted. It must not be written
+ * as a literal, ordered (`max<s, a>`, `index`), used in arithmetic, passed to a function, sent to a
+ * client, or used to choose a partition.
  */
 import type { Atom, Clause, HeadArgument, Literal } from '../../ir/clause.ts';
 import type { Expression } from '../../ir/expression.ts';
@@ -11,7 +12,10 @@ import type { Channel, Program, Role } from '../../ir/program.ts';
 import { baseRole, visibleIn } from '../../ir/schema.ts';
 import type { Column, Type } from '../../ir/type.ts';
 
-/** Names of roles that are no parts of another one. */
+/**
+ * Returns the names of the symmetric roles. Roles that were split off another role follow that role
+ * and are not listed.
+ */
 export function symmetricRoles(program: Program): readonly string[] {
   const whole = program.roles.filter((role) => !role.external && role.of === null);
   return whole.map((role) => role.name).filter((name) => isSymmetric(program, name));
@@ -22,7 +26,10 @@ function isSymmetric(program: Program, name: string): boolean {
   return hidden && program.roles.every((role) => treatsAlike(program, name, role));
 }
 
-/** Clients see no ids of the role and send it nothing, and no part is chosen by an id. */
+/**
+ * Returns whether the channel hides the role's ids: clients neither see them nor address the role,
+ * and routing does not use them.
+ */
 function isHidden(program: Program, name: string, channel: Channel): boolean {
   const isExternal = (role: string): boolean =>
     program.roles.some((each) => each.name === role && each.external);
@@ -53,96 +60,99 @@ function treatsAlike(program: Program, name: string, role: Role): boolean {
   );
 }
 
-/** What an expression gives: an id of the role (or a tuple with one), nothing of the kind, or something that tells ids apart. */
-type Kind = 'id' | 'other' | 'told-apart';
+/**
+ * The classification of an expression: an id of the role (or a tuple with one), an unrelated value,
+ * or a value that distinguishes ids.
+ */
+type Kind = 'id' | 'other' | 'asymmetric';
 
 interface Scope {
-  /** Variables that hold ids. */
+  /** The variables that hold ids. */
   readonly ids: ReadonlySet<string>;
-  /** `me` is such an id. */
+  /** True if `me` is such an id. */
   readonly isOwn: boolean;
 }
 
-interface Place {
+interface ClauseContext {
   readonly program: Program;
-  /** The role that is asked about, and the one whose clauses these are. */
+  /** The role whose symmetry is in question. `role` is the role whose clauses are being checked. */
   readonly name: string;
   readonly role: Role;
   readonly isOwn: boolean;
 }
 
-function isAlike(place: Place, clause: Clause): boolean {
-  const { program, name, isOwn } = place;
-  const ids = idVariables(place, clause.body);
+function isAlike(context: ClauseContext, clause: Clause): boolean {
+  const { program, name, isOwn } = context;
+  const ids = idVariables(context, clause.body);
   if (ids === null) return false;
   const scope: Scope = { ids, isOwn };
   const { args, destination, relation } = clause.head;
   const channel = program.channels.find((each) => each.name === relation);
   const isSend = clause.kind === 'send';
-  const columns = isSend ? channel?.columns : columnsOf(place, relation);
+  const columns = isSend ? channel?.columns : columnsOf(context, relation);
   if (columns === undefined) return false;
   if (isSend && destination !== null) {
     const toOwn = channel !== undefined && baseRole(program, channel.to) === name;
     if (kindOf(destination, scope) !== (toOwn ? 'id' : 'other')) return false;
   }
-  const kinds = args.flatMap((arg) => headKinds(place, arg, scope));
+  const kinds = args.flatMap((arg) => headKinds(context, arg, scope));
   return kinds.every((kind, at) => kind === wanted(program, name, columns[at]));
 }
 
-/** By column of the head. */
-function headKinds(place: Place, arg: HeadArgument, scope: Scope): readonly Kind[] {
+/** Classifies each column that a head argument fills. */
+function headKinds(context: ClauseContext, arg: HeadArgument, scope: Scope): readonly Kind[] {
   if (arg.kind === 'plain') return [kindOf(arg.value, scope)];
   const kinds = arg.of.map((each) => kindOf(each, scope));
   if (arg.kind === 'aggregate' && arg.aggregate === 'count') {
-    const over = arg.fallback === null || matches(place, arg.fallback.over, scope);
-    return [over && !kinds.includes('told-apart') ? 'other' : 'told-apart'];
+    const over = arg.fallback === null || matches(context, arg.fallback.over, scope);
+    return [over && !kinds.includes('asymmetric') ? 'other' : 'asymmetric'];
   }
-  if (!kinds.every((kind) => kind === 'other')) return ['told-apart'];
+  if (!kinds.every((kind) => kind === 'other')) return ['asymmetric'];
   if (arg.kind === 'aggregate' && arg.fallback !== null) {
-    if (!matches(place, arg.fallback.over, scope)) return ['told-apart'];
+    if (!matches(context, arg.fallback.over, scope)) return ['asymmetric'];
   }
   const fillsAll = arg.kind === 'aggregate' && (arg.aggregate === 'min' || arg.aggregate === 'max');
   return fillsAll ? kinds : ['other'];
 }
 
-/** The variables of a body that hold ids; null when the body tells ids apart. */
-function idVariables(place: Place, body: readonly Literal[]): ReadonlySet<string> | null {
+/** Returns the variables of a body that hold ids, or null if the body distinguishes ids. */
+function idVariables(context: ClauseContext, body: readonly Literal[]): ReadonlySet<string> | null {
   const ids = new Set<string>();
-  const scope: Scope = { ids, isOwn: place.isOwn };
+  const scope: Scope = { ids, isOwn: context.isOwn };
   for (let known = -1; known < ids.size; ) {
     known = ids.size;
     for (const literal of body) {
-      if ('atom' in literal) bindIds(place, literal.atom, ids);
+      if ('atom' in literal) bindIds(context, literal.atom, ids);
       else if (literal.kind === 'bind' && kindOf(literal.value, scope) === 'id') {
         ids.add(literal.variable);
       }
     }
   }
-  return body.every((literal) => isPlainLiteral(place, literal, scope)) ? ids : null;
+  return body.every((literal) => isPlainLiteral(context, literal, scope)) ? ids : null;
 }
 
-function isPlainLiteral(place: Place, literal: Literal, scope: Scope): boolean {
+function isPlainLiteral(context: ClauseContext, literal: Literal, scope: Scope): boolean {
   switch (literal.kind) {
     case 'condition':
       return kindOf(literal.expression, scope) === 'other';
     case 'bind':
-      return kindOf(literal.value, scope) !== 'told-apart';
+      return kindOf(literal.value, scope) !== 'asymmetric';
     case 'expired':
-      // A timer of a fact is known by the fact, and facts with ids would have to be renamed there, too.
+      // A per-fact timer is identified by its fact, and permutations do not rename the ids in it.
       return (
-        matches(place, literal.atom, scope) &&
-        !columnsOf(place, literal.atom.relation)?.some(({ type }) =>
-          holdsIds(place.program, place.name, type),
+        matches(context, literal.atom, scope) &&
+        !columnsOf(context, literal.atom.relation)?.some(({ type }) =>
+          holdsIds(context.program, context.name, type),
         )
       );
     case 'atom':
     case 'negated':
     case 'stable':
-      return matches(place, literal.atom, scope);
+      return matches(context, literal.atom, scope);
   }
 }
 
-function bindIds({ program, name, role }: Place, atom: Atom, ids: Set<string>): void {
+function bindIds({ program, name, role }: ClauseContext, atom: Atom, ids: Set<string>): void {
   const columns = visibleIn(program, role).get(atom.relation)?.columns ?? [];
   for (const [at, arg] of atom.args.entries()) {
     const type = columns[at]?.type;
@@ -166,17 +176,20 @@ function bindIn(
   }
 }
 
-/** Ids stand where ids belong, and nowhere else. */
-function matches(place: Place, atom: Atom, scope: Scope): boolean {
-  const columns = columnsOf(place, atom.relation);
+/** Returns whether the atom has ids in exactly its id columns. */
+function matches(context: ClauseContext, atom: Atom, scope: Scope): boolean {
+  const columns = columnsOf(context, atom.relation);
   return atom.args.every(
     (arg, at) =>
       arg.kind === 'wildcard' ||
-      kindOf(arg, scope) === wanted(place.program, place.name, columns?.[at]),
+      kindOf(arg, scope) === wanted(context.program, context.name, columns?.[at]),
   );
 }
 
-function columnsOf({ program, role }: Place, relation: string): readonly Column[] | undefined {
+function columnsOf(
+  { program, role }: ClauseContext,
+  relation: string,
+): readonly Column[] | undefined {
   return visibleIn(program, role).get(relation)?.columns;
 }
 
@@ -196,23 +209,23 @@ function kindOf(expression: Expression, scope: Scope): Kind {
       const kinds = expression.items
         .filter((item) => item.kind !== 'wildcard')
         .map((item) => kindOf(item, scope));
-      if (kinds.includes('told-apart')) return 'told-apart';
+      if (kinds.includes('asymmetric')) return 'asymmetric';
       return kinds.includes('id') ? 'id' : 'other';
     }
     case 'binary': {
       const kinds = [kindOf(expression.left, scope), kindOf(expression.right, scope)];
       const isEquality = expression.operator === '==' || expression.operator === '!=';
       if (isEquality && kinds.every((kind) => kind === 'id')) return 'other';
-      return kinds.every((kind) => kind === 'other') ? 'other' : 'told-apart';
+      return kinds.every((kind) => kind === 'other') ? 'other' : 'asymmetric';
     }
     case 'unary':
-      return kindOf(expression.operand, scope) === 'other' ? 'other' : 'told-apart';
+      return kindOf(expression.operand, scope) === 'other' ? 'other' : 'asymmetric';
     case 'if': {
       const [then, otherwise] = [expression.then, expression.otherwise].map((each) =>
         kindOf(each, scope),
       );
       const isClear = kindOf(expression.condition, scope) === 'other' && then === otherwise;
-      return isClear && then !== undefined ? then : 'told-apart';
+      return isClear && then !== undefined ? then : 'asymmetric';
     }
     case 'call':
       return areOther(expression.args, scope);
@@ -233,10 +246,10 @@ function kindOf(expression: Expression, scope: Scope): Kind {
 }
 
 function areOther(list: readonly Expression[], scope: Scope): Kind {
-  return list.every((each) => kindOf(each, scope) === 'other') ? 'other' : 'told-apart';
+  return list.every((each) => kindOf(each, scope) === 'other') ? 'other' : 'asymmetric';
 }
 
-/** Values of the type have ids of the role in them. */
+/** Returns whether values of the type contain ids of the role `name`. */
 export function holdsIds(program: Program, name: string, type: Type): boolean {
   switch (type.kind) {
     case 'id':
@@ -275,7 +288,7 @@ function latticeHolds(
   }
 }
 
-/** Ids in a list or a lattice are in an order. */
+/** Returns whether the type has ids inside a list or lattice, which orders them. */
 function isMerged(program: Program, name: string, type: Type): boolean {
   if (type.kind === 'tuple') return type.items.some((item) => isMerged(program, name, item));
   return (type.kind === 'list' || type.kind === 'lattice') && holdsIds(program, name, type);

@@ -1,105 +1,107 @@
 /**
- * States that differ by the names of members only are searched once.
+ * Symmetry reduction (Ip and Dill, "Better Verification Through Symmetry", 1996): the search keeps
+ * one representative of all states that differ only by a permutation of members.
  *
- * Where no clause tells the members of a role apart (symmetric-roles.ts), renaming them in a state, and in what is on its
- * way, gives a state with the same future, up to these names; clients never see them. So of all its renamings a search
- * keeps one. Renamings that the search itself would notice are left out: of members that may crash, or whose timers fire.
+ * Permuting the members of a symmetric role (symmetric-roles.ts) gives a state with the same future
+ * up to that permutation, and clients never see member ids. Permutations must fix the member that
+ * may crash and the member whose timers fire.
  *
- * A local state is renamed by doing again what led to it: the same ticks, of the renamed process, with the renamed
- * inputs. So nothing here knows how states are represented.
+ * A local state is permuted by replaying its derivation on the permuted process with permuted
+ * inputs, so this module does not depend on the representation of local states.
  */
 import { at, defined, invariant } from '../../base/assert.ts';
-import { compareArrays, compareNumbers, permutations } from '../../base/order.ts';
+import { permutations } from '../../base/collections.ts';
+import { compareArrays, compareNumbers } from '../../base/order.ts';
 import { type Fact, isTuple, type Value } from '../../exec/value.ts';
 import type { Type } from '../../ir/type.ts';
+import type { CrashTarget } from '../model/crash.ts';
+import { type GlobalState, stopped } from '../model/global-state.ts';
 import type { InputInfo, LocalRun } from '../model/local-steps.ts';
-import { insertQueued } from '../model/queued-messages.ts';
-import type { System } from '../model/system.ts';
-import type { Bounds, CrashTarget, Transition } from '../model/transitions.ts';
-import { stopped, type WorldState } from '../model/world-state.ts';
+import { insertQueued, type System } from '../model/system.ts';
+import type { Bounds, Transition } from '../model/transitions.ts';
 import { holdsIds, symmetricRoles } from './symmetric-roles.ts';
 
-/** By symmetric role: the new name of each member. */
-type Renaming = ReadonlyMap<string, readonly number[]>;
+/** The new index of each member, by symmetric role. */
+type Permutation = ReadonlyMap<string, readonly number[]>;
 
-/** Number of a renaming of the group; 0 changes nothing. */
-export type RenamingId = number;
+/** The index of a permutation in the group. 0 is the identity. */
+export type PermutationId = number;
 
 export interface Representative {
-  readonly world: WorldState;
-  /** The renaming that made it. */
-  readonly by: RenamingId;
+  readonly state: GlobalState;
+  /** The permutation that maps the given state to the representative. */
+  readonly by: PermutationId;
 }
 
-/** Renamings of a group that is looked at: each state is compared with as many. */
+/** The maximum order of the group. Each state is compared with that many permutations. */
 const groupMax = 48;
 
 export class Symmetry {
   readonly #system: System;
-  readonly #renamings: readonly Renaming[];
-  /** By renaming: images of processes, of local states and of inputs. */
+  readonly #group: readonly Permutation[];
+  /** The images of processes, local states and inputs, indexed by permutation. */
   readonly #processes: readonly (readonly number[])[];
   readonly #locals: Map<number, number>[];
   readonly #inputs: Map<number, number>[];
-  readonly #composed: RenamingId[] = [];
-  readonly #inverse: RenamingId[] = [];
+  readonly #composed: PermutationId[] = [];
+  readonly #inverse: PermutationId[] = [];
 
   constructor(system: System, options: SymmetryOptions) {
     this.#system = system;
-    const all = options.enabled ? renamingsOf(system) : [new Map()];
-    const kept = all.filter((each) => isUnnoticed(system, each, options));
-    this.#renamings = kept;
+    const all = options.enabled ? permutationsOf(system) : [new Map()];
+    const kept = all.filter((each) => fixesSpecialMembers(system, each, options));
+    this.#group = kept;
     this.#processes = kept.map((each) => processesOf(system, each));
     this.#locals = kept.map(() => new Map());
     this.#inputs = kept.map(() => new Map());
   }
 
-  /** Renamings, with the one that changes nothing. */
+  /** The number of permutations, including the identity. */
   get order(): number {
-    return this.#renamings.length;
+    return this.#group.length;
   }
 
-  /** The least of all renamings of the world. */
-  least(world: WorldState): Representative {
-    let best: Representative = { world, by: 0 };
+  /** Returns the lexicographically least permutation of a state. */
+  least(state: GlobalState): Representative {
+    let best: Representative = { state, by: 0 };
     for (let by = 1; by < this.order; by++) {
-      const nodes = this.#nodes(world, by);
-      const order = compare(nodes, best.world.nodes);
+      const nodes = this.#nodes(state, by);
+      const order = compare(nodes, best.state.nodes);
       if (order > 0) continue;
-      const renamed = this.#withMessages(world, nodes, by);
-      if (order < 0 || compareMessages(renamed, best.world) < 0) best = { world: renamed, by };
+      const permuted = this.#withMessages(state, nodes, by);
+      if (order < 0 || compareMessages(permuted, best.state) < 0) best = { state: permuted, by };
     }
     return best;
   }
 
-  renamed(world: WorldState, by: RenamingId): WorldState {
-    return by === 0 ? world : this.#withMessages(world, this.#nodes(world, by), by);
+  permuted(state: GlobalState, by: PermutationId): GlobalState {
+    return by === 0 ? state : this.#withMessages(state, this.#nodes(state, by), by);
   }
 
-  renamedTransition({ move, next, sends }: Transition, by: RenamingId): Transition {
+  permutedTransition({ move, next, sends }: Transition, by: PermutationId): Transition {
     if (by === 0) return { move, next, sends };
     const input = (id: number): number => (id < 0 ? id : this.input(id, by));
     const target = (each: CrashTarget): CrashTarget => ({
       ...each,
       processes: each.processes.map((process) => this.process(process, by)),
     });
-    const world = this.renamed(next, by);
+    const state = this.permuted(next, by);
     switch (move.kind) {
       case 'take': {
         const process = this.process(move.process, by);
         const inputs = move.inputs.map(input).sort(compareNumbers);
         const crash = move.crash === null ? null : target(move.crash);
         const duplicated = input(move.duplicated);
-        return { move: { ...move, process, inputs, duplicated, crash }, next: world, sends };
+        return { move: { ...move, process, inputs, duplicated, crash }, next: state, sends };
       }
       case 'lose':
-        return { move: { ...move, input: input(move.input) }, next: world, sends };
+        return { move: { ...move, input: input(move.input) }, next: state, sends };
       case 'crash':
-        return { move: { ...move, target: target(move.target) }, next: world, sends };
+        return { move: { ...move, target: target(move.target) }, next: state, sends };
     }
   }
 
-  renamedRun({ process, local, batch, ticks }: LocalRun, by: RenamingId): LocalRun {
+  permutedRun({ process, local, batch, ticks }: LocalRun, by: PermutationId): LocalRun {
     return {
       process: this.process(process, by),
       local: this.local(local, by),
@@ -108,8 +110,8 @@ export class Symmetry {
     };
   }
 
-  /** First one, then the other. */
-  composed(first: RenamingId, second: RenamingId): RenamingId {
+  /** Returns the permutation that applies `first` and then `second`. */
+  composed(first: PermutationId, second: PermutationId): PermutationId {
     const place = first * this.order + second;
     this.#composed[place] ??= this.#find((role, member) =>
       at(this.#members(second, role), at(this.#members(first, role), member)),
@@ -117,51 +119,52 @@ export class Symmetry {
     return at(this.#composed, place);
   }
 
-  inverse(by: RenamingId): RenamingId {
+  inverse(by: PermutationId): PermutationId {
     this.#inverse[by] ??= this.#find((role, member) => this.#members(by, role).indexOf(member));
     return at(this.#inverse, by);
   }
 
-  #find(image: (role: string, member: number) => number): RenamingId {
-    const found = this.#renamings.findIndex((each) =>
+  #find(image: (role: string, member: number) => number): PermutationId {
+    const found = this.#group.findIndex((each) =>
       [...each].every(([role, members]) => members.every((to, from) => to === image(role, from))),
     );
-    invariant(found >= 0, 'renamings are a group');
+    invariant(found >= 0, 'the permutations form a group');
     return found;
   }
 
-  #members(by: RenamingId, role: string): readonly number[] {
-    return defined(at(this.#renamings, by).get(role), 'a symmetric role');
+  #members(by: PermutationId, role: string): readonly number[] {
+    return defined(at(this.#group, by).get(role), 'a symmetric role');
   }
 
-  process(process: number, by: RenamingId): number {
+  process(process: number, by: PermutationId): number {
     return at(at(this.#processes, by), process);
   }
 
-  #nodes(world: WorldState, by: RenamingId): readonly number[] {
-    const nodes: number[] = new Array(world.nodes.length);
-    for (const [process, local] of world.nodes.entries()) {
+  #nodes(state: GlobalState, by: PermutationId): readonly number[] {
+    const nodes: number[] = new Array(state.nodes.length);
+    for (const [process, local] of state.nodes.entries()) {
       nodes[this.process(process, by)] = this.local(local, by);
     }
     return nodes;
   }
 
-  #withMessages(world: WorldState, nodes: readonly number[], by: RenamingId): WorldState {
-    const flight = world.flight.map((id) => this.input(id, by)).sort(compareNumbers);
-    const queued = world.queued.reduce<readonly number[]>(
+  #withMessages(state: GlobalState, nodes: readonly number[], by: PermutationId): GlobalState {
+    const flight = state.flight.map((id) => this.input(id, by)).sort(compareNumbers);
+    const queued = state.queued.reduce<readonly number[]>(
       (list, id) => insertQueued(this.#system, list, this.input(id, by)),
       [],
     );
-    return { ...world, nodes, flight, queued };
+    return { ...state, nodes, flight, queued };
   }
 
-  /** The local state of the renamed process after the same ticks. */
-  local(local: number, by: RenamingId): number {
+  /** Returns the local state that the permuted process reaches by the same ticks. */
+  local(local: number, by: PermutationId): number {
     if (local === stopped) return stopped;
     const memo = at(this.#locals, by);
     const known = memo.get(local);
     if (known !== undefined) return known;
-    // The way back to a state that is known, then forward again: chains of ticks are long.
+    // Derivation chains are long, so this walks back to a cached state and replays forward without
+    // recursion.
     const chain = [local];
     for (let last = local; ; ) {
       const derivation = this.#system.derivationOf(last);
@@ -169,15 +172,16 @@ export class Symmetry {
       last = derivation.from;
       chain.push(last);
     }
-    for (const each of chain.reverse()) memo.set(each, this.#again(each, by));
-    return defined(memo.get(local), 'the chain ends with it');
+    for (const each of chain.reverse()) memo.set(each, this.#replay(each, by));
+    return defined(memo.get(local), 'the chain ends with this state');
   }
 
-  #again(local: number, by: RenamingId): number {
+  #replay(local: number, by: PermutationId): number {
     const system = this.#system;
     const process = this.process(system.processOf(local), by);
     const derivation = system.derivationOf(local);
-    const from = (id: number): number => defined(at(this.#locals, by).get(id), 'it came before');
+    const from = (id: number): number =>
+      defined(at(this.#locals, by).get(id), 'the predecessor was permuted first');
     switch (derivation.kind) {
       case 'fresh':
         return system.fresh(process);
@@ -189,38 +193,38 @@ export class Symmetry {
           derivation.kind === 'tick'
             ? system.ticked(process, before, batch)
             : system.advance(process, before, batch).next;
-        invariant(next !== stopped, 'a renamed process does what the process did');
+        invariant(next !== stopped, 'a permuted process behaves like the original one');
         return next;
       }
-      case 'doomed':
-        return system.doomed(process, from(derivation.from), derivation.flush);
+      case 'crashing':
+        return system.crashing(process, from(derivation.from), derivation.flush);
       case 'restarted':
-        return system.anew(process, from(derivation.from));
+        return system.afterRestart(process, from(derivation.from));
     }
   }
 
-  input(id: number, by: RenamingId): number {
+  input(id: number, by: PermutationId): number {
     const memo = at(this.#inputs, by);
     const known = memo.get(id);
     if (known !== undefined) return known;
-    const made = this.#renamedInput(this.#system.input(id), by);
-    memo.set(id, made);
-    return made;
+    const result = this.#permutedInput(this.#system.input(id), by);
+    memo.set(id, result);
+    return result;
   }
 
-  #renamedInput(info: InputInfo, by: RenamingId): number {
+  #permutedInput(info: InputInfo, by: PermutationId): number {
     const system = this.#system;
     const process = this.process(info.process, by);
     switch (info.kind) {
       case 'timer':
         return system.timerOf(process, info.timer);
       case 'expiry':
-        // Timers of facts with such ids make a role one that isn't symmetric.
+        // The fact contains no ids, because the role would not be symmetric otherwise.
         return system.expiryOf(process, info.site, info.fact);
       case 'message': {
         const { channel, sender } = info;
         const { places } = system.engine;
-        const fact = this.#renamedFact(
+        const fact = this.#permutedFact(
           info.fact,
           channel.columns.map((column) => column.type),
           by,
@@ -234,20 +238,23 @@ export class Symmetry {
     }
   }
 
-  #renamedFact(fact: Fact, types: readonly Type[], by: RenamingId): Fact {
-    return fact.map((value, column) => this.#renamedValue(value, at(types, column), by));
+  #permutedFact(fact: Fact, types: readonly Type[], by: PermutationId): Fact {
+    return fact.map((value, column) => this.#permutedValue(value, at(types, column), by));
   }
 
-  #renamedValue(value: Value, type: Type, by: RenamingId): Value {
+  #permutedValue(value: Value, type: Type, by: PermutationId): Value {
     const { program } = this.#system.engine;
-    for (const [role, members] of at(this.#renamings, by)) {
+    for (const [role, members] of at(this.#group, by)) {
       if (!holdsIds(program, role, type)) continue;
       if (type.kind === 'id') {
         invariant(typeof value === 'number', 'ids are numbers');
         return at(members, value);
       }
-      invariant(type.kind === 'tuple' && isTuple(value), 'ids of these roles are in no list');
-      return value.map((item, place) => this.#renamedValue(item, at(type.items, place), by));
+      invariant(
+        type.kind === 'tuple' && isTuple(value),
+        'ids of symmetric roles do not occur in lists',
+      );
+      return value.map((item, place) => this.#permutedValue(item, at(type.items, place), by));
     }
     return value;
   }
@@ -259,10 +266,13 @@ export interface SymmetryOptions {
   readonly enabled: boolean;
 }
 
-/** Every renaming of the members of every symmetric role, the one first that changes nothing. */
-function renamingsOf(system: System): readonly Renaming[] {
+/**
+ * Returns all permutations of the members of symmetric roles, the identity first. A role is skipped
+ * if it would exceed `groupMax`.
+ */
+function permutationsOf(system: System): readonly Permutation[] {
   const { program, places } = system.engine;
-  let found: Renaming[] = [new Map()];
+  let found: Permutation[] = [new Map()];
   for (const role of symmetricRoles(program)) {
     const members = places.filter((place) => place.role === role && place.part === 0).length;
     const orders = permutations([...Array(members).keys()]);
@@ -272,10 +282,10 @@ function renamingsOf(system: System): readonly Renaming[] {
   return found;
 }
 
-function processesOf({ engine: { places } }: System, renaming: Renaming): readonly number[] {
+function processesOf({ engine: { places } }: System, permutation: Permutation): readonly number[] {
   return places.map((place, process) => {
     const [role = ''] = place.origin.split(' ');
-    const member = renaming.get(role)?.[place.member];
+    const member = permutation.get(role)?.[place.member];
     if (member === undefined) return process;
     return places.findIndex(
       (each) => each.role === place.role && each.part === place.part && each.member === member,
@@ -283,10 +293,17 @@ function processesOf({ engine: { places } }: System, renaming: Renaming): readon
   });
 }
 
-/** Members that may crash, or whose timers fire, keep their names. */
-function isUnnoticed(system: System, renaming: Renaming, options: SymmetryOptions): boolean {
+/**
+ * Returns whether the permutation fixes the members that may crash and the member whose timers
+ * fire.
+ */
+function fixesSpecialMembers(
+  system: System,
+  permutation: Permutation,
+  options: SymmetryOptions,
+): boolean {
   const { firingMember } = options.bounds;
-  const images = processesOf(system, renaming);
+  const images = processesOf(system, permutation);
   return system.engine.places.every((place, process) => {
     const crashes = options.crashes.some((each) => each.processes.includes(process));
     const isKnown = crashes || (firingMember !== null && place.origin === firingMember);
@@ -294,7 +311,7 @@ function isUnnoticed(system: System, renaming: Renaming, options: SymmetryOption
   });
 }
 
-function compareMessages(a: WorldState, b: WorldState): number {
+function compareMessages(a: GlobalState, b: GlobalState): number {
   return compare(a.flight, b.flight) || compare(a.queued, b.queued);
 }
 

@@ -1,45 +1,60 @@
-/** Histories and endings of a plan, compared with the original as a search comes to them, and what was found wrong. */
+/**
+ * The on-the-fly refinement check that both search algorithms use. It compares each history and
+ * each terminal state of the plan with the original, and records the first violation of each kind.
+ */
 
-import type { MarkedEvent } from '../model/history-event.ts';
+import type { GlobalState } from '../model/global-state.ts';
+import { type MarkedEvent, newOutputs, withEvent } from '../model/history-event.ts';
 import { Interner } from '../model/packed-numbers.ts';
-import { streamOf } from '../model/queued-messages.ts';
-import { newOutputs, withEvent } from '../model/step-events.ts';
-import type { System } from '../model/system.ts';
+import { type System, streamOf } from '../model/system.ts';
 import type { Trail } from '../model/trail.ts';
-import type { Policy } from '../model/transitions.ts';
-import type { WorldState } from '../model/world-state.ts';
+import type { Environment } from '../model/transitions.ts';
 import type { Compared, Stall } from '../search/exploration.ts';
-import { Completeness, type CompletenessLimits, type Losing } from './completeness.ts';
-import { judgeCompletion, judgeTrail } from './escalate.ts';
-import type { Ending, Reference, SetId } from './reference.ts';
+import { checkCompleteHistory, checkHistory } from './escalate.ts';
+import { type LossAllowance, QuiescenceChecker, type QuiescenceLimits } from './quiescence.ts';
+import type { SetId, Specification, TerminalCondition } from './specification.ts';
 
-/** What clients have seen, and what the original may have come to with it. */
-export interface Seen {
+/** An interned client history, with the states that the original can be in after it. */
+export interface HistoryState {
   readonly set: SetId;
   readonly history: number;
-  /** Endings that the original is known to have with this history. */
-  readonly isPrecedent?: (ending: Ending) => boolean;
+  /**
+   * Returns true if the original is already known to meet the terminal condition with this history.
+   */
+  readonly isCached?: (terminal: TerminalCondition) => boolean;
 }
 
 export interface ComparisonOptions {
   readonly plan: System;
-  readonly reference: Reference;
-  readonly policy: Policy;
-  /** Whether the first history that isn't found for sure ends the search, and the first stall. */
+  readonly specification: Specification;
+  readonly environment: Environment;
+  /**
+   * If true, the first `unknown` history ends the search. `stopsAtStall` does the same for a
+   * liveness violation.
+   */
   readonly stopsWhenUnsure: boolean;
   readonly stopsAtStall: boolean;
-  /** Messages that may count as lost without limit, in the plan and in the original. */
-  readonly planFree: Losing['free'];
-  readonly originalFree: Losing['free'];
-  readonly limits: CompletenessLimits;
+  /**
+   * Select the messages whose loss does not count against the loss bound, in the plan and in the
+   * original.
+   */
+  readonly planFree: LossAllowance['free'];
+  readonly originalFree: LossAllowance['free'];
+  readonly limits: QuiescenceLimits;
 }
 
-/** Runs are passed as functions: telling one from its start takes long, and is seldom needed. */
+/**
+ * The refinement check of one search. Runs are passed as thunks, because reconstructing one is slow
+ * and rarely needed.
+ */
 export class Comparison {
   readonly #options: ComparisonOptions;
-  readonly #completeness: Completeness;
+  readonly #quiescence: QuiescenceChecker;
   readonly #histories = new Interner<string>();
-  /** By history: what the original comes to with it, where that was looked for from the start; null if that isn't sure. */
+  /**
+   * The result of searching the original from its start, by history. Null if the history was not
+   * found.
+   */
   readonly #found = new Map<number, SetId | null>();
   #completions = 0;
   #quietCompletions = 0;
@@ -50,7 +65,7 @@ export class Comparison {
 
   constructor(options: ComparisonOptions) {
     this.#options = options;
-    this.#completeness = new Completeness(options.plan, options.limits);
+    this.#quiescence = new QuiescenceChecker(options.plan, options.limits);
   }
 
   get result(): Compared {
@@ -65,91 +80,119 @@ export class Comparison {
     };
   }
 
-  /** The search has no reason to go on. */
+  /** True if the search should stop. */
   get isOver(): boolean {
-    const { stopsWhenUnsure, stopsAtStall, reference } = this.#options;
-    if (this.#violation !== null || reference.isSpent) return true;
+    const { stopsWhenUnsure, stopsAtStall, specification } = this.#options;
+    if (this.#violation !== null || specification.isOverBudget) return true;
     return (stopsWhenUnsure && this.#unknown !== null) || (stopsAtStall && this.#stall !== null);
   }
 
-  /** What the original shows on a stale search it does show: only what it was not seen to do has to be looked for again. */
+  /**
+   * True if the search must be repeated because an ample set of the original was invalid. That can
+   * only hide behaviour of the original, so it matters only if something was not matched.
+   */
   get isStale(): boolean {
     const missing = this.#violation ?? this.#stall ?? this.#unknown;
-    return (missing !== null || this.#openCompletions > 0) && this.#options.reference.stale;
+    return (missing !== null || this.#openCompletions > 0) && this.#options.specification.stale;
   }
 
-  start({ emitted }: WorldState): Seen {
-    const { reference } = this.#options;
+  start({ emitted }: GlobalState): HistoryState {
+    const { specification } = this.#options;
     const first = newOutputs([], emitted);
-    const set = first.reduce((from, event) => reference.after(from, event), reference.start(0));
+    const set = first.reduce(
+      (from, event) => specification.after(from, event),
+      specification.start(0),
+    );
     return { set, history: this.#historyOf(first.reduce(withEvent, '')) };
   }
 
-  /** Null where the original doesn't have the history, or that isn't sure. `run` ends with the events. */
-  after(before: Seen, events: readonly MarkedEvent[], run: () => Trail): Seen | null {
+  /**
+   * Extends a history by `events`, with which `run` must end. Returns null if the result is not
+   * found in the original.
+   */
+  after(
+    before: HistoryState,
+    events: readonly MarkedEvent[],
+    run: () => Trail,
+  ): HistoryState | null {
     if (events.length === 0) return { set: before.set, history: before.history };
-    const { reference } = this.#options;
+    const { specification } = this.#options;
     const history = this.#historyAfter(before, events);
     const found = this.#found.get(history);
-    const set = found ?? events.reduce((from, event) => reference.after(from, event), before.set);
-    if (!reference.isEmpty(set)) return { set, history };
+    const set =
+      found ?? events.reduce((from, event) => specification.after(from, event), before.set);
+    if (!specification.isEmpty(set)) return { set, history };
     if (found === null) return null;
     const trail = run();
-    const judged = judgeTrail(reference, trail.marked);
-    if (judged.kind === 'violated') this.#violation ??= trail;
-    if (judged.kind === 'unknown' && !reference.isSpent) this.#unknown ??= trail;
-    const looked = judged.kind === 'matched' ? judged.set : null;
-    if (looked === null || !this.#hasOrderedCommands()) this.#found.set(history, looked);
-    return looked === null ? null : { set: looked, history };
+    const verdict = checkHistory(specification, trail.marked);
+    if (verdict.kind === 'violated') this.#violation ??= trail;
+    if (verdict.kind === 'unknown' && !specification.isOverBudget) this.#unknown ??= trail;
+    const matched = verdict.kind === 'matched' ? verdict.set : null;
+    if (matched === null || !this.#hasOrderedCommands()) this.#found.set(history, matched);
+    return matched === null ? null : { set: matched, history };
   }
 
-  /** The same where the original is known to have the history. */
-  granted(before: Seen, events: readonly MarkedEvent[]): Seen {
-    return { set: this.#options.reference.unsearched, history: this.#historyAfter(before, events) };
+  /** Like `after`, for a history that the original is already known to have. */
+  afterKnown(before: HistoryState, events: readonly MarkedEvent[]): HistoryState {
+    return {
+      set: this.#options.specification.unsearched,
+      history: this.#historyAfter(before, events),
+    };
   }
 
-  /** If the run may end in this world, one of the original must end so, too. Says whether it may. */
-  judgeEnd(seen: Seen, world: WorldState, run: () => Trail): boolean {
+  /**
+   * Checks liveness: if the plan's run can end in this state, the original must be able to end with
+   * the same history. Returns whether the run can end here.
+   */
+  checkTerminal(historyState: HistoryState, state: GlobalState, run: () => Trail): boolean {
     if (this.#stall !== null) return false;
-    const { policy, planFree, originalFree } = this.#options;
-    for (let lossesMax = 0; lossesMax <= policy.bounds.losses; lossesMax++) {
-      const complete = this.#completeness.isComplete(world, { lossesMax, free: planFree });
+    const { environment, planFree, originalFree } = this.#options;
+    for (let lossesMax = 0; lossesMax <= environment.bounds.losses; lossesMax++) {
+      const complete = this.#quiescence.isComplete(state, { lossesMax, free: planFree });
       if (complete === 'unknown') this.#openCompletions++;
       if (complete !== 'yes' && complete !== 'quiet') continue;
-      const losing = { lossesMax, free: originalFree };
+      const allowance = { lossesMax, free: originalFree };
       const quiet = complete === 'quiet' ? 'as quiet' : 'not';
-      this.#match(seen, world, { emitted: world.emitted, losing, quiet }, run);
+      this.#match(historyState, state, { emitted: state.emitted, allowance, quiet }, run);
       return true;
     }
     return false;
   }
 
-  #match(seen: Seen, world: WorldState, ending: Ending, run: () => Trail): void {
-    const { reference } = this.#options;
-    const isQuiet = ending.quiet !== 'not';
+  #match(
+    historyState: HistoryState,
+    state: GlobalState,
+    terminal: TerminalCondition,
+    run: () => Trail,
+  ): void {
+    const { specification } = this.#options;
+    const isQuiet = terminal.quiet !== 'not';
     if (isQuiet) this.#quietCompletions++;
     else this.#completions++;
-    if (seen.isPrecedent?.(ending)) return;
-    const answer = reference.completes(seen.set, ending);
-    if (answer === 'unknown') this.#leaveOpen(seen, ending, run);
+    if (historyState.isCached?.(terminal)) return;
+    const answer = specification.completes(historyState.set, terminal);
+    if (answer === 'unknown') this.#leaveOpen(historyState, terminal, run);
     if (answer !== 'no') return;
     const trail = run();
-    const judged = judgeCompletion(reference, trail.marked, ending);
-    if (judged === 'matched') return;
-    const isStalled = !isQuiet || this.#completeness.isStalled(world);
-    if (judged === 'violated' && isStalled) this.#stall = { trail, isQuiet };
-    else this.#leaveOpen(seen, ending, run);
+    const verdict = checkCompleteHistory(specification, trail.marked, terminal);
+    if (verdict === 'matched') return;
+    const isStalled = !isQuiet || this.#quiescence.isStalled(state);
+    if (verdict === 'violated' && isStalled) this.#stall = { trail, isQuiet };
+    else this.#leaveOpen(historyState, terminal, run);
   }
 
-  /** Unless the run has ended, and there is one of the original that goes on for ever without telling clients anything. */
-  #leaveOpen(seen: Seen, ending: Ending, run: () => Trail): void {
-    const { reference } = this.#options;
-    const staying: Ending = { ...ending, quiet: 'staying' };
+  /**
+   * Counts a terminal state as undecided, unless the plan's run has ended and the original has a
+   * matching run that stays quiet.
+   */
+  #leaveOpen(historyState: HistoryState, terminal: TerminalCondition, run: () => Trail): void {
+    const { specification } = this.#options;
+    const staying: TerminalCondition = { ...terminal, quiet: 'staying' };
     const isMatched = (): boolean =>
-      seen.isPrecedent?.(staying) ||
-      reference.completes(seen.set, staying) === 'yes' ||
-      judgeCompletion(reference, run().marked, staying) === 'matched';
-    if (ending.quiet !== 'not' || !isMatched()) {
+      historyState.isCached?.(staying) ||
+      specification.completes(historyState.set, staying) === 'yes' ||
+      checkCompleteHistory(specification, run().marked, staying) === 'matched';
+    if (terminal.quiet !== 'not' || !isMatched()) {
       this.#openCompletions++;
       return;
     }
@@ -157,14 +200,17 @@ export class Comparison {
     this.#quietCompletions++;
   }
 
-  /** Then what the original comes to depends on their order, of which the number of a history says nothing. */
+  /**
+   * With ordered commands, the original's states depend on the sending order, which a history id
+   * does not capture.
+   */
   #hasOrderedCommands(): boolean {
-    const { plan, policy } = this.#options;
-    const inputs = policy.choices.flatMap(({ send }) => plan.inputOfSend(send) ?? []);
+    const { plan, environment } = this.#options;
+    const inputs = environment.choices.flatMap(({ send }) => plan.inputOfSend(send) ?? []);
     return inputs.some((input) => streamOf(plan, input) >= 0);
   }
 
-  #historyAfter({ history }: Seen, events: readonly MarkedEvent[]): number {
+  #historyAfter({ history }: HistoryState, events: readonly MarkedEvent[]): number {
     return this.#historyOf(events.reduce(withEvent, this.#histories.at(history)));
   }
 

@@ -1,64 +1,72 @@
 /**
- * A history that the original doesn't have within its bounds is looked for with higher ones, until raising them changes
- * nothing: a level was searched without reaching a bound, or two levels in a row show the same outputs where the
- * history ends. Only then it is a violation.
+ * Confirms a suspected violation by searching the original again with increasing bounds. A missing
+ * history is a violation only once raising the bounds changes nothing: either a level was searched
+ * without reaching a bound, or two consecutive levels allow the same outputs at the point where the
+ * history fails.
  */
 import type { MarkedEvent } from '../model/history-event.ts';
-import type { Ending, Reference, SetId } from './reference.ts';
+import type { SetId, Specification, TerminalCondition } from './specification.ts';
 
-export type TrailVerdict =
+export type HistoryVerdict =
   | { readonly kind: 'matched'; readonly set: SetId }
   | { readonly kind: 'violated' }
   | { readonly kind: 'unknown' };
 
-export function judgeTrail(reference: Reference, events: readonly MarkedEvent[]): TrailVerdict {
-  let outlook: string | null = null;
-  for (let level = 0; level < reference.levels; level++) {
-    const { set, before, at } = replay(reference, level, events);
-    if (!reference.isEmpty(set)) return { kind: 'matched', set };
-    const exact = reference.isExact(set);
+/** Checks whether the original has the history at any level. */
+export function checkHistory(
+  specification: Specification,
+  events: readonly MarkedEvent[],
+): HistoryVerdict {
+  let reachableOutputs: string | null = null;
+  for (let level = 0; level < specification.levels; level++) {
+    const { set, before, at } = replay(specification, level, events);
+    if (!specification.isEmpty(set)) return { kind: 'matched', set };
+    const exact = specification.isExact(set);
     if (!exact) {
-      const witness = reference.witness(level, events, null);
+      const witness = specification.witness(level, events, null);
       if (witness.kind === 'yes') return { kind: 'matched', set: witness.set };
       if (witness.kind === 'unknown') return { kind: 'unknown' };
     }
-    if (!reference.isBounded(level)) return { kind: 'violated' };
-    const now = exact ? `${at} ${reference.outlook(before)}` : null;
-    if (now !== null && now === outlook) return { kind: 'violated' };
-    outlook = now;
+    if (!specification.isBounded(level)) return { kind: 'violated' };
+    const now = exact ? `${at} ${specification.reachableOutputs(before)}` : null;
+    if (now !== null && now === reachableOutputs) return { kind: 'violated' };
+    reachableOutputs = now;
   }
   return { kind: 'unknown' };
 }
 
-/** The same for a complete history: is it a complete one of the original? */
-export function judgeCompletion(
-  reference: Reference,
+/** Checks whether the history is a complete history of the original at any level. */
+export function checkCompleteHistory(
+  specification: Specification,
   events: readonly MarkedEvent[],
-  ending: Ending,
+  terminal: TerminalCondition,
 ): 'matched' | 'violated' | 'unknown' {
-  for (let level = 0; level < reference.levels; level++) {
-    const { set } = replay(reference, level, events);
-    const answer = reference.isExact(set)
-      ? reference.completes(set, ending)
-      : reference.witness(level, events, ending).kind;
+  for (let level = 0; level < specification.levels; level++) {
+    const { set } = replay(specification, level, events);
+    const answer = specification.isExact(set)
+      ? specification.completes(set, terminal)
+      : specification.witness(level, events, terminal).kind;
     if (answer === 'yes') return 'matched';
     if (answer === 'unknown') return 'unknown';
-    if (!reference.isBounded(level)) return 'violated';
+    if (!specification.isBounded(level)) return 'violated';
   }
   return 'violated';
 }
 
-/** The set after the history, and the last one that wasn't empty with the number of events before it. */
+/**
+ * Replays a history until the state set becomes empty. Returns the final set, the last non-empty
+ * set, and the number of events matched.
+ */
 function replay(
-  reference: Reference,
+  specification: Specification,
   level: number,
   events: readonly MarkedEvent[],
 ): { readonly set: SetId; readonly before: SetId; readonly at: number } {
-  let set = reference.start(level);
+  let set = specification.start(level);
   for (const [at, event] of events.entries()) {
     const before = set;
-    set = reference.after(set, event);
-    if (reference.isEmpty(set)) return { set, before, at };
+    set = specification.after(set, event);
+    if (specification.isEmpty(set)) return { set, before, at };
   }
   return { set, before: set, at: events.length };
 }

@@ -1,35 +1,40 @@
-/** What a search of all runs found. */
+/** The result of searching one configuration, with either algorithm. */
 
-import type { Violation } from '../../sim/invariants.ts';
+import type { Violation } from '../../sim/invariant-monitor.ts';
 import type { Trail } from '../model/trail.ts';
 
 export interface Exploration extends Compared {
-  /** What the search had to keep: states of the plan, or of its members and their combinations, each with what clients saw. */
+  /**
+   * The number of states stored. The compositional search counts member states and product states.
+   */
   readonly states: number;
-  /** False when the search was stopped by its size. */
+  /** False if the search stopped early. */
   readonly complete: boolean;
-  /** An invariant of the plan that doesn't hold. */
+  /** The first invariant violation, or null. */
   readonly broken: { readonly trail: Trail; readonly violation: Violation } | null;
 }
 
 export interface Compared {
-  /** Histories that differ in what was sent, what came out, or which output preceded which send. */
+  /** The number of histories that differ in their sends, outputs or output-before-send pairs. */
   readonly histories: number;
-  /** States in which a run may end for good, each judged for progress; and those of which it isn't clear. */
+  /** The number of terminal states, each of which was checked for liveness. */
   readonly completions: number;
-  /** Of runs that may go on for ever, those judged by many rounds (completeness.ts). */
+  /**
+   * The number of states accepted as quiet (quiescence.ts). `openCompletions` counts the undecided
+   * ones.
+   */
   readonly quietCompletions: number;
   readonly openCompletions: number;
-  /** A history that the original doesn't have. */
+  /** A safety violation: a history that the original lacks. */
   readonly violation: Trail | null;
-  /** A complete history that is no complete one of the original. */
+  /** A liveness violation: a complete history that is not a complete history of the original. */
   readonly stall: Stall | null;
-  /** A history that is not found, and the original's bounds can't be raised far enough to be sure. */
+  /** A history that the original lacks at every level tried, but may have with higher bounds. */
   readonly unknown: Trail | null;
 }
 
 export interface Stall {
   readonly trail: Trail;
-  /** It may go on for ever, and is judged by many rounds. */
+  /** True if the run is quiet and not known to be complete. */
   readonly isQuiet: boolean;
 }

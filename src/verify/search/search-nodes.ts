@@ -1,121 +1,126 @@
-/** The nodes of a search by number: what each stands for, and how the search came to it first. */
+/**
+ * The visited set of the explicit-state search. Nodes are stored column by column, each with the
+ * step that first reached it.
+ */
 import { at, invariant } from '../../base/assert.ts';
-import { type WorldState, WorldStates } from '../model/world-state.ts';
-import type { First } from '../reduction/independence.ts';
-import type { Sleeping } from '../reduction/sleeping-commands.ts';
-import type { RenamingId, Symmetry } from '../reduction/symmetry.ts';
-import type { Seen } from '../refinement/comparison.ts';
-import type { Reference, SetId } from '../refinement/reference.ts';
-import type { EverId } from './invariant-watch.ts';
+import { type GlobalState, GlobalStateTable } from '../model/global-state.ts';
+import type { AmpleSet } from '../reduction/partial-order/ample-sets.ts';
+import type { SleepSet } from '../reduction/partial-order/sleep-sets.ts';
+import type { PermutationId, Symmetry } from '../reduction/symmetry.ts';
+import type { HistoryState } from '../refinement/comparison.ts';
+import type { SetId, Specification } from '../refinement/specification.ts';
+import type { ExposedFacts } from './invariant-checker.ts';
 
-export interface Reached extends Seen {
-  /** What the first run to the node has shown. */
-  readonly ever: EverId;
+export interface Reached extends HistoryState {
+  /** The facts exposed by the first run to the node. */
+  readonly exposed: ExposedFacts;
   readonly parent: number;
   readonly step: StepOf;
-  /** Inputs that the first run to the node took or lost (steps.ts). */
+  /**
+   * The number of inputs that the first run to the node consumed or lost, for the cycle proviso
+   * (steps.ts).
+   */
   readonly age: number;
-  /** Commands that are taken by other nodes. */
-  readonly asleep: Sleeping;
+  /** The sleep set: commands that other nodes explore. */
+  readonly asleep: SleepSet;
 }
 
-/** A step by what went first, null for nothing, and its place among these steps. */
+/** Identifies a transition by its ample set (null for all transitions) and its index there. */
 export interface StepOf {
-  readonly first: First | null;
-  readonly place: number;
+  readonly ample: AmpleSet | null;
+  readonly index: number;
 }
 
-/** More than there are sets, and histories. */
-const seenMax = 2 ** 20;
+/** An upper bound on the ids of state sets and histories, for packing keys. */
+const setIdsMax = 2 ** 20;
 
-/** More than there are worlds. */
-const worldsMax = 2 ** 30;
+/** An upper bound on the ids of global states, for packing keys. */
+const stateIdsMax = 2 ** 30;
 
 export class SearchNodes {
-  readonly worlds: WorldStates;
+  readonly stateTable: GlobalStateTable;
   readonly #symmetry: Symmetry;
-  readonly #reference: Reference;
+  readonly #specification: Specification;
   readonly #ids = new Map<number, number>();
-  /** By set and history, of sets that don't have all states. */
-  readonly #seen = new Map<number, number>();
-  /** By what was seen, and what sleeps: all that tells nodes of one world apart. */
+  /** Ids for pairs of an inexact state set and a history. */
+  readonly #inexactIds = new Map<number, number>();
+  /**
+   * Ids for pairs of a specification state and a sleep set, which distinguish the nodes of one
+   * global state.
+   */
   readonly #contexts = new Map<number, number>();
-  readonly #world: number[] = [];
+  readonly #state: number[] = [];
   readonly #set: SetId[] = [];
   readonly #history: number[] = [];
-  readonly #ever: EverId[] = [];
+  readonly #exposed: ExposedFacts[] = [];
   readonly #parent: number[] = [];
-  readonly #first: (First | null)[] = [];
-  readonly #place: number[] = [];
+  readonly #ample: (AmpleSet | null)[] = [];
+  readonly #index: number[] = [];
   readonly #age: number[] = [];
-  readonly #asleep: Sleeping[] = [];
-  readonly #by: RenamingId[] = [];
-  readonly #back: RenamingId[] = [];
+  readonly #asleep: SleepSet[] = [];
+  readonly #back: PermutationId[] = [];
 
-  constructor(processes: number, symmetry: Symmetry, reference: Reference) {
-    this.worlds = new WorldStates(processes);
+  constructor(processes: number, symmetry: Symmetry, specification: Specification) {
+    this.stateTable = new GlobalStateTable(processes);
     this.#symmetry = symmetry;
-    this.#reference = reference;
+    this.#specification = specification;
   }
 
   get size(): number {
-    return this.#world.length;
+    return this.#state.length;
   }
 
-  /** The number of the node, which may be known. */
-  add(next: WorldState, { set, history, ever, parent, step, age, asleep }: Reached): number {
-    const { world, by } = this.#symmetry.least(next);
-    const id = this.worlds.idOf(world);
-    const key = this.#contextOf(this.#seenOf(set, history), asleep) * worldsMax + id;
+  /** Returns the id of the node, and adds the node if it is new. */
+  add(next: GlobalState, { set, history, exposed, parent, step, age, asleep }: Reached): number {
+    const { state, by } = this.#symmetry.least(next);
+    const id = this.stateTable.idOf(state);
+    const key =
+      this.#contextOf(this.#specificationStateOf(set, history), asleep) * stateIdsMax + id;
     const known = this.#ids.get(key);
     if (known !== undefined) return known;
-    this.#ids.set(key, this.#world.length);
+    this.#ids.set(key, this.#state.length);
     const before = parent < 0 ? 0 : this.backOf(parent);
-    this.#world.push(id);
+    this.#state.push(id);
     this.#set.push(set);
     this.#history.push(history);
-    this.#ever.push(ever);
+    this.#exposed.push(exposed);
     this.#parent.push(parent);
-    this.#first.push(step.first);
-    this.#place.push(step.place);
+    this.#ample.push(step.ample);
+    this.#index.push(step.index);
     this.#age.push(age);
     this.#asleep.push(asleep);
-    this.#by.push(by);
     this.#back.push(this.#symmetry.composed(this.#symmetry.inverse(by), before));
-    return this.#world.length - 1;
+    return this.#state.length - 1;
   }
 
-  worldOf(node: number): WorldState {
-    return this.worlds.at(this.worldIdOf(node));
+  stateOf(node: number): GlobalState {
+    return this.stateTable.at(this.stateIdOf(node));
   }
 
-  worldIdOf(node: number): number {
-    return at(this.#world, node);
+  stateIdOf(node: number): number {
+    return at(this.#state, node);
   }
 
   reached(node: number): Reached {
     return {
       set: at(this.#set, node),
       history: at(this.#history, node),
-      ever: at(this.#ever, node),
+      exposed: at(this.#exposed, node),
       parent: at(this.#parent, node),
-      step: { first: this.#first[node] ?? null, place: at(this.#place, node) },
+      step: { ample: this.#ample[node] ?? null, index: at(this.#index, node) },
       age: at(this.#age, node),
       asleep: at(this.#asleep, node),
     };
   }
 
-  /** The renaming that made the node's world of what the step led to. */
-  byOf(node: number): RenamingId {
-    return at(this.#by, node);
-  }
-
-  /** The renaming from the node's names to those of the run that led there first. */
-  backOf(node: number): RenamingId {
+  /**
+   * Returns the permutation from the node's member names to those of the first run that reached it.
+   */
+  backOf(node: number): PermutationId {
     return at(this.#back, node);
   }
 
-  /** Nodes on the way there, from the first one. */
+  /** Returns the nodes from the root to this node. */
   pathTo(node: number): readonly number[] {
     const path: number[] = [];
     for (let on = node; on >= 0; on = at(this.#parent, on)) path.push(on);
@@ -123,20 +128,20 @@ export class SearchNodes {
   }
 
   /**
-   * What can follow depends on the set alone when it has all states that the original may be in. Where it has only some,
-   * one of them may stand for histories of which the others differ, and each history is followed by itself.
+   * An exact state set determines the future by itself. An inexact set may be shared by histories
+   * whose full sets differ, so it is paired with the history.
    */
-  #seenOf(set: SetId, history: number): number {
-    if (this.#reference.isExact(set)) return set;
-    const key = set * seenMax + history;
-    const seen = this.#seen.get(key) ?? seenMax + this.#seen.size;
-    this.#seen.set(key, seen);
-    invariant(set < seenMax && this.#seen.size < seenMax, 'sets of states are few');
-    return seen;
+  #specificationStateOf(set: SetId, history: number): number {
+    if (this.#specification.isExact(set)) return set;
+    const key = set * setIdsMax + history;
+    const specificationState = this.#inexactIds.get(key) ?? setIdsMax + this.#inexactIds.size;
+    this.#inexactIds.set(key, specificationState);
+    invariant(set < setIdsMax && this.#inexactIds.size < setIdsMax, 'set ids fit into a node key');
+    return specificationState;
   }
 
-  #contextOf(seen: number, asleep: Sleeping): number {
-    const key = seen * worldsMax + asleep;
+  #contextOf(specificationState: number, asleep: SleepSet): number {
+    const key = specificationState * stateIdsMax + asleep;
     const context = this.#contexts.get(key) ?? this.#contexts.size;
     this.#contexts.set(key, context);
     return context;

@@ -1,8 +1,10 @@
-/** Beside enumeration, on the spaces of plans: test/extract/choose.test.ts. */
+/**
+ * Tests `bestTrees` on small grammars. test/extract/cheapest-plan.test.ts compares it with enumeration.
+ */
 import { expect, test } from 'vitest';
 import { bestTrees } from '../../../src/egraph/index.ts';
 
-/** Words of a grammar whose rules are a letter and then classes, the shortest first. */
+/** The three shortest words of a grammar. Each production is a letter followed by classes. */
 function words(rules: Readonly<Record<string, readonly string[]>>, banned = ''): readonly string[] {
   const classes = Object.entries(rules).map(([id, nodes]) => ({ id, nodes }));
   return bestTrees<string, string, string>(
@@ -20,7 +22,7 @@ test('the best trees come in order, also through cycles, and ties count once', (
   expect(words({ S: ['fAAA', 'gA'], A: ['hA', 'a', 'b'] })).toEqual(['ga', 'gha', 'faaa']);
 });
 
-test('a node above the bound is in no tree', () => {
+test('a rejected node occurs in no tree', () => {
   expect(words({ S: ['fAAA', 'gA'], A: ['a'] }, 'g')).toEqual(['faaa']);
 });
 

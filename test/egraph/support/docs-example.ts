@@ -1,4 +1,4 @@
-/** The worked example of docs/egraph.md; a test holds the two together. */
+/** The worked example of docs/egraph.md. docs.test.ts keeps the two identical. */
 // example: begin
 import {
   checkProof,
@@ -14,7 +14,7 @@ import {
   variable,
 } from '../../../src/egraph/index.ts';
 
-// A toy query language: payloads are plain data, told apart by their canonical JSON.
+// A toy query language. Payloads are plain data, compared by their canonical JSON.
 type Payload = { readonly columns: readonly string[] };
 
 const rules: readonly Rule<Payload>[] = [
@@ -36,7 +36,7 @@ const rules: readonly Rule<Payload>[] = [
         found.payload('read').columns.every((name) => found.payload('kept').columns.includes(name)),
     },
   ),
-  // A projection of a projection is one projection; which one, a function says.
+  // Two nested projections fuse into one. Here the right side is a function.
   rewrite<Payload>(
     'fuse-projections',
     node(
@@ -70,7 +70,7 @@ export function example(): readonly string[] {
 
   const proof = explain(egraph, query, plan);
   const checked =
-    proof && checkProof(proof, rules, { own: new Map([['fuse-projections', () => true]]) });
+    proof && checkProof(proof, rules, { custom: new Map([['fuse-projections', () => true]]) });
 
   return [
     `${stop.kind} after ${iterations.length} iterations`,

@@ -1,4 +1,4 @@
-/** The examples of docs/egraph.md, and the files that they are. */
+/** Reads the examples from docs/egraph.md and from their source files. */
 import { readFileSync } from 'node:fs';
 
 export const page: string = readFileSync(
@@ -6,13 +6,13 @@ export const page: string = readFileSync(
   'utf8',
 );
 
-/** The first block of a language in a section of the page. */
+/** The first code block in the given language within a section of the page. */
 export function blockOf(section: string, language: string): string {
   const text = page.split(`## ${section}\n`)[1] ?? '';
   return text.split(`\`\`\`${language}\n`)[1]?.split('\n```')[0] ?? '';
 }
 
-/** An example as the page prints it, from a file below `test/egraph`. */
+/** The example in a file below `test/egraph`, with its import written as on the page. */
 export function exampleIn(file: string): string {
   const text = readFileSync(new URL(`../${file}`, import.meta.url), 'utf8');
   const code = text.split('// example: begin\n')[1]?.split('\n// example: end')[0] ?? '';

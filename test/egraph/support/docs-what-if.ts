@@ -1,4 +1,7 @@
-/** The example of docs/egraph.md about sums, schedules and tries; a test holds the two together. */
+/**
+ * The example of sums, schedules and scopes in docs/egraph.md. docs.test.ts keeps the two
+ * identical.
+ */
 // example: begin
 import {
   collectionRule,
@@ -22,14 +25,14 @@ const sums: Ruleset<never> = {
   name: 'sums',
   rules: [
     collectionRule('+', 'multiset'),
-    // A term and its negation cancel wherever they stand in a sum.
+    // A term and its negation cancel anywhere in a sum.
     ...inAnyOrder(
       rewrite('cancel', node('+', [x, node('neg', [x]), others]), node('+', [others])),
       ['+'],
     ),
   ],
 };
-// On its own it would go on for ever.
+// This ruleset never saturates.
 const growth: Ruleset<never> = {
   name: 'growth',
   rules: [rewrite('negate-twice', x, node('neg', [node('neg', [x])]))],

@@ -1,10 +1,10 @@
-/** Proofs of goals, in the languages that have explanations. */
+/** Produces proofs for the math and lambda-calculus goals. */
 import type { EGraph } from '../../../src/egraph/egraph.ts';
-import { Explainer, type ExplainOptions } from '../../../src/egraph/explain/explainer.ts';
+import { Explainer, type ExplainOptions } from '../../../src/egraph/explain/explain.ts';
 import type { Proof } from '../../../src/egraph/explain/proof.ts';
 import type { NodeId } from '../../../src/egraph/ids.ts';
-import { matchesOf } from '../../../src/egraph/match/matcher.ts';
 import type { Pattern } from '../../../src/egraph/match/pattern.ts';
+import { matchesOf } from '../../../src/egraph/match/query.ts';
 import type { Rule } from '../../../src/egraph/rule.ts';
 import { type Term, term } from '../../../src/egraph/term.ts';
 import type { GoalText } from './goals.ts';
@@ -15,17 +15,17 @@ import { GoalRun } from './run-goal.ts';
 
 export type Language = 'math' | 'lambda';
 
-type Means = {
+type LanguageDefinition = {
   readonly graph: (explanations: boolean) => EGraph<number>;
   readonly rules: readonly Rule<number>[];
 };
 
-export const languages: Readonly<Record<Language, Means>> = {
+export const languages: Readonly<Record<Language, LanguageDefinition>> = {
   math: { graph: mathGoalGraph, rules: mathGoalRuleSet },
   lambda: { graph: lambdaGoalGraph, rules: lambdaGoalRuleSet },
 };
 
-/** The e-graph in which the goal was found. */
+/** An e-graph with explanations, saturated until the goal holds or a limit is reached. */
 export function provedGraph(language: Language, goal: GoalText): EGraph<number> {
   const { graph, rules } = languages[language];
   const egraph = graph(true);
@@ -33,7 +33,7 @@ export function provedGraph(language: Language, goal: GoalText): EGraph<number> 
   return egraph;
 }
 
-/** From the start to each of the goals. */
+/** The proofs from the start term to each goal pattern. */
 export function goalProofs(
   egraph: EGraph<number>,
   { start, goals }: GoalText,
@@ -41,13 +41,13 @@ export function goalProofs(
 ): readonly Proof<number>[] {
   const explainer = new Explainer(egraph, options);
   return goals.flatMap((goal) => {
-    const goalTerm = foundFor(egraph, termOf(start), pattern(goal), explainer);
+    const goalTerm = instanceEqualTo(egraph, termOf(start), pattern(goal), explainer);
     return explainer.explainTerms(termOf(start), goalTerm) ?? [];
   });
 }
 
-/** The term of a pattern that is in the class of another term. */
-function foundFor(
+/** An instance of the pattern `wanted` that is equal to `start`. */
+function instanceEqualTo(
   egraph: EGraph<number>,
   start: Term<number>,
   wanted: Pattern<number>,
@@ -58,12 +58,12 @@ function foundFor(
     ({ root }) => id !== undefined && egraph.same(root, id),
   );
   if (found === undefined) throw new Error('the goal holds');
-  const instance = (part: Pattern<number>): Term<number> =>
-    part.kind === 'variable'
-      ? explainer.termOf(found.substitution.class(part.name) as NodeId)
+  const instance = (subpattern: Pattern<number>): Term<number> =>
+    subpattern.kind === 'variable'
+      ? explainer.termOf(found.substitution.class(subpattern.name) as NodeId)
       : term(
-          part.op,
-          part.children.flatMap((child) => (child.kind === 'rest' ? [] : [instance(child)])),
+          subpattern.op,
+          subpattern.children.flatMap((child) => (child.kind === 'rest' ? [] : [instance(child)])),
         );
   return instance(wanted);
 }

@@ -1,25 +1,25 @@
 /**
- * What engines are commonly asked to prove, as text that other engines read too: rules as
- * `left => right` with named conditions, and goals that the class of a start term has to contain.
- * The goals are those of egg's suites; the conditions are in `math-goals.ts` and `lambda-goals.ts`.
+ * The rules and goals of egg's test suites, as text that both engines read. A rule is
+ * `left => right` with named conditions. A goal holds if the e-class of its start term matches its
+ * patterns. The conditions are implemented in `math-goals.ts` and `lambda-goals.ts`.
  */
 
 export type RuleText = {
   readonly name: string;
   readonly left: string;
   readonly right: string;
-  /** A condition's name, then its variables. */
+  /** Each condition is a name followed by its variables. */
   readonly when: readonly string[];
 };
 
 export type GoalText = {
   readonly name: string;
   readonly start: string;
-  /** A term that is there from the beginning, for rules to meet. */
-  readonly seen?: string;
-  /** Patterns: a variable stands for any class. */
+  /** An extra term that is added before saturation. */
+  readonly extraTerm?: string;
+  /** The patterns that the start term's e-class must match. */
   readonly goals: readonly string[];
-  /** Whether the rules can prove it. */
+  /** True if the rules can derive the goal. */
   readonly holds: boolean;
   readonly iterationsMax: number;
   readonly nodesMax: number;
@@ -34,7 +34,7 @@ function goal(
   name: string,
   start: string,
   goals: string | readonly string[],
-  options: Partial<Pick<GoalText, 'seen' | 'holds' | 'iterationsMax' | 'nodesMax'>> = {},
+  options: Partial<Pick<GoalText, 'extraTerm' | 'holds' | 'iterationsMax' | 'nodesMax'>> = {},
 ): GoalText {
   const wanted = typeof goals === 'string' ? [goals] : goals;
   return {
@@ -121,7 +121,7 @@ export const mathGoals: readonly GoalText[] = [
     'differentiate a polynomial',
     '(d x (- (pow x 3) (* 7 (pow x 2))))',
     '(* x (- (* 3 x) 14))',
-    { seen: '(* x (- (* 3 x) 14))', iterationsMax: 60, nodesMax: 100_000 },
+    { extraTerm: '(* x (- (* 3 x) 14))', iterationsMax: 60, nodesMax: 100_000 },
   ),
   goal('integrate one', '(i 1 x)', 'x'),
   goal('integrate a cosine', '(i (cos x) x)', '(sin x)'),
@@ -161,7 +161,7 @@ export const lambdaGoalRules: readonly RuleText[] = [
 const compose = '(lam f (lam g (lam x (app (var f) (app (var g) (var x))))))';
 const successor = '(lam y (+ (var y) 1))';
 
-/** `compose` nested to the right over `count` successors. */
+/** The right-nested composition of `count` successor functions. */
 function composed(count: number): string {
   return count === 1 ? '(var add1)' : `(app (app (var compose) (var add1)) ${composed(count - 1)})`;
 }
@@ -206,7 +206,10 @@ export const lambdaGoals: readonly GoalText[] = [
   ),
 ];
 
-/** `resolve` holds for a class that is true only: what follows from a truth is true, and needn't equal it. */
+/**
+ * `resolve` applies only to an e-class that is true. The consequence of any other formula need not
+ * be equivalent to it.
+ */
 export const propositionRules: readonly RuleText[] = [
   ruleText('define-implication', '(-> ?a ?b) => (| (~ ?a) ?b)'),
   ruleText('fold-implication', '(| (~ ?a) ?b) => (-> ?a ?b)'),
@@ -218,7 +221,7 @@ export const propositionRules: readonly RuleText[] = [
 
 const small = { iterationsMax: 20, nodesMax: 5000 };
 
-/** The start terms are supposed to be true. */
+/** Each start term is assumed to be true. */
 export const propositionGoals: readonly GoalText[] = [
   goal(
     'contraposition',
@@ -238,7 +241,7 @@ export const propositionGoals: readonly GoalText[] = [
   }),
 ];
 
-/** Goals that take seconds. */
+/** This goal and `lambdaRepeat` take seconds each. */
 export const lambdaFibonacci: GoalText = goal(
   'fibonacci',
   `(let fib (fix fib (lam n (if (= (var n) 0) 0 (if (= (var n) 1) 1

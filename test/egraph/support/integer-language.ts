@@ -1,13 +1,14 @@
 /**
- * Integer arithmetic as egglog's tests have it, in our own notation: relations about terms decide which
- * rules apply. A row of a relation is an e-node in the class of `holds`, so that tables can be counted.
+ * The integer arithmetic of egglog's tests, in this library's notation. Relations over terms
+ * control which rules apply. A row of a relation is an e-node in the e-class of `holds`, so that
+ * rows can be counted.
  */
 import { EGraph } from '../../../src/egraph/egraph.ts';
 import { type Condition, type Rule, rewrite } from '../../../src/egraph/rule.ts';
 import type { Term } from '../../../src/egraph/term.ts';
 import { pattern, rule, termOf } from './read.ts';
 
-/** Whether a variable's class is another than that of a number. */
+/** The condition that `num[value]` exists and is not in the variable's e-class. */
 function differs(variable: string, value: number): Condition<number> {
   return (egraph, found) => {
     const number = egraph.lookup('num', [], value);
@@ -20,7 +21,7 @@ type Evaluate = (left: number, right: number) => number | undefined;
 function evaluation(op: string, evaluate: Evaluate): Rule<number> {
   return rewrite(`evaluate ${op}`, pattern(`(${op} num[?a] num[?b])`), (egraph, found) => {
     const value = evaluate(found.payload('a'), found.payload('b'));
-    // Negative zero would be another constant.
+    // Adding 0 turns -0 into 0, which would otherwise be distinct constants.
     return value === undefined ? null : egraph.add('num', [], value + 0);
   });
 }
@@ -76,7 +77,7 @@ export const integerRules: readonly Rule<number>[] = [
   rule('negate-twice', '(not (not ?x)) => ?x'),
 ];
 
-/** Two quotients that are equal; `var[1]` to `var[3]` are variables. */
+/** Two equal quotients. `var[1]` to `var[3]` are variables. */
 export const integerTerms: readonly Term<number>[] = [
   `(/ (* var[1] (pow num[2] num[3]))
       (+ var[3] (- (* var[2] num[2]) (* var[2] num[2]))))`,

@@ -1,4 +1,4 @@
-/** Patterns with repeated variables, on e-graphs with about `size` e-nodes for each operator. */
+/** Patterns with repeated variables, and e-graphs with about `size` e-nodes per operator. */
 import { at } from '../../../src/base/assert.ts';
 import { EGraph } from '../../../src/egraph/egraph.ts';
 import type { ClassId } from '../../../src/egraph/ids.ts';
@@ -27,7 +27,7 @@ function joinCase(
     egraph.rebuild();
     return egraph;
   };
-  const atoms = patterns.map((text, place) => atom(`root${place}`, pattern(text)));
+  const atoms = patterns.map((text, index) => atom(`root${index}`, pattern(text)));
   return { name, atoms, graph, matches };
 }
 

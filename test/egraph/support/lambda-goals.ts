@@ -1,5 +1,5 @@
-/** Free variables, evaluation and the conditions of the lambda calculus with explicit substitution. */
-import type { Analysis } from '../../../src/egraph/class-analysis.ts';
+/** The analyses and rule conditions for the lambda calculus with explicit substitution. */
+import type { Analysis } from '../../../src/egraph/egraph.ts';
 import { EGraph } from '../../../src/egraph/egraph.ts';
 import type { ClassId } from '../../../src/egraph/ids.ts';
 import { type Condition, type Rule, rewrite } from '../../../src/egraph/rule.ts';
@@ -18,19 +18,19 @@ function without(names: Names, name: ClassId): Names {
   return left;
 }
 
-function isWithin(names: Names, others: Names): boolean {
+function isSubset(names: Names, others: Names): boolean {
   if (names === others) return true;
   if (names.size > others.size) return false;
   for (const name of names) if (!others.has(name)) return false;
   return true;
 }
 
-function both(left: Names, right: Names): Names {
-  if (isWithin(right, left)) return left;
-  return isWithin(left, right) ? right : new Set([...left, ...right]);
+function unionOf(left: Names, right: Names): Names {
+  if (isSubset(right, left)) return left;
+  return isSubset(left, right) ? right : new Set([...left, ...right]);
 }
 
-/** Variables that every term of a class may use: equal terms need only those that all have. */
+/** The free variables of an e-class: the intersection over its terms. */
 const freeVariables: Analysis<number, Names> = {
   name: 'free variables',
   make: (egraph, node, of) => {
@@ -41,19 +41,19 @@ const freeVariables: Analysis<number, Names> = {
     let names = none;
     // The last child is the body.
     for (let position = arity - 1; position >= (binds ? 1 : 0); position--) {
-      names = both(names, of(egraph.childOf(node, position)) ?? none);
+      names = unionOf(names, of(egraph.childOf(node, position)) ?? none);
       if (binds && position === arity - 1) names = without(names, egraph.childOf(node, 0));
     }
     return names;
   },
   join: (left, right) => {
-    if (isWithin(left, right)) return left;
-    return isWithin(right, left) ? right : new Set([...left].filter((name) => right.has(name)));
+    if (isSubset(left, right)) return left;
+    return isSubset(right, left) ? right : new Set([...left].filter((name) => right.has(name)));
   },
-  equals: (left, right) => left.size === right.size && isWithin(left, right),
+  equals: (left, right) => left.size === right.size && isSubset(left, right),
 };
 
-/** The number or truth value that a class equals. */
+/** Constant folding for numbers and truth values. */
 const values: Analysis<number, number | boolean> = {
   name: 'evaluate',
   make: (egraph, node, of) => {
@@ -96,8 +96,8 @@ const conditions: ReadonlyMap<string, Condition<number>> = new Map([
 ]);
 
 /**
- * Drops an `if` whose branches are the same once the variable has the value that the test asks for;
- * both are added, for the rules to find out.
+ * Drops an `if` whose branches are equal once the tested value is substituted for the variable. It
+ * adds both substituted branches, so that other rules can find them equal.
  */
 function dropTest(name: string, left: string): Rule<number> {
   return rewrite<number>(name, pattern(left), (egraph, found) => {
@@ -109,7 +109,7 @@ function dropTest(name: string, left: string): Rule<number> {
   });
 }
 
-/** Moves a `let` under a lambda, whose variable is renamed if the value uses it. */
+/** Moves a `let` under a lambda, and renames the bound variable if it would be captured. */
 function moveUnderLambda(name: string, left: string): Rule<number> {
   return rewrite<number>(
     name,

@@ -1,5 +1,5 @@
-/** Constant folding and the conditions of symbolic mathematics; numbers are operators by their text. */
-import type { Analysis } from '../../../src/egraph/class-analysis.ts';
+/** The analyses and rule conditions for symbolic mathematics. A number is an operator name. */
+import type { Analysis } from '../../../src/egraph/egraph.ts';
 import { EGraph } from '../../../src/egraph/egraph.ts';
 import type { Condition, Rule } from '../../../src/egraph/rule.ts';
 import { mathGoalRules } from './goals.ts';
@@ -14,13 +14,13 @@ const folds: ReadonlyMap<string, Fold> = new Map<string, Fold>([
   ['/', (left, right) => (right === 0 ? undefined : left / right)],
 ]);
 
-/** The number that an operator name is, if any. */
+/** Parses an operator name as a number, if it is one. */
 export function numberOf(name: string): number | undefined {
   const value = Number(name);
   return Number.isNaN(value) ? undefined : value;
 }
 
-/** What an operator name does, looked up once. */
+/** The cached interpretation of an operator name. */
 type Meaning =
   | { readonly kind: 'number'; readonly value: number }
   | { readonly kind: 'fold'; readonly fold: Fold }
@@ -40,7 +40,7 @@ function meaningOf(name: string): Meaning {
   return meaning;
 }
 
-/** The number that a class equals. A class with one needs its other e-nodes no more. */
+/** Constant folding. An e-class with a known value keeps only its leaves. */
 const values: Analysis<number, number> = {
   name: 'fold',
   make: (egraph, node, of) => {
@@ -51,7 +51,7 @@ const values: Analysis<number, number> = {
     const right = left === undefined ? undefined : of(egraph.childOf(node, 1));
     if (left === undefined || right === undefined) return undefined;
     const value = meaning.fold(left, right);
-    // Negative zero would be another constant.
+    // Adding 0 turns -0 into 0, which would otherwise be distinct constants.
     return value === undefined ? undefined : value + 0;
   },
   join: (left, right) => {
@@ -65,7 +65,7 @@ const values: Analysis<number, number> = {
   },
 };
 
-/** Whether a class has a name among its e-nodes. */
+/** Marks the e-classes that contain a variable name. */
 const names: Analysis<number, true> = {
   name: 'names',
   make: (egraph, node) => {

@@ -1,7 +1,7 @@
 /**
- * The rules and terms on which e-graph engines are commonly compared: symbolic differentiation and
- * integration, 24 unconditional rules and 7 terms, as in egg's benchmark of e-matching and egglog's
- * microbenchmark, in our own notation. `(i f x)` integrates, `(d x f)` differentiates.
+ * The standard benchmark for e-graph engines, from egg and egglog, in this library's notation:
+ * symbolic differentiation and integration with 24 unconditional rules and 7 terms. `(i f x)`
+ * integrates and `(d x f)` differentiates.
  */
 import { EGraph } from '../../../src/egraph/egraph.ts';
 import type { Rule } from '../../../src/egraph/rule.ts';

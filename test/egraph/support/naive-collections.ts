@@ -1,6 +1,9 @@
-/** Equality of sums by trying everything: all multisets up to a size, all contexts of all equations. */
+/**
+ * A brute-force oracle for AC equality. It applies every equation in every context, over all
+ * multisets up to a given size.
+ */
 
-/** Numbered from 0 on, children before parents. */
+/** A node of a script. Nodes are identified by index, and children precede parents. */
 export type SumNode =
   | { readonly kind: 'leaf' }
   | { readonly kind: 'sum'; readonly children: readonly number[] }
@@ -12,8 +15,8 @@ export type SumScript = {
 };
 
 /**
- * A representative for each node. For sets it is exact, since there are finitely many; of multisets it
- * finds what follows without sums of more than `sizeMax` elements.
+ * Returns a representative for each node. The result is exact for sets, which are finitely many.
+ * For multisets it has only the equalities derivable with at most `sizeMax` elements per sum.
  */
 export function naiveSums(
   { nodes, unions }: SumScript,
@@ -53,23 +56,23 @@ export function naiveSums(
   const functions = nodes.flatMap((node, index) =>
     node.kind === 'function' ? [{ index, child: node.child }] : [],
   );
-  const areOne = (left: number, right: number): boolean => find(`${left}`) === find(`${right}`);
+  const areEqual = (left: number, right: number): boolean => find(`${left}`) === find(`${right}`);
   for (let changed = true; changed; ) {
     changed = applyEquations();
     for (const one of functions) {
       for (const other of functions) {
-        if (!areOne(one.child, other.child) || areOne(one.index, other.index)) continue;
+        if (!areEqual(one.child, other.child) || areEqual(one.index, other.index)) continue;
         equations.push([[one.index], [other.index]]);
         changed = true;
       }
     }
   }
-  return nodes.map((_, index) => nodes.findIndex((__, other) => areOne(other, index)));
+  return nodes.map((_, index) => nodes.findIndex((__, other) => areEqual(other, index)));
 }
 
 function multisets(count: number, sizeMax: number, isSet: boolean): readonly (readonly number[])[] {
   const all: (readonly number[])[] = [[]];
-  // The list grows as it is read.
+  // `all` grows during the loop.
   for (const multiset of all) {
     if (multiset.length === sizeMax) continue;
     const last = multiset.at(-1) ?? 0;

@@ -1,4 +1,4 @@
-/** Matching by its definition: every assignment of e-nodes to patterns, one at a time. */
+/** A naive e-matcher that tries every assignment of e-nodes to patterns, as a test oracle. */
 import type { EGraph } from '../../../src/egraph/egraph.ts';
 import type { ClassId, NodeId } from '../../../src/egraph/ids.ts';
 import type {
@@ -11,7 +11,7 @@ import type { Binding } from '../../../src/egraph/match/substitution.ts';
 
 type Bindings = ReadonlyMap<string, Binding<number>>;
 
-/** Root class and bindings of each match as text. */
+/** Returns each match as text: its root e-class and its bindings. */
 export function naiveMatches(
   egraph: EGraph<number>,
   atoms: readonly Atom<number>[],
@@ -65,7 +65,7 @@ function matchNode(
   return states.flatMap((state) => matchChildren(egraph, pattern.children, children, state));
 }
 
-/** A rest takes any number of the children, whatever is left for the others. */
+/** A rest variable tries every prefix of the remaining children. */
 function matchChildren(
   egraph: EGraph<number>,
   [pattern, ...others]: readonly ChildPattern<number>[],
@@ -73,10 +73,10 @@ function matchChildren(
   bindings: Bindings,
 ): readonly Bindings[] {
   if (pattern === undefined) return children.length === 0 ? [bindings] : [];
-  const [child, ...behind] = children;
+  const [child, ...remaining] = children;
   if (pattern.kind !== 'rest') {
     const states = child === undefined ? [] : matchClass(egraph, pattern, child, bindings);
-    return states.flatMap((state) => matchChildren(egraph, others, behind, state));
+    return states.flatMap((state) => matchChildren(egraph, others, remaining, state));
   }
   return [...children, undefined].flatMap((_, length) => {
     const states = bind(bindings, pattern.name, { kind: 'rest', ids: children.slice(0, length) });

@@ -1,5 +1,5 @@
-/** Propositional logic: truth values are folded, and rules may ask whether a class is true. */
-import type { Analysis } from '../../../src/egraph/class-analysis.ts';
+/** Propositional logic, with constant folding of truth values. */
+import type { Analysis } from '../../../src/egraph/egraph.ts';
 import { EGraph } from '../../../src/egraph/egraph.ts';
 import type { Rule } from '../../../src/egraph/rule.ts';
 import { type GoalText, propositionRules } from './goals.ts';
@@ -9,13 +9,13 @@ type Truth = boolean | undefined;
 
 const not = (value: Truth): Truth => (value === undefined ? undefined : !value);
 
-/** One side can decide, whatever the other is. */
+/** Three-valued disjunction. */
 function either(left: Truth, right: Truth): Truth {
   if (left === true || right === true) return true;
   return left === undefined ? undefined : right;
 }
 
-/** Operators that are absent are variables. */
+/** Any other operator is a variable. */
 const folds: ReadonlyMap<string, (left: Truth, right: Truth) => Truth> = new Map<
   string,
   (left: Truth, right: Truth) => Truth
@@ -51,8 +51,8 @@ export function propositionGraph(): EGraph<number> {
   return egraph;
 }
 
-/** An e-graph in which the start of a goal is true. */
-export function supposing({ start }: GoalText): EGraph<number> {
+/** An e-graph in which the goal's start term is true. */
+export function graphAssuming({ start }: GoalText): EGraph<number> {
   const egraph = propositionGraph();
   egraph.union(egraph.addTerm(termOf(start)), egraph.add('true'));
   return egraph;

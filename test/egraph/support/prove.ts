@@ -1,4 +1,4 @@
-/** Proofs about small terms, for tests of what makes and what checks them. */
+/** Small proofs for the tests of `explain` and `checkProof`. */
 import { EGraph } from '../../../src/egraph/egraph.ts';
 import { explainTerms } from '../../../src/egraph/explain/explain.ts';
 import type { Proof } from '../../../src/egraph/explain/proof.ts';
@@ -13,7 +13,11 @@ export const arithmetic: readonly Rule<number>[] = [
   rule('double', '(+ ?a ?a) => (* num[2] ?a)'),
 ];
 
-export function proved(left: string, right: string, rules: readonly Rule<number>[]): Proof<number> {
+export function proveEqual(
+  left: string,
+  right: string,
+  rules: readonly Rule<number>[],
+): Proof<number> {
   const egraph = new EGraph<number>();
   egraph.addTerm(termOf(left));
   egraph.addTerm(termOf(right));
@@ -23,7 +27,7 @@ export function proved(left: string, right: string, rules: readonly Rule<number>
   return proof;
 }
 
-/** What each step uses and where it leads. */
+/** One line per step, with its justification and its resulting term. */
 export function outline(proof: Proof<number>): readonly string[] {
   return proof.steps.map((step) => {
     const by = step.kind === 'rule' ? `${step.rule} ${step.direction}` : step.kind;

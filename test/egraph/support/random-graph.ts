@@ -1,9 +1,9 @@
-/** Random sequences of additions and unions, and a congruence closure that is plainly right. */
+/** Random scripts of additions and unions, and a naive congruence closure as an oracle. */
 import fc from 'fast-check';
 import type { EGraph } from '../../../src/egraph/egraph.ts';
 import type { NodeId } from '../../../src/egraph/ids.ts';
 
-/** Operands are positions among what was added before, modulo their number. */
+/** An operand is an index into the earlier additions, modulo their number. */
 export type Command =
   | {
       readonly kind: 'add';
@@ -34,7 +34,7 @@ const union: fc.Arbitrary<Command> = fc.record({
 
 const rebuild: fc.Arbitrary<Command> = fc.constant({ kind: 'rebuild' as const });
 
-/** Mostly additions: too many unions leave one class, where everything is right by accident. */
+/** Mostly additions, because many unions leave a single e-class, where every test passes. */
 export const commands: fc.Arbitrary<readonly Command[]> = fc.array(
   fc.oneof(
     { arbitrary: add, weight: 6 },
@@ -44,12 +44,12 @@ export const commands: fc.Arbitrary<readonly Command[]> = fc.array(
   { minLength: 1, maxLength: 60, size: 'max' },
 );
 
-/** Payload 0 stands for none, so that both kinds of e-nodes occur. */
-export function payloadOf(payload: number): number | undefined {
+/** Payload 0 stands for none, so that e-nodes with and without payloads occur. */
+function payloadOf(payload: number): number | undefined {
   return payload === 0 ? undefined : payload;
 }
 
-/** Runs the commands; returns what each addition returned. */
+/** Runs a script and rebuilds. Returns the e-node of each addition. */
 export function build(egraph: EGraph<number>, script: readonly Command[]): readonly NodeId[] {
   const ids: NodeId[] = [];
   const at = (position: number): NodeId => ids[position % ids.length] ?? egraph.add('unused');
@@ -67,7 +67,7 @@ export function build(egraph: EGraph<number>, script: readonly Command[]): reado
   return ids;
 }
 
-/** A representative for each addition, by comparing all pairs until nothing changes. */
+/** Returns a representative for each addition, by comparing all pairs until a fixpoint. */
 export function naiveClosure(script: readonly Command[]): readonly number[] {
   type Node = { readonly head: string; readonly children: readonly number[] };
   const nodes: Node[] = [];

@@ -1,4 +1,4 @@
-/** Patterns, terms and rules of tests from text; a text that doesn't parse fails the test. */
+/** Parses the patterns, terms and rules of tests, with integer payloads. Syntax errors throw. */
 
 import type { Result } from '../../../src/base/result.ts';
 import type { Pattern } from '../../../src/egraph/match/pattern.ts';

@@ -1,4 +1,4 @@
-/** Rules of every form over the operators of `random-graph.ts`, sound or not: any equation is fine. */
+/** Rules of every form over the uninterpreted operators of `random-graph.ts`. */
 import fc from 'fast-check';
 import type { Rule } from '../../../src/egraph/rule.ts';
 import { rule } from './read.ts';

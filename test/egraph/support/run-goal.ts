@@ -1,6 +1,6 @@
 /** Saturates until a goal holds or a limit is reached. */
 import type { EGraph } from '../../../src/egraph/egraph.ts';
-import { Goal } from '../../../src/egraph/match/matcher.ts';
+import { Goal } from '../../../src/egraph/match/query.ts';
 import type { Rule } from '../../../src/egraph/rule.ts';
 import { type SaturateOptions, Saturation } from '../../../src/egraph/saturate.ts';
 import type { Term } from '../../../src/egraph/term.ts';
@@ -9,7 +9,7 @@ import { pattern, termOf } from './read.ts';
 
 export type GoalOutcome = { readonly isProved: boolean; readonly iterations: number };
 
-/** A goal read once, to be run repeatedly. */
+/** A goal that is parsed once and can be run repeatedly. */
 export class GoalRun {
   readonly #text: GoalText;
   readonly #terms: readonly Term<number>[];
@@ -17,7 +17,9 @@ export class GoalRun {
 
   constructor(text: GoalText) {
     this.#text = text;
-    this.#terms = [...(text.seen === undefined ? [] : [text.seen]), text.start].map(termOf);
+    this.#terms = [...(text.extraTerm === undefined ? [] : [text.extraTerm]), text.start].map(
+      termOf,
+    );
     this.#goal = new Goal(text.goals.map(pattern));
   }
 

@@ -1,18 +1,23 @@
-/** Every plan of a small table with every number of processes, by plain enumeration. */
+/** A test oracle that enumerates every plan of a small table with every process count. */
 
 import type { ClassId } from '../../../src/egraph/ids.ts';
-import type { Tree } from '../../../src/extract/choose.ts';
+import type { PlanTree } from '../../../src/extract/cheapest-plan.ts';
 import { periodOf, type RoleTable } from '../../../src/extract/plan-table.ts';
 
-/** No class is used below itself; a spread part has 2 to `processesMax` processes. */
-export function allTrees(role: RoleTable, processesMax: number): readonly Tree[] {
-  const expand = (id: ClassId, above: readonly ClassId[]): readonly Tree[] => {
+/**
+ * Returns all trees that use no class below itself. A partitioned leaf has 2 to `processesMax`
+ * processes.
+ */
+export function allTrees(role: RoleTable, processesMax: number): readonly PlanTree[] {
+  const expand = (id: ClassId, above: readonly ClassId[]): readonly PlanTree[] => {
     if (above.includes(id)) return [];
     const nodes = role.classes.find((each) => each.id === id)?.nodes ?? [];
-    return nodes.flatMap((node): readonly Tree[] => {
+    return nodes.flatMap((node): readonly PlanTree[] => {
       if (node.kind === 'leaf') {
         const counts =
-          node.spread === null ? [1] : Array.from({ length: processesMax - 1 }, (_, at) => at + 2);
+          node.partitioning === null
+            ? [1]
+            : Array.from({ length: processesMax - 1 }, (_, at) => at + 2);
         return counts.map((processes) => ({
           kind: 'leaf',
           leaf: node,
@@ -22,15 +27,15 @@ export function allTrees(role: RoleTable, processesMax: number): readonly Tree[]
       }
       const moves = expand(node.move, [...above, id]);
       return expand(node.stay, [...above, id]).flatMap((stay) =>
-        moves.map((move): Tree => ({ kind: 'cut', cut: node, plan: id, stay, move })),
+        moves.map((move): PlanTree => ({ kind: 'cut', cut: node, plan: id, stay, move })),
       );
     });
   };
   return expand(role.root, []);
 }
 
-/** Machines, work, extra hops, parts, key columns, names: the order in which plans are compared. */
-export function rankOf(tree: Tree): readonly [number, number, number, number, number, string] {
+/** Returns a tree's sort key: machines, work, extra hops, components, key columns and names. */
+export function rankOf(tree: PlanTree): readonly [number, number, number, number, number, string] {
   if (tree.kind === 'leaf') {
     const { leaf, processes } = tree;
     return [leaf.machines * processes, leaf.picoseconds, 0, 1, leaf.keyColumns, leaf.key];

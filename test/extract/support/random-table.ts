@@ -1,13 +1,13 @@
-/** Plan tables without programs: random cuts over random parts, for the searches that only look at costs. */
+/** Synthetic plan tables without programs, for testing the searches that depend only on costs. */
 
 import fc from 'fast-check';
 import { throughputModel } from '../../../cost-models/index.ts';
 import { classId, nodeId } from '../../../src/egraph/ids.ts';
-import { NO_WORK } from '../../../src/extract/cost.ts';
+import { NO_WORK } from '../../../src/extract/cost-model.ts';
 import type { Cut, Leaf, PlanTable, RoleTable } from '../../../src/extract/plan-table.ts';
-import { busiestShare } from '../../../src/extract/spread.ts';
+import { busiestShare } from '../../../src/extract/skew.ts';
 import type { Program } from '../../../src/ir/program.ts';
-import type { PartView } from '../../../src/rewrite/part.ts';
+import type { ComponentView } from '../../../src/rewrite/component-view.ts';
 
 const program: Program = {
   name: 'random',
@@ -23,9 +23,9 @@ const program: Program = {
   workload: null,
 };
 
-const view: PartView = {
+const view: ComponentView = {
   program,
-  part: { role: 'r', relayed: [], observed: [], clauses: [] },
+  component: { role: 'r', relayed: [], observed: [], clauses: [] },
   role: {
     name: 'r',
     external: false,
@@ -41,10 +41,10 @@ const view: PartView = {
 };
 
 export interface LeafShape {
-  /** Microseconds. */
+  /** Microseconds per command. */
   readonly time: number;
   readonly machines: number;
-  /** Values of its key; null when it can't be spread. */
+  /** The number of distinct key values, or null for an unpartitioned leaf. */
   readonly keys: number | null;
   readonly name: string;
 }
@@ -55,8 +55,8 @@ export function leafOf({ time, machines, keys, name }: LeafShape): Leaf {
   const policy = { in: [0] };
   return {
     kind: 'leaf',
-    view: { part: view.part, role: view.role, channels: program.channels },
-    spread: keys === null ? null : { node: nodeId(0), rule: 'partition', policy },
+    view: { component: view.component, role: view.role, channels: program.channels },
+    partitioning: keys === null ? null : { node: nodeId(0), rule: 'partition', policy },
     load,
     shareOf: keys === null ? () => 1 : busiestShare(load, policy),
     picoseconds: time * 1e6,
@@ -84,11 +84,14 @@ export function tableOf(roles: readonly RoleTable[]): PlanTable {
   return { searched: { base: program, space, roots: [] }, model: throughputModel, roles };
 }
 
-/** Class 0 is the root; each class has an unspread part, perhaps a spread one, and cuts. */
+/**
+ * Generates tables with root class 0. Each class has an unpartitioned leaf, and may have a
+ * partitioned leaf and cuts.
+ */
 export function roleTables(options: { readonly cyclic: boolean }): fc.Arbitrary<RoleTable> {
   const count = options.cyclic ? 3 : 4;
   const classes = Array.from({ length: count }, (_, id) => {
-    // Children have larger numbers, unless the table may be cyclic.
+    // Children have larger ids, unless the table may be cyclic.
     const child = fc.integer({
       min: options.cyclic ? 0 : Math.min(id + 1, count - 1),
       max: count - 1,
@@ -107,15 +110,15 @@ export function roleTables(options: { readonly cyclic: boolean }): fc.Arbitrary<
         id: classId(id),
         nodes: [
           leafOf({ time, machines, keys: null, name: `p${id}` }),
-          ...(keys === null ? [] : [leafOf({ time, machines, keys, name: `p${id} spread` })]),
+          ...(keys === null ? [] : [leafOf({ time, machines, keys, name: `p${id} partitioned` })]),
           ...cuts.map(([stay, move, forwards]) => cutOf(stay, move, forwards)),
         ],
       }));
   });
-  return fc.tuple(...classes).map((made) => ({
+  return fc.tuple(...classes).map((generated) => ({
     role: 'r',
     root: classId(0),
-    classes: options.cyclic ? made : [...made].reverse(),
+    classes: options.cyclic ? generated : [...generated].reverse(),
     cyclic: options.cyclic,
   }));
 }

@@ -1,4 +1,4 @@
-/** What may be partitioned by which key. */
+/** Cases for the co-partitioning lemma. */
 
 import { atom, type Clause, relation } from '../../../src/prove/encode/relational.ts';
 import {
@@ -81,17 +81,17 @@ const dependentKeys: Keys = {
 
 export const coPartitions: readonly LemmaCase[] = [
   {
-    name: 'the count, the choice and the reply meet by slot',
+    name: 'counting, choosing and replying are co-partitioned by slot',
     obligations: [countVotes(votes), choose, reply].map((one) => partitionOf(one, bySlot)),
     expected: ['proved', 'proved', 'proved'],
   },
   {
-    name: 'by ballot the chosen value leaves its partition',
+    name: 'partitioning by ballot moves the chosen value to another partition',
     obligations: [countVotes(votes), choose].map((one) => partitionOf(one, byBallot)),
     expected: ['proved', 'refuted'],
   },
   {
-    name: 'by node a count sees part of its group',
+    name: 'partitioning by node splits the group of a count',
     obligations: [partitionOf(countVotes(votes), { vote: [columnVariable(vote, 0)], votes: null })],
     expected: ['refuted'],
   },
@@ -101,7 +101,7 @@ export const coPartitions: readonly LemmaCase[] = [
     expected: ['refuted'],
   },
   {
-    name: 'an antijoin needs the key of what is absent',
+    name: 'an antijoin needs the same key in the negated atom',
     obligations: [
       partitionOf(
         clause({
@@ -115,7 +115,7 @@ export const coPartitions: readonly LemmaCase[] = [
     expected: ['refuted'],
   },
   {
-    name: 'an antijoin over any value must not be keyed by it',
+    name: 'a negated atom must not be keyed by a wildcard column',
     obligations: [[0], [1]].map(([column = 0]) =>
       partitionOf(
         clause({
@@ -155,7 +155,7 @@ export const coPartitions: readonly LemmaCase[] = [
     expected: ['proved', 'refuted'],
   },
   {
-    name: 'replicated facts make neither partitioned facts nor messages',
+    name: 'replicated facts alone must not derive partitioned facts or messages',
     obligations: ['now', 'send'].map((kind) =>
       partitionOf(
         clause({
@@ -169,7 +169,7 @@ export const coPartitions: readonly LemmaCase[] = [
     expected: ['refuted', 'refuted'],
   },
   {
-    name: 'partitioned facts make no replicated fact',
+    name: 'partitioned facts must not derive a replicated fact',
     obligations: [
       partitionOf(clause({ head: atom(log, [s, v]), body: [atom(proposal, [s, v])] }), {
         proposal: [columnVariable(proposal, 0)],
@@ -179,7 +179,7 @@ export const coPartitions: readonly LemmaCase[] = [
     expected: ['refuted'],
   },
   {
-    name: 'replicated facts make replicated facts',
+    name: 'replicated facts may derive replicated facts',
     obligations: [
       partitionOf(clause({ head: atom(log, [s, v]), body: [atom(proposal, [s, v])] }), {
         proposal: null,
@@ -189,7 +189,7 @@ export const coPartitions: readonly LemmaCase[] = [
     expected: ['proved'],
   },
   {
-    name: 'ranges of integers are a key',
+    name: 'an integer range can be a key',
     obligations: [100, 50].map((width) => {
       const at = relation('at', [['index', intSort]]);
       const near = relation('near', [['page', intSort]]);

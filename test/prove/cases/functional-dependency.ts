@@ -1,4 +1,4 @@
-/** Keys of derived relations. */
+/** Cases for the functional dependency lemma. */
 
 import {
   atom,
@@ -86,7 +86,7 @@ export const functionalDependencies: readonly LemmaCase[] = [
     expected: ['proved'],
   },
   {
-    name: 'a join with a relation that has no key is not',
+    name: 'a join with an unkeyed relation is not keyed',
     obligations: dependency([join(anyProposal)], [0], [1, 2]),
     expected: ['refuted'],
   },
@@ -96,12 +96,12 @@ export const functionalDependencies: readonly LemmaCase[] = [
     expected: ['proved'],
   },
   {
-    name: 'a key does not survive any function',
+    name: 'a key does not survive an arbitrary function',
     obligations: dependency([moved([])], [0], [1]),
     expected: ['refuted'],
   },
   {
-    name: 'a group has one count a tick',
+    name: 'a group has one count per tick',
     obligations: dependency([countVotes(frozenVotes)], [0, 1], [2]),
     expected: ['proved'],
   },
@@ -116,7 +116,7 @@ export const functionalDependencies: readonly LemmaCase[] = [
     expected: ['refuted'],
   },
   {
-    name: 'a rank tells apart what it ranks',
+    name: 'an index determines the indexed values',
     obligations: dependency(
       [
         clause({
@@ -131,7 +131,7 @@ export const functionalDependencies: readonly LemmaCase[] = [
     expected: ['proved'],
   },
   {
-    name: 'clauses with different tags do not meet',
+    name: 'clauses with different tags do not conflict',
     obligations: dependency(
       [tag('a', 'client', fromOwner), tag('b', 'server', fromServer)],
       [0],
@@ -140,7 +140,7 @@ export const functionalDependencies: readonly LemmaCase[] = [
     expected: ['proved', 'proved', 'proved'],
   },
   {
-    name: 'clauses with one tag do',
+    name: 'clauses with the same tag conflict',
     obligations: dependency(
       [tag('a', 'client', fromOwner), tag('b', 'client', fromServer)],
       [0],
@@ -149,12 +149,12 @@ export const functionalDependencies: readonly LemmaCase[] = [
     expected: ['proved', 'refuted', 'proved'],
   },
   {
-    name: 'a register that forgets what is overwritten has one value',
+    name: 'a register that deletes overwritten values has one value',
     obligations: dependency([store, keep(true)], [0], [1]),
     expected: ['proved', 'proved', 'proved'],
   },
   {
-    name: 'a register that does not forget has two',
+    name: 'a register that keeps overwritten values has several',
     obligations: dependency([store, keep(false)], [0], [1]),
     expected: ['proved', 'refuted', 'proved'],
   },

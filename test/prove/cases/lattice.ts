@@ -1,4 +1,4 @@
-/** Laws of merges and folds. */
+/** Cases for the laws of merges and folds. */
 
 import { foldLaws, latticeLaws } from '../../../src/prove/lemmas/lattice.ts';
 import {

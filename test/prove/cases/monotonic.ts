@@ -1,4 +1,4 @@
-/** What derives no less from more. */
+/** Cases for the monotonicity lemma. */
 
 import { atom, type Relation, relation } from '../../../src/prove/encode/relational.ts';
 import { monotonic } from '../../../src/prove/lemmas/monotonic.ts';
@@ -63,7 +63,7 @@ const extreme = (
 
 export const monotonics: readonly LemmaCase[] = [
   {
-    name: 'thresholds of counts, but not their equality',
+    name: 'a threshold on a count is monotonic, but an equality is not',
     obligations: [
       threshold(atLeast(c, q)),
       threshold(greater(add([c, c]), q)),
@@ -93,14 +93,14 @@ export const monotonics: readonly LemmaCase[] = [
     expected: ['proved', 'refuted', 'proved'],
   },
   {
-    name: 'a count grows into a growing column only',
+    name: 'a count is monotonic only in a growing column',
     obligations: [countVotes(votes), countVotes(frozenVotes)].map((one) =>
       monotonic({ rule: 'test', clause: one }),
     ),
     expected: ['proved', 'refuted'],
   },
   {
-    name: 'a count of what grows may shrink',
+    name: 'a count of growing values may shrink',
     obligations: [
       monotonicOf({
         head: atom(highest, [s, x]),
@@ -111,7 +111,7 @@ export const monotonics: readonly LemmaCase[] = [
     expected: ['refuted'],
   },
   {
-    name: 'extremes grow their own way; sums need natural numbers',
+    name: 'a maximum grows, a minimum shrinks, and a sum grows only for non-negative values',
     obligations: [
       extreme('max', highest),
       extreme('max', lowest),
@@ -122,7 +122,7 @@ export const monotonics: readonly LemmaCase[] = [
     expected: ['proved', 'refuted', 'proved', 'refuted', 'proved'],
   },
   {
-    name: 'a threshold of a maximum, but not being the maximum',
+    name: 'a threshold on a maximum is monotonic, but argmax is not',
     obligations: [
       monotonicOf({
         head: atom(done, [s]),
@@ -157,7 +157,7 @@ export const monotonics: readonly LemmaCase[] = [
     expected: ['refuted', 'refuted'],
   },
   {
-    name: 'a fact with one certain count need not stay',
+    name: 'matching a specific count is not monotonic',
     obligations: [monotonicOf({ head: atom(done, [s]), body: [atom(votes, [s, b, integer(3)])] })],
     expected: ['refuted'],
   },

@@ -1,4 +1,4 @@
-/** What a clause depends on. */
+/** Cases for the non-interference lemma. */
 
 import { atom, type Clause } from '../../../src/prove/encode/relational.ts';
 import { functional, nonInterference } from '../../../src/prove/lemmas/non-interference.ts';
@@ -34,7 +34,7 @@ const independentOf = (one: Clause, names: readonly string[]): Obligation =>
 
 export const nonInterferences: readonly LemmaCase[] = [
   {
-    name: 'functional: one fact and constants; not a join, an antijoin, an aggregate',
+    name: 'functional: one fact with static relations passes; joins, antijoins and aggregates fail',
     obligations: [
       forward,
       join(proposal),
@@ -49,7 +49,7 @@ export const nonInterferences: readonly LemmaCase[] = [
     expected: ['proved', 'refuted', 'refuted', 'refuted', 'refuted'],
   },
   {
-    name: 'independent: what is read is shared',
+    name: 'independent: every relation that is read must be shared',
     obligations: [
       independentOf(join(proposal), ['proposal', 'owner']),
       independentOf(join(proposal), ['proposal']),

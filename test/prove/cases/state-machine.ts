@@ -1,4 +1,4 @@
-/** What happens without input. */
+/** Cases for the existence and no-change dependency lemmas. */
 
 import { atom, type Clause, relation } from '../../../src/prove/encode/relational.ts';
 import { existenceDependency } from '../../../src/prove/lemmas/existence-dependency.ts';
@@ -91,7 +91,7 @@ export const stateMachines: readonly LemmaCase[] = [
     expected: ['proved', 'proved', 'refuted', 'refuted', 'refuted'],
   },
   {
-    name: 'no change: a log that is kept',
+    name: 'no change: a persisted log',
     obligations: [noChange([persist, append('now')], 'tick'), noChange([append('now')], 'tick')],
     expected: ['proved', 'refuted'],
   },
@@ -129,7 +129,7 @@ export const stateMachines: readonly LemmaCase[] = [
     expected: ['refuted'],
   },
   {
-    name: 'no change: a relation that lives for one tick',
+    name: 'no change: an ephemeral relation',
     obligations: [
       noChange(
         [clause({ kind: 'next', head: atom(log, [s, v]), body: [atom(chosen, [s, v])] })],
@@ -140,7 +140,7 @@ export const stateMachines: readonly LemmaCase[] = [
     expected: ['refuted'],
   },
   {
-    name: 'no change: views, joins and counts of what does not change',
+    name: 'no change: views and counts of unchanged relations',
     obligations: [
       noChange([clause({ head: atom(chosen, [s, v]), body: [atom(log, [s, v])] })], 'tick', {
         unchanged: ['log'],
@@ -152,7 +152,7 @@ export const stateMachines: readonly LemmaCase[] = [
     expected: ['proved', 'refuted', 'proved', 'refuted'],
   },
   {
-    name: 'no change: recursion over what does not change',
+    name: 'no change: recursion over an unchanged relation',
     obligations: [noChange(paths, 'tick', { unchanged: ['edge'] }), noChange(paths, 'tick')],
     expected: ['proved', 'refuted'],
   },

@@ -1,4 +1,4 @@
-/** Relations and clauses that several lemmas are tried on: a small Paxos-like component. */
+/** The relations and clauses of a small Paxos-like component, shared by the lemma cases. */
 
 import {
   type Aggregate,
@@ -23,7 +23,7 @@ import {
 export interface LemmaCase {
   readonly name: string;
   readonly obligations: readonly Obligation[];
-  /** Kinds of the verdicts, in order. */
+  /** The expected verdict kind of each obligation. */
   readonly expected: readonly string[];
 }
 
@@ -53,7 +53,7 @@ export interface ClauseParts {
   readonly parameters?: readonly Variable[];
 }
 
-/** All variables that occur are the clause's own, but for the parameters. */
+/** Builds a clause. Every variable that is not a parameter belongs to the clause. */
 export function clause(parts: ClauseParts): Clause {
   const { head, body = [], negated = [], conditions = [], aggregates = [] } = parts;
   const terms: Term[] = [head, ...body, ...negated]

@@ -1,10 +1,10 @@
-/** The construction of asymmetric decoupling, broken in each of its pieces. */
+/** Mutants of the batch protocol that `decouple/asymmetric` generates. */
 
-import { reporting } from '../support/reporting.ts';
-import { brokenBatches } from './batches.ts';
+import { batchProbe } from './batch-probe.ts';
+import { brokenBatches } from './batch-stream.ts';
 import type { BrokenPlan } from './plan.ts';
 
-export const program: string = reporting('reliable');
+export const program: string = batchProbe('reliable');
 
 export const votes: readonly string[] = ['vote(0, 1)', 'vote(0, 2)'];
 export const asks: readonly string[] = ['vote(0, 1)', 'ask(0)'];
@@ -12,14 +12,14 @@ export const asks: readonly string[] = ['vote(0, 1)', 'ask(0)'];
 export const broken: readonly BrokenPlan[] = [
   ['nothing is held back', [[/, !alarmWaits\(_\)/g, '']], asks, 'violated'],
   [
-    'a batch is acknowledged when it is announced',
+    'a batch is acknowledged when its header arrives',
     [['alarmTaken@me(b) :~ alarmTaking(b)', 'alarmTaken@me(b) :~ alarmBatch(b, _)']],
     asks,
     'violated',
   ],
   ...brokenBatches(votes),
-  ['all batches have one number', [['alarmOpens(b + 1)', 'alarmOpens(b)']], votes, 'stalls'],
-  ['nothing is said of a second batch', [[/ {2}alarmTurn@me\(\).*\n/, '']], votes, 'stalls'],
+  ['all batches have the same number', [['alarmOpens(b + 1)', 'alarmOpens(b)']], votes, 'stalls'],
+  ['no wake-up is sent for a second batch', [[/ {2}alarmTurn@me\(\).*\n/, '']], votes, 'stalls'],
   ['nothing is acknowledged', [[/ {2}alarmTaken@me\(b\).*\n/, '']], votes, 'stalls'],
-  ['what is held back stays so', [[/ {2}told@to\(y1\).*\n/, '']], votes, 'stalls'],
+  ['held messages are never released', [[/ {2}told@to\(y1\).*\n/, '']], votes, 'stalls'],
 ];

@@ -1,15 +1,18 @@
-/** The plan that one rule makes of a program, as text, and the same text with something changed. */
+/** Generates the text of the plan that one rule makes of a program, and mutates it. */
 import { defined, invariant } from '../../../src/base/assert.ts';
-import { printProgram } from '../../../src/ir/print.ts';
+import { printProgram } from '../../../src/ir/print/program.ts';
 import type { Rule } from '../../../src/rewrite/rule.ts';
 import type { Solver } from '../../../src/smt/solver.ts';
-import { load } from '../../verify/judge.ts';
+import { load } from '../../verify/support.ts';
+import { search } from '../support/apply-rules.ts';
 import { choosing, planProgram } from '../support/choose-plan.ts';
-import { search } from '../support/rules-at-work.ts';
 
 export type Change = readonly [from: string | RegExp, to: string];
 
-/** What is broken, by changes of the plan's text, and what the judge says when clients send these commands. */
+/**
+ * A plan mutant: its description, the edits to the plan's text, the commands that expose it, and
+ * the expected verdict.
+ */
 export type BrokenPlan = readonly [
   what: string,
   changes: readonly Change[],
@@ -17,9 +20,9 @@ export type BrokenPlan = readonly [
   verdict: 'violated' | 'stalls',
 ];
 
-/** Made when it is first asked for, with the rule's first application. */
+/** Returns a lazy, cached printout of the plan with the rule's first application. */
 export function planBy(rule: Rule, program: string, solver: Solver): () => Promise<string> {
-  let made: Promise<string> | null = null;
+  let cached: Promise<string> | null = null;
   const make = async (): Promise<string> => {
     const saturated = await search(load(program), [rule], solver);
     if (rule.kind === 'program') return printProgram(saturated.normalized.program);
@@ -28,13 +31,13 @@ export function planBy(rule: Rule, program: string, solver: Solver): () => Promi
     return printProgram(planProgram(saturated, chosen));
   };
   return () => {
-    made ??= make();
-    return made;
+    cached ??= make();
+    return cached;
   };
 }
 
-/** Each change must find its place. */
-export function changed(text: string, changes: readonly Change[]): string {
+/** Applies the edits in order. Throws if one of them does not match. */
+export function applyChanges(text: string, changes: readonly Change[]): string {
   return changes.reduce((all, [from, to]) => {
     const next = all.replace(from, to);
     invariant(next !== all, `${from} is in the plan`);

@@ -1,4 +1,7 @@
-/** Readers that can tell a message that comes twice, or out of order. */
+/**
+ * Receiver clauses that make duplicates (`noteCounts`) and reordering (`logGaps`) visible to
+ * clients.
+ */
 
 export const noteCounts =
   'relation n(k: int)  init n(0)  n(k + 1) :+ n(k), note(_)  n(k) :+ n(k), !note(_)  counted@c(k) :~ note(_), n(k), client(c)';

@@ -1,45 +1,44 @@
-/** What becomes of a rule that was robbed of a condition: the plans that it makes, and what else stops it. */
+/** Applies a rule without some of its conditions, and verifies the resulting plans. */
 
-import { rules } from '../../../rules/index.ts';
-import { equations } from '../../../rules/normalize/index.ts';
+import { equations, rules } from '../../../rules/index.ts';
 import { defined } from '../../../src/base/assert.ts';
-import { printProgram } from '../../../src/ir/print.ts';
+import { printProgram } from '../../../src/ir/print/program.ts';
 import type { Program } from '../../../src/ir/program.ts';
 import { normalize } from '../../../src/rewrite/normalize.ts';
 import type { Solver } from '../../../src/smt/solver.ts';
 import { loadProgram } from '../../../src/syntax/load.ts';
 import type { Scope } from '../../../src/verify/model/scope.ts';
-import { load, pool } from '../../verify/judge.ts';
+import { commandSet, load } from '../../verify/support.ts';
+import { runFacts, search, verifyTiny } from '../support/apply-rules.ts';
 import { choosing, planProgram } from '../support/choose-plan.ts';
-import { judgeTiny, runFacts, search } from '../support/rules-at-work.ts';
-import type { PlantedRule } from './rule.ts';
-import type { PlantedProgramRule } from './sending.ts';
+import type { ConditionMutant } from './condition-mutant.ts';
+import type { PassMutant } from './passes/mutant.ts';
 
 export interface Weakened {
   readonly base: Program;
-  /** Null: what comes out is no program. */
+  /** Null stands for a result that does not load. */
   readonly plans: readonly (Program | null)[];
-  /** Conditions that stopped the rule somewhere. */
+  /** The conditions that rejected some match. */
   readonly declined: readonly string[];
 }
 
-type Planted = PlantedRule | PlantedProgramRule;
+type AnyMutant = ConditionMutant | PassMutant;
 
-/** What the rule makes of the program without these conditions. */
+/** Applies the mutant's rule to its program, without the given conditions. */
 export async function weakened(
-  planted: Planted,
+  mutant: AnyMutant,
   without: readonly string[],
   solver: Solver,
 ): Promise<Weakened> {
   const rule = defined(
-    rules.find((each) => each.name === planted.rule),
-    'cases name rules',
+    rules.find((each) => each.name === mutant.rule),
+    'the mutant names an existing rule',
   );
   const keeps = ({ name }: { readonly name: string }): boolean => !without.includes(name);
-  const base = load(planted.program);
+  const base = load(mutant.program);
   if (rule.kind === 'program') {
     const weaker = { ...rule, where: rule.where.filter(keeps) };
-    const given = { rules: [weaker], solver, aboutRules: new Map(), facts: runFacts };
+    const given = { rules: [weaker], solver, ruleVerdicts: new Map(), facts: runFacts };
     const { program, steps, declined } = await normalize(base, given);
     const again = loadProgram({ name: 'plan.ir', text: printProgram(program) });
     const plan = again.kind === 'ok' ? again.value.program : null;
@@ -48,25 +47,25 @@ export async function weakened(
   }
   const weaker = rule.kind === 'equation' ? rule : { ...rule, where: rule.where.filter(keeps) };
   const saturated = await search(base, [...equations, weaker], solver);
-  const plans = [...saturated.applications].flatMap(([node, { beside }]) =>
-    // E-nodes of one match make one plan.
+  const plans = [...saturated.applications].flatMap(([node, { siblings: beside }]) =>
+    // The e-nodes of one match yield the same plan.
     beside.some((each) => each < node) ? [] : planProgram(saturated, choosing(saturated, node)),
   );
   return { base, plans, declined: saturated.declined.map((each) => each.condition) };
 }
 
-/** The worst verdict on the plans; null when there is none. */
-export function worstVerdict({ base, plans }: Weakened, planted: Planted): string | null {
+/** Returns the worst verdict on the plans, or null if there is no plan. */
+export function worstVerdict({ base, plans }: Weakened, mutant: AnyMutant): string | null {
   if (plans.includes(null)) return 'no program';
-  const scope = scopeOf(planted);
-  const pools = [pool(...planted.commands)];
+  const scope = scopeOf(mutant);
+  const pools = [commandSet(...mutant.commands)];
   const verdicts = plans.map((plan) =>
-    plan === null ? null : judgeTiny(base, plan, pools, scope).verdict,
+    plan === null ? null : verifyTiny(base, plan, pools, scope).verdict,
   );
   const order = ['violated', 'stalls', 'unknown', 'incomplete', 'refines'] as const;
   return order.find((each) => verdicts.includes(each)) ?? null;
 }
 
-export function scopeOf({ scope }: Planted): Partial<Scope> {
+export function scopeOf({ scope }: AnyMutant): Partial<Scope> {
   return { statesMax: 200_000, statesPerSearchMax: 200_000, ...scope };
 }

@@ -1,6 +1,8 @@
-/** Which conditions of each rule its bounded obligations speak of, and which they leave out. */
+/** Lists which conditions of each rule its bounded SMT model covers, and which it omits. */
 
-/** By rule: the hypotheses that are conditions. Each must bear load. */
+/**
+ * By rule: the conditions that are hypotheses of its model. Each must be necessary for the proof.
+ */
 export const conditions: Readonly<Record<string, readonly string[]>> = {
   'normalize/grid-quorums': ['quorums-meet'],
   'normalize/flexible-quorums': ['quorums-meet'],
@@ -143,7 +145,7 @@ const ofQuorumSystems = [
   ...['hidden-members', 'only-majorities', 'survives-as-many', 'invariants-kept'],
 ];
 
-/** Conditions about names and addresses, or asked twice: the obligation's comment says so. */
+/** By rule: the conditions that its model omits. The comment on the model gives the reason. */
 export const unmodelled: Readonly<Record<string, readonly string[]>> = {
   'normalize/grid-quorums': ofQuorumSystems,
   'normalize/flexible-quorums': ofQuorumSystems,

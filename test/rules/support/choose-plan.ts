@@ -1,13 +1,13 @@
-/** A plan out of a search space by choices of one's own, not by cost: for tests that judge every plan. */
+/** Extracts plans from a search space by explicit or random choice instead of by cost. */
 import { defined, invariant } from '../../../src/base/assert.ts';
 import type { Prng } from '../../../src/base/prng.ts';
 import { RandomExtractor } from '../../../src/egraph/extract/extract-random.ts';
 import type { ClassId, NodeId } from '../../../src/egraph/ids.ts';
 import type { Clause } from '../../../src/ir/clause.ts';
-import { printProgram } from '../../../src/ir/print.ts';
+import { printProgram } from '../../../src/ir/print/program.ts';
 import type { Program } from '../../../src/ir/program.ts';
 import { lowerPlacement } from '../../../src/plan/lower.ts';
-import type { PlacedForward, PlacedPart, Placement } from '../../../src/plan/placement.ts';
+import type { PlacedComponent, PlacedForward, Placement } from '../../../src/plan/placement.ts';
 import {
   type ComponentPayload,
   type Forward,
@@ -17,33 +17,36 @@ import {
 import type { Saturated } from '../../../src/rewrite/saturate.ts';
 import { loadProgram } from '../../../src/syntax/load.ts';
 
-/** One e-node of each class that the plan needs, and a term of each of its clauses. */
+/** Selects an e-node for each plan class, and a term for each clause class. */
 export interface PlanChoice {
   readonly nodeOf: (id: ClassId) => NodeId;
   readonly clauseOf: (id: ClassId) => Clause;
 }
 
-/** Draws plans again and again from one finished search, equations and all. */
+/**
+ * Returns a function that draws random plans, including random clause forms, from a saturated
+ * e-graph.
+ */
 export function randomChoices({ space, roots }: Saturated): (prng: Prng) => PlanChoice {
   const extractor = new RandomExtractor(space.egraph);
   return (prng) => {
     const drawn = defined(extractor.draw([...roots.values()], prng), 'every role has a plan');
     return {
-      nodeOf: (id) => defined(drawn.nodeOf(id), 'drawn with its parents'),
+      nodeOf: (id) => defined(drawn.nodeOf(id), 'a class is drawn together with its parents'),
       clauseOf: (id) => termClause(drawn.termOf(id)),
     };
   };
 }
 
-/** The plan with this e-node in it, and with others of its match; everything else as it was written. */
+/** Chooses this e-node and the others of its match, and leaves everything else as written. */
 export function choosing({ space, applications }: Saturated, wanted: NodeId): PlanChoice {
-  const all = [wanted, ...(applications.get(wanted)?.beside ?? [])];
+  const all = [wanted, ...(applications.get(wanted)?.siblings ?? [])];
   const chosen = new Map(all.map((node) => [space.egraph.find(node), node]));
   const nodeOf = (id: ClassId): NodeId => chosen.get(space.egraph.find(id)) ?? space.oldest(id);
   return { nodeOf, clauseOf: (id) => space.clauseOf(id) };
 }
 
-/** The chosen plan as a program that was printed and loaded again. */
+/** Lowers the chosen plan to a program, and checks that it survives printing and loading. */
 export function planProgram(saturated: Saturated, choice: PlanChoice): Program {
   const { base } = saturated.space;
   const { program } = lowerPlacement(base, placementOf(saturated, choice));
@@ -56,7 +59,7 @@ export function planProgram(saturated: Saturated, choice: PlanChoice): Program {
 
 function placementOf({ space, roots }: Saturated, choice: PlanChoice): Placement {
   const { egraph, introduced } = space;
-  const parts: PlacedPart[] = [];
+  const parts: PlacedComponent[] = [];
   const forwards: PlacedForward[] = [];
   const place = (component: ClassId, home: boolean, by: string, policy: Policy | null): void => {
     const { payload, children } = egraph.node(choice.nodeOf(component));
@@ -88,5 +91,5 @@ function placementOf({ space, roots }: Saturated, choice: PlanChoice): Placement
   };
   for (const plan of roots.values()) visit(plan, true, 'original');
   const kept = [...introduced.relations.values()];
-  return { parts, forwards, kept };
+  return { components: parts, forwards, kept };
 }

@@ -1,103 +1,103 @@
 /**
- * Rules without one of their conditions, and plans with something broken: who notices. Each mutant is judged on a program where it
- * matters (the planted cases), exhaustively and by random schedules; conditions are also left out on random programs.
+ * Runs mutants for bench/mutants.ts: rules that lack a condition, and plans with an injected bug.
+ * Each is checked on a hand-written program, both exhaustively and with random schedules.
+ * Conditions can also be dropped on random programs.
  */
 
-import { rules } from '../../../rules/index.ts';
-import { equations } from '../../../rules/normalize/index.ts';
+import { equations, rules } from '../../../rules/index.ts';
 import { defined } from '../../../src/base/assert.ts';
 import { Prng } from '../../../src/base/prng.ts';
 import type { Program } from '../../../src/ir/program.ts';
-import { decide } from '../../../src/rewrite/prove.ts';
+import { decide } from '../../../src/rewrite/decide.ts';
 import type { RefinementRule } from '../../../src/rewrite/rule.ts';
 import type { Solver } from '../../../src/smt/solver.ts';
-import type { ClientPool } from '../../../src/verify/model/client-pool.ts';
+import type { CommandSet } from '../../../src/verify/model/command-set.ts';
 import { defaultScope, type Scope } from '../../../src/verify/model/scope.ts';
-import { judge, load, pool } from '../../verify/judge.ts';
+import { checkPlan, commandSet, load } from '../../verify/support.ts';
 import { program as asymmetric, broken as brokenAsymmetric } from '../broken-plans/asymmetric.ts';
-import { type BrokenCut, brokenCuts } from '../broken-plans/cuts.ts';
-import { broken as brokenKeyed, program as keyed } from '../broken-plans/keyed.ts';
-import { broken as brokenPartial, program as partial } from '../broken-plans/partial.ts';
-import { changed, planBy } from '../broken-plans/plan.ts';
-import { broken as brokenSequenced, program as sequenced } from '../broken-plans/sequenced.ts';
-import { brokenSteps } from '../broken-plans/steps.ts';
-import { plantedProgramRules } from '../mutants/program-rules.ts';
-import { plantedRules } from '../mutants/rule-cases.ts';
+import { broken as brokenKeyed, program as keyed } from '../broken-plans/asymmetric-partitioned.ts';
+import { passPlanMutants } from '../broken-plans/passes.ts';
+import { applyChanges, planBy } from '../broken-plans/plan.ts';
+import { type PlanMutants, refinementPlanMutants } from '../broken-plans/refinements.ts';
+import { broken as brokenPartial, program as partial } from '../broken-plans/sealing.ts';
+import { broken as brokenSequenced, program as sequenced } from '../broken-plans/state-machine.ts';
+import { passMutants } from '../mutants/passes/all.ts';
+import { refinementMutants } from '../mutants/refinements.ts';
 import { scopeOf, weakened, worstVerdict } from '../mutants/verdict.ts';
-import { attackedProgram, attackScope, randomPool } from './attack.ts';
+import { search, tinyScope } from './apply-rules.ts';
 import { choosing, planProgram } from './choose-plan.ts';
-import { search, tinyScope } from './rules-at-work.ts';
-import { ScheduleJudge } from './schedules.ts';
+import { fuzzScope, randomCommandSet, randomProgramFor } from './fuzz.ts';
+import { ScheduleChecker } from './schedules.ts';
 
 export interface Mutant {
   readonly rule: string;
-  /** The condition that is left out, or what is broken. */
+  /** The dropped condition, or a description of the injected bug. */
   readonly what: string;
-  /** The judge's verdict on the worst plan, or what stopped the rule before there was one. */
+  /** The worst verdict on the mutant's plans, or the conditions that rejected them. */
   readonly outcome: string;
-  /** Whether random schedules show it too. */
+  /** True if random schedules catch the mutant too. */
   readonly bySchedules: boolean;
-  /** Why it is no worse than the rule as it is. */
+  /** The reason why the mutant is harmless, if it is. */
   readonly because: string | null;
 }
 
-/** Of each of as many searches, since faults are drawn for each. */
+/** Schedules per search, and searches per mutant. Each search draws its own faults. */
 const schedulesMax = 150;
 const searchesMax = 12;
 
-/** Conditions left out, each on the program that was written for it. */
+/** Runs the condition mutants of the selected rules. */
 export async function* weakenedRules(
   solver: Solver,
-  isAsked: (rule: string) => boolean,
+  isSelected: (rule: string) => boolean,
 ): AsyncGenerator<Mutant> {
-  for (const planted of [...plantedRules, ...plantedProgramRules]) {
-    if (!isAsked(planted.rule)) continue;
-    const found = await weakened(planted, [planted.without], solver);
-    const verdict = worstVerdict(found, planted);
-    const scope = { ...tinyScope, ...scopeOf(planted) };
-    const commands = pool(...planted.commands);
+  for (const mutant of [...refinementMutants, ...passMutants]) {
+    if (!isSelected(mutant.rule)) continue;
+    const found = await weakened(mutant, [mutant.without], solver);
+    const verdict = worstVerdict(found, mutant);
+    const scope = { ...tinyScope, ...scopeOf(mutant) };
+    const commands = commandSet(...mutant.commands);
     const plans = found.plans.filter((plan) => plan !== null);
     yield {
-      rule: planted.rule,
-      what: planted.without,
-      outcome: verdict ?? `stopped by ${[...new Set(found.declined)].join(', ')}`,
+      rule: mutant.rule,
+      what: mutant.without,
+      outcome: verdict ?? `rejected by ${[...new Set(found.declined)].join(', ')}`,
       bySchedules: plans.some((plan) => isFound(found.base, plan, commands, scope)),
-      because: planted.because ?? null,
+      because: mutant.because ?? null,
     };
   }
 }
 
-const constructions: readonly BrokenCut[] = [
-  ...brokenSteps,
-  ...brokenCuts,
+const constructions: readonly PlanMutants[] = [
+  ...passPlanMutants,
+  ...refinementPlanMutants,
   { rule: 'decouple/state-machine', program: sequenced, broken: brokenSequenced },
   { rule: 'decouple/asymmetric', program: asymmetric, broken: brokenAsymmetric },
   { rule: 'decouple/asymmetric-partitioned', program: keyed, broken: brokenKeyed },
-  // The same construction, with a count that is sealed.
+  // This also covers `partition/partial`, which generates the same protocol without the sum.
   { rule: 'partition/sealing', program: partial, broken: brokenPartial },
 ];
 
-/** What a rule makes of a program, with something wrong in it. */
+/** Runs the plan mutants of the selected rules. */
 export async function* brokenPlans(
   solver: Solver,
-  isAsked: (rule: string) => boolean,
+  isSelected: (rule: string) => boolean,
 ): AsyncGenerator<Mutant> {
   const faultless = { retries: 0, losses: 0, duplicates: 0, crashes: 0 };
   for (const { rule: name, program, broken, scope: own } of constructions) {
-    if (!isAsked(name)) continue;
+    if (!isSelected(name)) continue;
     const scope = { ...faultless, statesMax: 200_000, statesPerSearchMax: 200_000, ...own };
     const rule = defined(
       rules.find((each) => each.name === name),
-      'cases name rules',
+      'the mutant names an existing rule',
     );
     const plan = planBy(rule, program, solver);
     for (const [what, changes, commands] of broken) {
-      const text = changed(await plan(), changes);
-      const sent = pool(...commands);
+      const text = applyChanges(await plan(), changes);
+      const sent = commandSet(...commands);
       yield {
         rule: name,
         what,
-        outcome: judge(program, text, [sent], scope).verdict,
+        outcome: checkPlan(program, text, [sent], scope).verdict,
         bySchedules: isFound(load(program), load(text), sent, { ...defaultScope, ...scope }),
         because: null,
       };
@@ -105,22 +105,26 @@ export async function* brokenPlans(
   }
 }
 
-function isFound(base: Program, plan: Program, commands: ClientPool, scope: Scope): boolean {
+function isFound(base: Program, plan: Program, commands: CommandSet, scope: Scope): boolean {
   const given = { schedules: schedulesMax, prng: Prng.fromSeed(1) };
   const pools = Array.from({ length: searchesMax }, () => commands);
-  return new ScheduleJudge(base, scope).judge(plan, pools, given).found !== null;
+  return new ScheduleChecker(base, scope).check(plan, pools, given).found !== null;
 }
 
 export interface RandomMutants {
   readonly condition: string;
-  /** Plans that the rule makes of random programs only without it, and how many of them until one was caught; null: none was. */
+  /**
+   * The number of plans that only this condition rejects, and how many were checked until one
+   * failed (null if none did).
+   */
   readonly plans: number;
   readonly caughtAfter: number | null;
 }
 
 /**
- * Conditions left out on random programs: the rule is tried without any of them, and each plan that one condition alone forbids is
- * judged, until one such plan of each condition is caught, or enough were judged.
+ * Drops conditions on random programs. It applies the rule without any condition, and checks each
+ * plan that exactly one condition would reject. A condition is done when one of its plans fails or
+ * `plansMax` have passed.
  */
 export async function withoutConditions(
   rule: RefinementRule,
@@ -134,12 +138,12 @@ export async function withoutConditions(
     const { plans, caughtAfter } = defined(found.get(name), 'a condition of the rule');
     return plans < plansMax && caughtAfter === null;
   };
-  const context = { signal: undefined, aboutRules: new Map() };
+  const context = { signal: undefined, ruleVerdicts: new Map() };
   for (let number = 0; number < programs && names.some(isOpen); number++) {
     const prng = Prng.fromSeed(seed * 1_000_000 + number);
-    const program = attackedProgram(rule, prng);
+    const program = randomProgramFor(rule, prng);
     const saturated = await search(program, [...equations, { ...rule, where: [] }], solver);
-    const judged = new ScheduleJudge(program, attackScope);
+    const checker = new ScheduleChecker(program, fuzzScope);
     for (const [node, { match }] of [...saturated.applications].slice(0, 8)) {
       const [whole] = await decide([{ rule, match }], solver, context);
       if (whole?.outcome.kind !== 'declined' || !isOpen(whole.outcome.condition)) continue;
@@ -149,8 +153,8 @@ export async function withoutConditions(
       if (rest?.outcome.kind !== 'proved') continue;
       const { plans } = defined(found.get(condition), 'a condition of the rule');
       const plan = planProgram(saturated, choosing(saturated, node));
-      const pools = Array.from({ length: 6 }, () => randomPool(program, prng));
-      const isCaught = judged.judge(plan, pools, { schedules: 100, prng }).found !== null;
+      const pools = Array.from({ length: 6 }, () => randomCommandSet(program, prng));
+      const isCaught = checker.check(plan, pools, { schedules: 100, prng }).found !== null;
       found.set(condition, { plans: plans + 1, caughtAfter: isCaught ? plans + 1 : null });
     }
   }
@@ -161,6 +165,6 @@ interface RandomMutantOptions {
   readonly solver: Solver;
   readonly seed: number;
   readonly programs: number;
-  /** Of each condition, without one that was caught. */
+  /** The maximum number of plans checked per condition. */
   readonly plansMax: number;
 }

@@ -1,97 +1,106 @@
 /**
- * Random schedules of a plan at verification size, each compared with the original. A schedule says what arrives when, which
- * inputs one tick takes, what clients send, which timers fire and what fails. Nothing is left out, unlike in the exhaustive search:
- * every step that a process may take can be drawn.
+ * Checks random schedules of a plan against the original. A schedule fixes the arrival order, the
+ * inputs of each tick, the client commands, the timer firings and the faults. No state-space
+ * reduction is applied to the plan, so every enabled step can be drawn.
  */
 import type { Prng } from '../../../src/base/prng.ts';
 import type { Program } from '../../../src/ir/program.ts';
 import { type Counterexample, counterexampleOf } from '../../../src/verify/counterexample.ts';
 import { ClientInterface } from '../../../src/verify/model/client-interface.ts';
-import type { ClientPool } from '../../../src/verify/model/client-pool.ts';
-import { cutProgram } from '../../../src/verify/model/cut-program.ts';
-import { lostWithParts } from '../../../src/verify/model/faults.ts';
+import type { CommandSet } from '../../../src/verify/model/command-set.ts';
+import { crashLossesInPlan } from '../../../src/verify/model/faults.ts';
+import { type GlobalState, GlobalStateTable } from '../../../src/verify/model/global-state.ts';
+import { newOutputs, stepEvents } from '../../../src/verify/model/history-event.ts';
+import { scaleDown } from '../../../src/verify/model/scale-down.ts';
 import type { Scope } from '../../../src/verify/model/scope.ts';
-import { newOutputs, stepEvents } from '../../../src/verify/model/step-events.ts';
 import type { System } from '../../../src/verify/model/system.ts';
 import { trailOf } from '../../../src/verify/model/trail.ts';
 import {
-  type Policy,
+  type Environment,
   type Transition,
   transitionsOf,
 } from '../../../src/verify/model/transitions.ts';
-import { type WorldState, WorldStates } from '../../../src/verify/model/world-state.ts';
-import { Completeness, type Losing } from '../../../src/verify/refinement/completeness.ts';
-import { judgeCompletion, judgeTrail } from '../../../src/verify/refinement/escalate.ts';
-import { type Ending, Reference, type SetId } from '../../../src/verify/refinement/reference.ts';
+import { checkCompleteHistory, checkHistory } from '../../../src/verify/refinement/escalate.ts';
 import {
-  policyOf,
-  referredTo,
-  type Search,
+  type LossAllowance,
+  QuiescenceChecker,
+} from '../../../src/verify/refinement/quiescence.ts';
+import {
+  type SetId,
+  Specification,
+  type TerminalCondition,
+} from '../../../src/verify/refinement/specification.ts';
+import {
+  type Configuration,
+  configurationsOf,
+  environmentOf,
   type Systems,
-  searchesOf,
+  specificationOptionsOf,
   systemOf,
-} from '../../../src/verify/search/searches.ts';
+} from '../../../src/verify/search/configuration.ts';
 
 export interface ScheduleReport {
-  /** Different schedules whose history is one of the original's. */
-  readonly judged: number;
-  /** Of which it wasn't clear, within the bounds of the scope. */
-  readonly open: number;
-  /** The first that isn't one of the original's; nothing is judged after it. */
+  /** The number of distinct schedules whose history the original also has. */
+  readonly checked: number;
+  /** The number of schedules that were inconclusive within the bounds of the scope. */
+  readonly inconclusive: number;
+  /** The first violation, at which checking stops; null if there is none. */
   readonly found: Counterexample | null;
 }
 
-/** The original with all that is found out about it, for any number of plans. */
-export class ScheduleJudge {
+/** Checks plans against one original, whose explored states are shared between them. */
+export class ScheduleChecker {
   readonly #scope: Scope;
   readonly #clients: ClientInterface;
   readonly #original: System;
 
   constructor(original: Program, scope: Scope) {
     this.#scope = scope;
-    this.#clients = new ClientInterface(cutProgram(original, scope));
+    this.#clients = new ClientInterface(scaleDown(original, scope));
     this.#original = systemOf(original, { scope, functions: {}, clients: this.#clients });
   }
 
-  /** As many schedules as asked for of each pool, under faults that are drawn for it. */
-  judge(
+  /**
+   * Draws `schedules` schedules for each command set, under a fault assignment drawn for that set.
+   */
+  check(
     plan: Program,
-    pools: readonly ClientPool[],
+    commandSets: readonly CommandSet[],
     { schedules, prng }: { readonly schedules: number; readonly prng: Prng },
   ): ScheduleReport {
     const scope: Scope = { ...this.#scope, reductions: 'none' };
     const given = { scope, functions: {}, clients: this.#clients };
     const systems = { original: this.#original, plan: systemOf(plan, given) };
-    let judged = 0;
-    let open = 0;
-    for (const pool of pools) {
-      // What was looked at for others is no reason to give up.
+    let checked = 0;
+    let inconclusive = 0;
+    for (const commandSet of commandSets) {
+      // Reset the step budget, so that earlier command sets do not exhaust it.
       this.#original.stepsMet = 0;
-      const search = prng.pick(searchesOf(systems, [pool], this.#scope));
+      const search = prng.pick(configurationsOf(systems, [commandSet], this.#scope));
       const runs = new Schedules(systems, search, this.#scope);
       let found: Counterexample | null = null;
       for (let at = 0; at < schedules && found === null; at++) found = runs.next(prng);
-      judged += runs.judged;
-      open += runs.open;
-      if (found !== null) return { judged, open, found };
+      checked += runs.checked;
+      inconclusive += runs.inconclusive;
+      if (found !== null) return { checked, inconclusive, found };
     }
-    return { judged, open, found: null };
+    return { checked, inconclusive, found: null };
   }
 }
 
-/** Steps after which a run is cut off: it is compared up to there. */
+/** The number of steps after which a run is cut off and only its prefix is compared. */
 const stepsMax = 200;
 
-/** How often something fails rather than goes on. */
+/** The probability of drawing a fault when one is enabled. */
 const faultShare = 0.1;
 
-/** How often a run ends where only another command would go on. */
+/** The probability of ending a run when only a new command could continue it. */
 const endShare = 0.1;
 
 interface Step {
   readonly step: Transition;
-  /** Among all that could have come next. */
-  readonly place: number;
+  /** The index among all enabled steps. */
+  readonly index: number;
 }
 
 interface Steps {
@@ -99,109 +108,126 @@ interface Steps {
   readonly faults: readonly Step[];
 }
 
-/** All of one pool under the same faults: what is found out about the original serves them all. */
+/**
+ * Draws schedules for one command set and fault assignment. They share the explored states of the
+ * original.
+ */
 class Schedules {
-  judged = 0;
-  open = 0;
+  checked = 0;
+  inconclusive = 0;
   readonly #systems: Systems;
-  readonly #search: Search;
-  readonly #policy: Policy;
-  readonly #reference: Reference;
-  readonly #completeness: Completeness;
-  /** Messages that may count as lost without limit, in the plan and in the original. */
-  readonly #free: { readonly plan: Losing['free']; readonly original: Losing['free'] };
-  /** By world: schedules have their beginnings in common. */
+  readonly #search: Configuration;
+  readonly #environment: Environment;
+  readonly #specification: Specification;
+  readonly #quiescence: QuiescenceChecker;
+  /** The messages that may be lost without counting against the loss budget. */
+  readonly #free: {
+    readonly plan: LossAllowance['free'];
+    readonly original: LossAllowance['free'];
+  };
+  /** The enabled steps by global state, cached because schedules share prefixes. */
   readonly #steps = new Map<number, Steps>();
-  readonly #worlds: WorldStates;
+  readonly #stateTable: GlobalStateTable;
   readonly #seen = new Set<string>();
 
-  constructor(systems: Systems, search: Search, scope: Scope) {
+  constructor(systems: Systems, search: Configuration, scope: Scope) {
     this.#systems = systems;
     this.#search = search;
-    this.#policy = policyOf(systems, search, scope);
-    const referred = referredTo(systems, search, scope, { enabled: false });
-    this.#reference = new Reference(systems.original, { ...referred, limits: scope });
-    this.#completeness = new Completeness(systems.plan, scope);
-    this.#worlds = new WorldStates(systems.plan.engine.places.length);
-    this.#free = { plan: lostWithParts(systems.plan, search.assignment), original: referred.free };
+    this.#environment = environmentOf(systems, search, scope);
+    const specificationOptions = specificationOptionsOf(systems, search, scope, { enabled: false });
+    this.#specification = new Specification(systems.original, {
+      ...specificationOptions,
+      limits: scope,
+    });
+    this.#quiescence = new QuiescenceChecker(systems.plan, scope);
+    this.#stateTable = new GlobalStateTable(systems.plan.engine.places.length);
+    this.#free = {
+      plan: crashLossesInPlan(systems.plan, search.assignment),
+      original: specificationOptions.free,
+    };
   }
 
-  /** What is wrong with another schedule; null when it is the original's, or was drawn before. */
+  /**
+   * Draws and checks one schedule. Returns null if it passes, is inconclusive, or was drawn before.
+   */
   next(prng: Prng): Counterexample | null {
     const { from } = this.#search;
-    const reference = this.#reference;
-    const places: number[] = [];
+    const specification = this.#specification;
+    const indices: number[] = [];
     const steps: Transition[] = [];
-    let world = from;
+    let state = from;
     let set = newOutputs([], from.emitted).reduce<SetId>(
-      (on, event) => reference.after(on, event),
-      reference.start(0),
+      (on, event) => specification.after(on, event),
+      specification.start(0),
     );
-    for (let drawn = this.#draw(world, prng); drawn !== null; drawn = this.#draw(world, prng)) {
-      const { step, place } = drawn;
-      places.push(place);
+    for (let drawn = this.#draw(state, prng); drawn !== null; drawn = this.#draw(state, prng)) {
+      const { step, index } = drawn;
+      indices.push(index);
       steps.push(step);
-      set = stepEvents(world, step).reduce((on, event) => reference.after(on, event), set);
-      world = step.next;
-      if (reference.isEmpty(set)) {
-        const judged = judgeTrail(reference, this.#trail(steps).events);
-        if (judged.kind === 'violated') return this.#shown('violated', steps);
-        if (judged.kind === 'unknown') {
-          this.open++;
+      set = stepEvents(state, step).reduce((on, event) => specification.after(on, event), set);
+      state = step.next;
+      if (specification.isEmpty(set)) {
+        const verdict = checkHistory(specification, this.#trail(steps).events);
+        if (verdict.kind === 'violated') return this.#shown('violated', steps);
+        if (verdict.kind === 'unknown') {
+          this.inconclusive++;
           return null;
         }
-        set = judged.set;
+        set = verdict.set;
       }
       if (steps.length >= stepsMax) break;
     }
-    const key = places.join();
+    const key = indices.join();
     if (this.#seen.has(key)) return null;
     this.#seen.add(key);
-    const ends = this.#ends(world, set, steps);
+    const ends = this.#ends(state, set, steps);
     if (ends === 'violated') return this.#shown('stalls', steps);
-    if (ends === 'unknown') this.open++;
-    else this.judged++;
+    if (ends === 'unknown') this.inconclusive++;
+    else this.checked++;
     return null;
   }
 
-  #draw(world: WorldState, prng: Prng): Step | null {
-    const { plain, faults } = this.#stepsFrom(world);
+  #draw(state: GlobalState, prng: Prng): Step | null {
+    const { plain, faults } = this.#stepsFrom(state);
     if (faults.length > 0 && prng.chance(faultShare)) return prng.pick(faults);
-    // Clients may leave it at what they have sent.
+    // Clients may stop sending at any point.
     if (plain.every(({ step }) => step.sends.length > 0) && prng.chance(endShare)) return null;
     return plain.length === 0 ? null : prng.pick(plain);
   }
 
-  #stepsFrom(world: WorldState): Steps {
-    const id = this.#worlds.idOf(world);
+  #stepsFrom(state: GlobalState): Steps {
+    const id = this.#stateTable.idOf(state);
     const known = this.#steps.get(id);
     if (known !== undefined) return known;
-    const { list } = transitionsOf(this.#systems.plan, world, this.#policy);
-    const steps = list.map((step, place): Step => ({ step, place }));
-    const made = {
+    const { list } = transitionsOf(this.#systems.plan, state, this.#environment);
+    const steps = list.map((step, index): Step => ({ step, index }));
+    const result = {
       plain: steps.filter(({ step }) => !isFault(step)),
       faults: steps.filter(({ step }) => isFault(step)),
     };
-    this.#steps.set(id, made);
-    return made;
+    this.#steps.set(id, result);
+    return result;
   }
 
-  /** A run that may end here must be one of the original that may end; of one that goes on nothing is said. */
+  /**
+   * If the plan's run may end here, the original must have a run with the same history that may end
+   * too.
+   */
   #ends(
-    world: WorldState,
+    state: GlobalState,
     set: SetId,
     steps: readonly Transition[],
   ): 'matched' | 'violated' | 'unknown' {
     const { losses } = this.#search.assignment;
     for (let lossesMax = 0; lossesMax <= losses; lossesMax++) {
-      const ended = this.#completeness.isComplete(world, { lossesMax, free: this.#free.plan });
+      const ended = this.#quiescence.isComplete(state, { lossesMax, free: this.#free.plan });
       if (ended !== 'yes') continue;
-      const losing = { lossesMax, free: this.#free.original };
-      const ending: Ending = { emitted: world.emitted, losing, quiet: 'not' };
-      const answer = this.#reference.completes(set, ending);
+      const allowance = { lossesMax, free: this.#free.original };
+      const terminal: TerminalCondition = { emitted: state.emitted, allowance, quiet: 'not' };
+      const answer = this.#specification.completes(set, terminal);
       if (answer === 'yes') return 'matched';
       if (answer === 'unknown') return 'unknown';
-      return judgeCompletion(this.#reference, this.#trail(steps).events, ending);
+      return checkCompleteHistory(this.#specification, this.#trail(steps).events, terminal);
     }
     return 'matched';
   }
@@ -212,8 +238,8 @@ class Schedules {
 
   #shown(kind: 'violated' | 'stalls', steps: readonly Transition[]): Counterexample {
     const { plan } = this.#systems;
-    const { pool, assignment, from } = this.#search;
-    const commands = pool.commands.map(({ channel, fact }) =>
+    const { commandSet, assignment, from } = this.#search;
+    const commands = commandSet.commands.map(({ channel, fact }) =>
       plan.clients.printFact(channel, fact),
     );
     return counterexampleOf(kind, plan, from, this.#trail(steps), {

@@ -1,7 +1,7 @@
 /**
- * A family of tiny programs in which everything that a rewrite could get wrong can be seen: a server that takes
- * puts and queries, straight from clients or through a front, and a store that it copies to. Each piece is in or
- * out, or in one of a few forms; channels are ordered, counted or plain.
+ * Generates tiny random programs that expose the mistakes a rewrite could make. A server receives
+ * puts and queries, directly or through a front, and copies to a store. Each feature is optional or
+ * has a few variants, and channels are plain, `ordered` or `bag`.
  */
 import type { Prng } from '../../../src/base/prng.ts';
 
@@ -10,9 +10,9 @@ export function tinyProgram(prng: Prng): string {
   const from = fronted ? 'front' : 'client';
   const flags = (): string => prng.pick(['reliable', 'reliable', 'reliable', 'reliable ordered']);
   const outputs = (): string => prng.pick(['', '', '', 'bag', 'ordered']);
-  // A set is counted for a client only where no other question has a key, which chance alone doesn't bring about.
+  // Sealing needs a program whose only query is a count, which random choice would rarely produce.
   const clauses = prng.below(4) === 0 ? [counting] : some(prng, serverClauses, 2 + prng.below(4));
-  const tells = clauses.includes(telling);
+  const hasTill = clauses.includes(sendsToTill);
   return `
 role client external
 ${fronted ? front(prng) : ''}
@@ -24,12 +24,12 @@ role server {
   relation twin(k: int, x: int)
   relation other(k: int, x: int)
   relation news(k: int, x: int)
-  ${prng.pick(fillings)}
-  ${prng.pick(keepings)}
+  ${prng.pick(insertions)}
+  ${prng.pick(persistence)}
   ${clauses.join('\n  ')}
   ok@c(k, x) :~ put(c, k, x)
 }
-${tells ? till : ''}
+${hasTill ? till : ''}
 role store[2] {
   relation held(k: int, x: int)
   relation total(n: int)
@@ -45,8 +45,8 @@ channel told(k: int, x: int): server -> client ${outputs()}
 channel copy(k: int, x: int): server -> store ${flags()}
 channel back(k: int, x: int): store -> server reliable
 channel holding(k: int, x: int): store -> client ${outputs()}
-${tells ? 'channel tell(k: int, x: int): server -> till reliable' : ''}
-${tells ? 'channel shown(k: int, x: int): till -> client' : ''}
+${hasTill ? 'channel tell(k: int, x: int): server -> till reliable' : ''}
+${hasTill ? 'channel shown(k: int, x: int): till -> client' : ''}
 `;
 }
 
@@ -62,7 +62,7 @@ role front {
 }`;
 }
 
-/** A part of the server that is told what it keeps. */
+/** A hand-decoupled component of the server, which stores what the server sends it. */
 const till = `
 role till of server {
   relation got(k: int, x: int)
@@ -71,12 +71,12 @@ role till of server {
   shown@c(k, x) :~ got(k, x), client(c)
 }`;
 
-const telling = 'tell@me(k, x) :~ get(_, k), seen(k, x)';
+const sendsToTill = 'tell@me(k, x) :~ get(_, k), seen(k, x)';
 
 const counting =
   'level(count<k, x> default 0 over get(_, _)) :- get(_, _), seen(k, x)  told@c(0, n) :~ level(n), client(c)';
 
-const fillings = [
+const insertions = [
   'seen(k, x) :- put(_, k, x)',
   'seen(k, x) :+ put(_, k, x)',
   'seen(k, x) :+ put(_, k, x), !seen(k, _)',
@@ -85,7 +85,7 @@ const fillings = [
   'seen(k / 2, x) :- put(_, k, x)',
 ];
 
-const keepings = [
+const persistence = [
   'persist seen',
   'persist seen',
   'persist seen(k, x) until get(_, k)',
@@ -94,7 +94,7 @@ const keepings = [
 ];
 
 const serverClauses = [
-  telling,
+  sendsToTill,
   'twin(k, x) :- put(_, k, x)  persist twin  other(j, y) :- put(_, j, y)  persist other  answer@c(k, x) :~ get(c, k), twin(k, x), other(k, _)',
   'answer@c(k, x) :~ get(c, k), seen(k, x)',
   'answer@c(k, 0) :~ get(c, k), !seen(k, _)',

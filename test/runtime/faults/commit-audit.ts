@@ -1,19 +1,20 @@
 /**
- * Clients of two-phase commit who remember every answer, and what the participants have on disk in the end: a transaction is
- * applied by all of them or by none, as its client was told.
+ * Clients of two-phase commit that record every reply, to be compared with the participants' disks
+ * at the end. Each transaction must be applied by all participants or by none, in agreement with
+ * its reply.
  */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { Prng } from '../../../src/base/prng.ts';
 import { ClientConnection } from '../../../src/client/connection.ts';
 import { compileRole, defaultCompileOptions } from '../../../src/exec/compile.ts';
+import { topologyOf } from '../../../src/exec/topology.ts';
 import type { Fact } from '../../../src/exec/value.ts';
 import { defaultRuntimeLimits } from '../../../src/runtime/limits.ts';
 import { folderDisk } from '../../../src/runtime/log/disk.ts';
 import { recover } from '../../../src/runtime/log/recovery.ts';
-import { dialAddress, systemClock } from '../../../src/runtime/sockets.ts';
-import type { Supervisor } from '../../../src/runtime/supervisor.ts';
-import { topologyOf } from '../../../src/runtime/topology.ts';
+import type { Supervisor } from '../../../src/runtime/supervisor/supervisor.ts';
+import { dialAddress, systemClock } from '../../../src/runtime/transport/sockets.ts';
 import { factCodec } from '../../../src/wire/fact-codec.ts';
 
 interface Client {
@@ -22,8 +23,8 @@ interface Client {
   issued: number;
   amount: number;
   isOpen: boolean;
-  /** By request: what was answered. */
-  readonly told: Map<number, boolean>;
+  /** The reply to each request id: true for commit. */
+  readonly replies: Map<number, boolean>;
 }
 
 const retryMs = 300;
@@ -40,7 +41,7 @@ export class CommitAudit {
   constructor(supervisor: Supervisor, count: number, seed: number) {
     this.#prng = Prng.fromSeed(seed);
     this.#clients = Array.from({ length: count }, () => {
-      return { id: 0, sentAt: 0, issued: 0, amount: 0, isOpen: false, told: new Map() };
+      return { id: 0, sentAt: 0, issued: 0, amount: 0, isOpen: false, replies: new Map() };
     });
     this.#connection = new ClientConnection({
       topology: supervisor.topology,
@@ -82,14 +83,17 @@ export class CommitAudit {
     this.#connection.close();
   }
 
-  /** How many were told that it is done, and that it isn't. */
+  /** The numbers of replies that reported a commit and an abort. */
   get answers(): { readonly commits: number; readonly aborts: number } {
-    const all = this.#clients.flatMap(({ told }) => [...told.values()]);
+    const all = this.#clients.flatMap(({ replies }) => [...replies.values()]);
     const commits = all.filter((ok) => ok).length;
     return { commits, aborts: all.length - commits };
   }
 
-  /** What the clients were told against what each participant has on disk: (client, id, text, done). */
+  /**
+   * Returns the contradictions between the replies and the facts (client, id, text, committed) of
+   * each participant.
+   */
   contradictions(participants: readonly (readonly Fact[])[]): readonly string[] {
     const problems: string[] = [...this.divergent];
     const outcomes = new Map<string, boolean>();
@@ -97,16 +101,18 @@ export class CommitAudit {
       for (const [client, id, text, done] of applied) {
         const name = `participant ${member}, client ${client}, request ${id}`;
         const other = outcomes.get(`${client} ${id}`);
-        const told = this.#clients[Number(client)]?.told.get(Number(id));
+        const reply = this.#clients[Number(client)]?.replies.get(Number(id));
         if (other !== undefined && other !== done) problems.push(`${name}: ${done}, not ${other}`);
-        if (told !== undefined && told !== done) problems.push(`${name}: ${done}, told ${told}`);
-        if (text !== textOf(Number(client), Number(id))) problems.push(`${name}: says ${text}`);
+        if (reply !== undefined && reply !== done)
+          problems.push(`${name}: ${done}, but the reply was ${reply}`);
+        if (text !== textOf(Number(client), Number(id)))
+          problems.push(`${name}: wrong text ${text}`);
         outcomes.set(`${client} ${id}`, done === true);
       }
       // A participant keeps the last transaction of each client.
-      for (const [number, { id, told }] of this.#clients.entries()) {
+      for (const [number, { id, replies }] of this.#clients.entries()) {
         const isThere = applied.some((fact) => fact[0] === number && fact[1] === id && fact[3]);
-        if (told.get(id) === true && !isThere)
+        if (replies.get(id) === true && !isThere)
           problems.push(`participant ${member} lost client ${number}, request ${id}`);
       }
     }
@@ -141,11 +147,11 @@ export class CommitAudit {
   #answered(number: number, id: number, ok: boolean): void {
     const client = this.#clients[number];
     if (client === undefined) return;
-    const before = client.told.get(id);
+    const before = client.replies.get(id);
     if (before !== undefined && before !== ok) {
       this.divergent.push(`client ${number}, request ${id}: ${before} and ${ok}`);
     }
-    client.told.set(id, ok);
+    client.replies.set(id, ok);
     if (!client.isOpen || id !== client.id) return;
     this.acknowledged += 1;
     this.#next(number);
@@ -156,8 +162,10 @@ function textOf(client: number, id: number): string {
   return `${client}.${id}`;
 }
 
-/** By member: what a durable relation of the role has on disk. All processes have stopped. */
-export function onDisk(
+/**
+ * Reads a durable relation from the disk of each member of a role. All processes must have stopped.
+ */
+export function readDurableRelation(
   supervisor: Supervisor,
   folder: string,
   roleName: string,
@@ -175,12 +183,12 @@ export function onDisk(
     factCodec(role.relations.find((each) => each.name === name)?.columns ?? [], scope),
   );
   return topology.nodes
-    .filter((place) => place.role === roleName)
-    .map((place) => {
-      const member = join(folder, 'data', `${roleName}-${place.member}`);
+    .filter((identity) => identity.role === roleName)
+    .map((identity) => {
+      const member = join(folder, 'data', `${roleName}-${identity.member}`);
       const [part = ''] = readdirSync(member);
       const disk = folderDisk(join(member, part));
-      const read = recover(disk, { plan, node: place.name }, codecs);
+      const read = recover(disk, { plan, node: identity.name }, codecs);
       if (read.kind === 'err') throw new Error(read.error);
       return read.value.image?.[names.indexOf(relationName)] ?? [];
     });

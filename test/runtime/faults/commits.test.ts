@@ -1,29 +1,31 @@
-/** Two-phase commit whose processes are killed: every transaction ends, everywhere in the same way, as its client was told. */
+/**
+ * Two-phase commit under process crashes: every transaction ends, with the same outcome at all
+ * participants and its client.
+ */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, expect, test } from 'vitest';
-import { defaultDeploymentOptions } from '../../../src/runtime/deployment-options.ts';
-import { systemClock } from '../../../src/runtime/sockets.ts';
-import { Supervisor } from '../../../src/runtime/supervisor.ts';
+import { defaultDeploymentOptions } from '../../../src/runtime/supervisor/deployment-options.ts';
+import { Supervisor } from '../../../src/runtime/supervisor/supervisor.ts';
+import { systemClock } from '../../../src/runtime/transport/sockets.ts';
 import { compiledPath } from '../../support/compiled.ts';
 import { root } from '../../support/files.ts';
-import { programOf } from '../values.ts';
-import { CommitAudit, onDisk } from './commit-audit.ts';
-import { aloneIn, pause } from './fault-cluster.ts';
+import { programOf } from '../support/values.ts';
+import { CommitAudit, readDurableRelation } from './commit-audit.ts';
+import { pause, restartsAloneIn } from './fault-cluster.ts';
 
-const timeout = 300_000;
 const seed = 31;
 const clients = 12;
 const nodeEntry = compiledPath('src/runtime/node-process.ts');
-let made: Commits | null = null;
+let current: CommitCluster | null = null;
 
 afterEach(() => {
-  made?.remove();
-  made = null;
+  current?.remove();
+  current = null;
 });
 
-class Commits {
+class CommitCluster {
   readonly folder: string = mkdtempSync(join(tmpdir(), 'compart-commits-'));
   readonly supervisor: Supervisor;
   readonly audit: CommitAudit;
@@ -33,14 +35,14 @@ class Commits {
     const program = programOf(text, '2pc-recovery');
     this.supervisor = new Supervisor(program, {
       ...defaultDeploymentOptions,
-      restart: { ...defaultDeploymentOptions.restart, pauseMs: 20, pauseMaxMs: 200 },
+      restart: { ...defaultDeploymentOptions.restart, backoffMs: 20, backoffMaxMs: 200 },
       clients,
       statusMs: 100,
       folder: this.folder,
       entry: nodeEntry,
       execArgv: [],
       seed,
-      restartsAlone: aloneIn(program),
+      restartsAlone: restartsAloneIn(program),
     });
     this.audit = new CommitAudit(this.supervisor, clients, seed);
   }
@@ -52,22 +54,22 @@ class Commits {
   }
 
   kill(...names: readonly string[]): void {
-    for (const { place, pid } of this.supervisor.nodes) {
-      if (pid !== null && names.includes(place.name)) process.kill(pid, 'SIGKILL');
+    for (const { identity, pid } of this.supervisor.nodes) {
+      if (pid !== null && names.includes(identity.name)) process.kill(pid, 'SIGKILL');
     }
   }
 
   get names(): readonly string[] {
-    return this.supervisor.nodes.map(({ place }) => place.name);
+    return this.supervisor.nodes.map(({ identity }) => identity.name);
   }
 
-  get isWhole(): boolean {
+  get isHealthy(): boolean {
     return this.supervisor.nodes.every(
       ({ phase, status }) => phase === 'up' && status?.connected === true,
     );
   }
 
-  /** Until every client has been answered a request that it made from now on. */
+  /** Waits until every client has received a reply to a request issued after this call. */
   async progress(): Promise<void> {
     const began = systemClock.now();
     const before = this.audit.acknowledged;
@@ -76,16 +78,16 @@ class Commits {
     }
   }
 
-  async whole(): Promise<void> {
-    while (!this.isWhole) await pause(10);
+  async untilHealthy(): Promise<void> {
+    while (!this.isHealthy) await pause(10);
   }
 
-  /** What is wrong once all have been answered and every participant has heard of it. */
+  /** Waits for all replies, stops the deployment, and returns the violations found. */
   async finish(): Promise<readonly string[]> {
     this.audit.finish();
     while (!this.audit.isDone) await pause(10);
     const killed = await this.supervisor.stop();
-    const applied = onDisk(this.supervisor, this.folder, 'participant', 'applied');
+    const applied = readDurableRelation(this.supervisor, this.folder, 'participant', 'applied');
     expect(applied.flat().length).toBeGreaterThan(0);
     return [...killed, ...this.audit.contradictions(applied)];
   }
@@ -97,43 +99,35 @@ class Commits {
   }
 }
 
-async function started(): Promise<Commits> {
-  made = new Commits();
-  await made.start();
-  await made.progress();
-  return made;
+async function started(): Promise<CommitCluster> {
+  current = new CommitCluster();
+  await current.start();
+  await current.progress();
+  return current;
 }
 
-test(
-  `two-phase commit, every process killed in turn and two at once: all or nothing (seed ${seed})`,
-  async () => {
-    const it = await started();
-    for (const name of it.names) {
-      it.kill(name);
-      await it.progress();
-      await it.whole();
-    }
-    it.kill('coordinator:0', 'participant:1');
-    await it.progress();
-    await it.whole();
-    expect(it.supervisor.nodes.filter(({ restarts }) => restarts === 0)).toEqual([]);
-    expect(await it.finish()).toEqual([]);
-    const { commits, aborts } = it.audit.answers;
-    expect(Math.min(commits, aborts)).toBeGreaterThan(0);
-  },
-  timeout,
-);
+test(`two-phase commit is atomic when processes are killed one or two at a time (seed ${seed})`, async () => {
+  const cluster = await started();
+  for (const name of cluster.names) {
+    cluster.kill(name);
+    await cluster.progress();
+    await cluster.untilHealthy();
+  }
+  cluster.kill('coordinator:0', 'participant:1');
+  await cluster.progress();
+  await cluster.untilHealthy();
+  expect(cluster.supervisor.nodes.filter(({ restarts }) => restarts === 0)).toEqual([]);
+  expect(await cluster.finish()).toEqual([]);
+  const { commits, aborts } = cluster.audit.answers;
+  expect(Math.min(commits, aborts)).toBeGreaterThan(0);
+});
 
-test(
-  `two-phase commit, all processes killed at the same moment, three times: all or nothing (seed ${seed})`,
-  async () => {
-    const it = await started();
-    for (let time = 0; time < 3; time++) {
-      it.kill(...it.names);
-      await it.progress();
-      await it.whole();
-    }
-    expect(await it.finish()).toEqual([]);
-  },
-  timeout,
-);
+test(`two-phase commit is atomic when all processes are killed at once, three times (seed ${seed})`, async () => {
+  const cluster = await started();
+  for (let time = 0; time < 3; time++) {
+    cluster.kill(...cluster.names);
+    await cluster.progress();
+    await cluster.untilHealthy();
+  }
+  expect(await cluster.finish()).toEqual([]);
+});

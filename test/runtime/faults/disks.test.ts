@@ -1,4 +1,7 @@
-/** Fault table, rows 2 and 3: torn and damaged logs, lost, full and failing disks, under running processes. */
+/**
+ * Disk faults under running processes: torn and corrupt logs, and lost, full or failing disks
+ * (docs/faults.md).
+ */
 import { execFileSync } from 'node:child_process';
 import {
   appendFileSync,
@@ -12,26 +15,26 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeAll, expect, test } from 'vitest';
-import type { DeploymentOptions } from '../../../src/runtime/deployment-options.ts';
-import { systemClock } from '../../../src/runtime/sockets.ts';
+import type { DeploymentOptions } from '../../../src/runtime/supervisor/deployment-options.ts';
+import { systemClock } from '../../../src/runtime/transport/sockets.ts';
 import { compiledPath } from '../../support/compiled.ts';
 import { root } from '../../support/files.ts';
-import { programOf } from '../values.ts';
+import { integration } from '../../support/tiers.ts';
+import { programOf } from '../support/values.ts';
 import { FaultCluster, pause } from './fault-cluster.ts';
 import { FaultyDisk } from './faulty-disk.ts';
 
-const timeout = 300_000;
 const seed = 40;
 const nodeEntry = compiledPath('src/runtime/node-process.ts');
 let disk: FaultyDisk;
-let cluster: FaultCluster | null = null;
+let current: FaultCluster | null = null;
 
 beforeAll(() => {
   disk = new FaultyDisk();
-}, timeout);
+});
 afterEach(() => {
-  cluster?.remove();
-  cluster = null;
+  current?.remove();
+  current = null;
   disk.heal();
 });
 
@@ -40,142 +43,137 @@ async function started(
   deployment: Partial<DeploymentOptions>,
 ): Promise<FaultCluster> {
   const program = programOf(readFileSync(join(root, 'protocols/paxos.ir'), 'utf8'), 'paxos');
-  cluster = new FaultCluster({ program, entry, seed, clients: 12, network: false, deployment });
-  await cluster.start();
-  await cluster.progress();
-  return cluster;
+  current = new FaultCluster({ program, entry, seed, clients: 12, network: false, deployment });
+  await current.start();
+  await current.progress();
+  return current;
 }
 
-async function answersNothing(made: FaultCluster): Promise<void> {
+async function expectNoReplies(cluster: FaultCluster): Promise<void> {
   const since = systemClock.now();
   await pause(800);
-  expect(made.audit.youngest).toBeLessThan(since);
+  expect(cluster.audit.lastAnsweredIssueTime).toBeLessThan(since);
 }
 
-const failed = (made: FaultCluster, name: string) => (): boolean =>
-  made.node(name).phase === 'failed';
+const failed = (cluster: FaultCluster, name: string) => (): boolean =>
+  cluster.node(name).phase === 'failed';
 
-test(
-  `a disk that fails or is full ends its node for good, which answers nothing that is not safe (seed ${seed})`,
-  async () => {
-    const made = await started(disk.entry, {});
-    disk.fail({ match: 'data/acceptor-0/', call: 'fdatasync', code: 'EIO' });
-    await made.until(failed(made, 'acceptor:0'));
-    await made.progress();
-    disk.fail({ match: 'data/acceptor-1/', call: 'write', code: 'ENOSPC' });
-    await made.until(failed(made, 'acceptor:1'));
-    await answersNothing(made);
-    expect(made.supervisor.failures).toEqual([
-      { kind: 'disk', message: 'writing to disk failed: EIO: the disk failed' },
-      { kind: 'disk', message: 'writing to disk failed: ENOSPC: the disk failed' },
-    ]);
-    // With room again, everything that was answered is there.
+test(`a failing or full disk stops its node, which acknowledges nothing that is not durable (seed ${seed})`, async () => {
+  const cluster = await started(disk.entry, {});
+  disk.fail({ match: 'data/acceptor-0/', call: 'fdatasync', code: 'EIO' });
+  await cluster.until(failed(cluster, 'acceptor:0'));
+  await cluster.progress();
+  disk.fail({ match: 'data/acceptor-1/', call: 'write', code: 'ENOSPC' });
+  await cluster.until(failed(cluster, 'acceptor:1'));
+  await expectNoReplies(cluster);
+  expect(cluster.supervisor.failures).toEqual([
+    { kind: 'disk', message: 'writing to disk failed: EIO: the disk failed' },
+    { kind: 'disk', message: 'writing to disk failed: ENOSPC: the disk failed' },
+  ]);
+  // Once the disks work again, every acknowledged write is still there.
+  disk.heal();
+  await cluster.restartAll();
+  await cluster.progress();
+  expect(await cluster.finish()).toEqual([]);
+});
+
+test(`no vote counts before it is on disk, and losing f replicas loses no acknowledged write (seed ${seed})`, async () => {
+  const cluster = await started(disk.entry, {});
+  const killAll = (): void => {
+    for (const { identity } of cluster.nodes) cluster.signal(identity.name, 'SIGKILL');
     disk.heal();
-    await made.again();
-    await made.progress();
-    expect(await made.finish()).toEqual([]);
-  },
-  timeout,
-);
+  };
+  disk.fail({ match: 'data/acceptor-', call: 'write', code: 'stall' });
+  await expectNoReplies(cluster);
+  killAll();
+  await cluster.progress();
+  await cluster.until(() => cluster.isHealthy);
 
-test(
-  `no vote counts before it is on disk; f replicas lost for good take no answer with them (seed ${seed})`,
-  async () => {
-    const made = await started(disk.entry, {});
-    const killAll = (): void => {
-      for (const { place } of made.nodes) made.signal(place.name, 'SIGKILL');
-      disk.heal();
-    };
-    disk.fail({ match: 'data/acceptor-', call: 'write', code: 'stall' });
-    await answersNothing(made);
-    killAll();
-    await made.progress();
-    await made.until(() => made.isWhole);
+  // One replica executes everything and is then lost, so its writes survive only in the
+  // acceptors' logs.
+  for (const name of ['replica:1', 'replica:2']) cluster.signal(name, 'SIGSTOP');
+  await cluster.progress();
+  await cluster.progress();
+  disk.fail({ match: 'data/replica-0/', call: 'fdatasync', code: 'EIO' });
+  await cluster.until(failed(cluster, 'replica:0'));
+  killAll();
+  await cluster.progress();
+  expect(await cluster.finish()).toEqual([]);
+});
 
-    // One replica does everything, and is lost: what it answered is only in the logs of the acceptors.
-    for (const name of ['replica:1', 'replica:2']) made.signal(name, 'SIGSTOP');
-    await made.progress();
-    await made.progress();
-    disk.fail({ match: 'data/replica-0/', call: 'fdatasync', code: 'EIO' });
-    await made.until(failed(made, 'replica:0'));
-    killAll();
-    await made.progress();
-    expect(await made.finish()).toEqual([]);
-  },
-  timeout,
-);
-
-/** Of a process that is away. */
-function logOf(made: FaultCluster, member: string): string {
-  const folder = join(made.folder, 'data', member, member.replace(/\d+$/, '0'));
+/** Returns the newest log file of a member whose process is down. */
+function logOf(cluster: FaultCluster, member: string): string {
+  const folder = join(cluster.folder, 'data', member, member.replace(/\d+$/, '0'));
   const logs = readdirSync(folder).filter((file) => file.startsWith('log-'));
   return join(folder, logs.sort().at(-1) ?? '');
 }
 
-async function killed(made: FaultCluster, name: string): Promise<void> {
-  await made.until(() => (made.node(name).status?.flushes ?? 0) > 3);
-  made.signal(name, 'SIGKILL');
-  await made.until(() => made.node(name).phase === 'down');
+async function killAfterFlushes(cluster: FaultCluster, name: string): Promise<void> {
+  await cluster.until(() => (cluster.node(name).status?.flushes ?? 0) > 3);
+  cluster.signal(name, 'SIGKILL');
+  await cluster.until(() => cluster.node(name).phase === 'down');
 }
 
-/** What becomes of a node that is down. */
-async function settled(made: FaultCluster, name: string): Promise<string> {
-  await made.until(() => ['up', 'failed'].includes(made.node(name).phase));
-  return made.node(name).phase;
+/** Waits until a node that is down has either restarted or failed, and returns its phase. */
+async function phaseAfterRestart(cluster: FaultCluster, name: string): Promise<string> {
+  await cluster.until(() => ['up', 'failed'].includes(cluster.node(name).phase));
+  return cluster.node(name).phase;
 }
 
-test(
-  `a torn write is cut off; a damaged log, or an empty folder, keeps its member away (seed ${seed})`,
-  async () => {
-    const restart = { pauseMs: 400, pauseMaxMs: 400, aloneMax: 3, healthyMs: 1 };
-    const made = await started(nodeEntry, { restart });
-    await killed(made, 'acceptor:0');
-    const torn = logOf(made, 'acceptor-0');
-    const bytes = readFileSync(torn);
-    // The beginning of another record of the same log.
-    appendFileSync(torn, bytes.subarray(8, 8 + 30));
-    await made.until(() => made.isWhole);
-    expect(made.events.join('\n')).toContain(
-      'acceptor:0 up: cut off a torn write: the last record',
-    );
-    await made.progress();
+test(`a torn write is discarded, and a corrupt log or an empty folder keeps its member down (seed ${seed})`, async () => {
+  const restart = { backoffMs: 400, backoffMaxMs: 400, soloRestartsMax: 3, healthyMs: 1 };
+  const cluster = await started(nodeEntry, { restart });
+  await killAfterFlushes(cluster, 'acceptor:0');
+  const torn = logOf(cluster, 'acceptor-0');
+  const bytes = readFileSync(torn);
+  // Append the start of a record, as a torn write would leave it.
+  appendFileSync(torn, bytes.subarray(8, 8 + 30));
+  await cluster.until(() => cluster.isHealthy);
+  expect(cluster.events.join('\n')).toContain(
+    'acceptor:0 up: discarded a torn write: the last record',
+  );
+  await cluster.progress();
 
-    await killed(made, 'acceptor:1');
-    const damaged = logOf(made, 'acceptor-1');
-    const whole = readFileSync(damaged);
-    const middle = whole.length >> 1;
-    whole[middle] = (whole[middle] ?? 0) ^ 1;
-    writeFileSync(damaged, whole);
-    expect(await settled(made, 'acceptor:1')).toBe('failed');
-    await made.progress();
+  await killAfterFlushes(cluster, 'acceptor:1');
+  const damaged = logOf(cluster, 'acceptor-1');
+  const whole = readFileSync(damaged);
+  const middle = whole.length >> 1;
+  whole[middle] = (whole[middle] ?? 0) ^ 1;
+  writeFileSync(damaged, whole);
+  expect(await phaseAfterRestart(cluster, 'acceptor:1')).toBe('failed');
+  await cluster.progress();
 
-    await killed(made, 'replica:0');
-    rmSync(join(made.folder, 'data', 'replica-0'), { recursive: true });
-    expect(await settled(made, 'replica:0')).toBe('failed');
-    await made.progress();
-    expect(made.supervisor.failures).toEqual([
-      {
-        kind: 'log',
-        message: expect.stringMatching(/acceptor-1\/acceptor-0\/log-\d+ is corrupt at byte \d+/),
-      },
-      { kind: 'log', message: expect.stringMatching(/replica-0\/replica-0 is empty, and what/) },
-    ]);
-    // Nor does it begin anew after all have stopped.
-    writeFileSync(damaged, bytesOf(whole, middle));
-    await expect(made.again()).rejects.toThrow(/replica:0: .*is empty/);
-    expect(made.verdict()).toEqual([]);
-  },
-  timeout,
-);
+  await killAfterFlushes(cluster, 'replica:0');
+  rmSync(join(cluster.folder, 'data', 'replica-0'), { recursive: true });
+  expect(await phaseAfterRestart(cluster, 'replica:0')).toBe('failed');
+  await cluster.progress();
+  expect(cluster.supervisor.failures).toEqual([
+    {
+      kind: 'log',
+      message: expect.stringMatching(/acceptor-1\/acceptor-0\/log-\d+ is corrupt at byte \d+/),
+    },
+    {
+      kind: 'log',
+      message: expect.stringMatching(/replica-0\/replica-0 is empty, so the durable/),
+    },
+  ]);
+  // The replica does not start empty after a restart of the whole deployment either.
+  writeFileSync(damaged, withBitFlipped(whole, middle));
+  await expect(cluster.restartAll()).rejects.toThrow(/replica:0: .*is empty/);
+  expect(cluster.violations()).toEqual([]);
+});
 
-function bytesOf(whole: Buffer, flipped: number): Buffer {
+function withBitFlipped(whole: Buffer, flipped: number): Buffer {
   const bytes = Buffer.from(whole);
   bytes[flipped] = (bytes[flipped] ?? 0) ^ 1;
   return bytes;
 }
 
-/** A small file system of its own, where this is allowed; null elsewhere. */
-function smallDisk(folder: string): (() => void) | null {
+/**
+ * Mounts a small file system and returns a function that unmounts it, or null if mounting is not
+ * permitted.
+ */
+function mountSmallDisk(folder: string): (() => void) | null {
   mkdirSync(folder, { recursive: true });
   try {
     const options = ['-t', 'tmpfs', '-o', 'size=64k', 'none', folder];
@@ -187,27 +185,27 @@ function smallDisk(folder: string): (() => void) | null {
 }
 
 test(
-  `a file system without room: the node stops, the others go on (seed ${seed})`,
+  `a full file system stops its node while the others continue (seed ${seed})`,
+  integration,
   async (context) => {
     const folder = mkdtempSync(join(tmpdir(), 'compart-full-'));
-    const remove = smallDisk(join(folder, 'data', 'acceptor-2'));
+    const remove = mountSmallDisk(join(folder, 'data', 'acceptor-2'));
     try {
       if (remove === null) {
-        context.skip('file systems can not be mounted here');
+        context.skip('file systems cannot be mounted here');
         return;
       }
-      const made = await started(nodeEntry, { folder });
-      await made.until(failed(made, 'acceptor:2'));
-      expect(made.supervisor.failures).toEqual([
+      const cluster = await started(nodeEntry, { folder });
+      await cluster.until(failed(cluster, 'acceptor:2'));
+      expect(cluster.supervisor.failures).toEqual([
         { kind: 'disk', message: expect.stringContaining('ENOSPC') },
       ]);
-      await made.progress();
-      expect(await made.finish()).toEqual([]);
+      await cluster.progress();
+      expect(await cluster.finish()).toEqual([]);
     } finally {
-      cluster?.remove();
+      current?.remove();
       remove?.();
       rmSync(folder, { recursive: true, force: true });
     }
   },
-  timeout,
 );

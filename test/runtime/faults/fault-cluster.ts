@@ -1,4 +1,7 @@
-/** A replicated store on real processes, with a network that can be bad and clients that check every answer. */
+/**
+ * A replicated store on real processes, with an optional faulty network and clients that check
+ * every reply.
+ */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -10,10 +13,10 @@ import type { Program } from '../../../src/ir/program.ts';
 import {
   type DeploymentOptions,
   defaultDeploymentOptions,
-} from '../../../src/runtime/deployment-options.ts';
-import type { NodeView } from '../../../src/runtime/slots.ts';
-import { systemClock } from '../../../src/runtime/sockets.ts';
-import { Supervisor } from '../../../src/runtime/supervisor.ts';
+} from '../../../src/runtime/supervisor/deployment-options.ts';
+import type { NodeView } from '../../../src/runtime/supervisor/state.ts';
+import { Supervisor } from '../../../src/runtime/supervisor/supervisor.ts';
+import { systemClock } from '../../../src/runtime/transport/sockets.ts';
 import { restartsAlone } from '../../../src/sim/faults.ts';
 import { checkLinearizable } from '../../../src/verify/history/linearizability.ts';
 import { CLIENTS, FaultNetwork } from './fault-network.ts';
@@ -21,11 +24,11 @@ import { StoreAudit } from './store-audit.ts';
 
 export interface FaultClusterOptions {
   readonly program: Program;
-  /** The module of the processes. */
+  /** Path of the entry module of the processes. */
   readonly entry: string;
   readonly seed: number;
   readonly clients: number;
-  /** Relays stand between all parties. */
+  /** True to route all traffic through fault-injecting relays. */
   readonly network: boolean;
   readonly deployment: Partial<DeploymentOptions>;
 }
@@ -65,7 +68,7 @@ export class FaultCluster {
   }
 
   get network(): FaultNetwork {
-    if (this.#network === null) throw new Error('this cluster has no network of relays');
+    if (this.#network === null) throw new Error('this cluster has no relays');
     return this.#network;
   }
 
@@ -79,8 +82,8 @@ export class FaultCluster {
     await this.audit.start();
   }
 
-  /** Stops all of it, and starts it again on what is on disk. The clients stay. */
-  async again(): Promise<void> {
+  /** Restarts the whole deployment from its disks. The clients keep running. */
+  async restartAll(): Promise<void> {
     await this.#supervisor.stop();
     this.#supervisor = this.#newSupervisor();
     const problem = await this.#supervisor.start();
@@ -91,14 +94,14 @@ export class FaultCluster {
     const { program, seed, entry, deployment } = this.#options;
     return new Supervisor(program, {
       ...defaultDeploymentOptions,
-      restart: { ...defaultDeploymentOptions.restart, pauseMs: 20, pauseMaxMs: 200 },
+      restart: { ...defaultDeploymentOptions.restart, backoffMs: 20, backoffMaxMs: 200 },
       clients: Math.max(64, this.#options.clients),
       statusMs: 100,
       folder: this.folder,
       entry,
       execArgv: [],
       seed,
-      restartsAlone: aloneIn(program),
+      restartsAlone: restartsAloneIn(program),
       onEvent: ({ kind, node, text }) => this.events.push(`${node} ${kind}: ${text}`),
       seenBy: (index, addresses) => this.#network?.seenBy(index, addresses) ?? addresses,
       ...deployment,
@@ -110,17 +113,17 @@ export class FaultCluster {
   }
 
   node(name: string): NodeView {
-    const found = this.nodes.find(({ place }) => place.name === name);
+    const found = this.nodes.find(({ identity }) => identity.name === name);
     if (found === undefined) throw new Error(`no node ${name}`);
     return found;
   }
 
-  /** Positions of all nodes of these members (`acceptor:0`), or of these nodes. */
+  /** Returns the node indexes for these member names (such as `acceptor:0`) or node names. */
   indexes(...names: readonly string[]): readonly number[] {
     const { domains } = this.supervisor.topology;
     return names.flatMap((name) => {
       const domain = domains.find(({ role, member }) => `${role}:${member}` === name);
-      return domain?.nodes ?? [this.node(name).place.index];
+      return domain?.nodes ?? [this.node(name).identity.index];
     });
   }
 
@@ -129,19 +132,22 @@ export class FaultCluster {
     if (pid !== null) process.kill(pid, signal);
   }
 
-  async until(isSo: () => boolean): Promise<void> {
-    while (!isSo()) {
-      // Whoever still waits would keep this process alive.
+  async until(condition: () => boolean): Promise<void> {
+    while (!condition()) {
+      // A pending wait would keep the test process alive.
       if (this.#isRemoved) throw new Error('the cluster was removed');
       await pause(10);
     }
   }
 
-  get isWhole(): boolean {
+  get isHealthy(): boolean {
     return this.nodes.every(({ phase, status }) => phase === 'up' && status?.connected === true);
   }
 
-  /** Until every client has been answered a request that it made from now on. Milliseconds. */
+  /**
+   * Waits until every client has received a reply to a request issued after this call. Returns the
+   * wait in milliseconds.
+   */
   async progress(): Promise<number> {
     const began = systemClock.now();
     const before = this.audit.acknowledged;
@@ -152,12 +158,12 @@ export class FaultCluster {
     return systemClock.now() - began;
   }
 
-  /** All requests answered; then whatever is wrong with the answers. Nothing is left running. */
+  /** Waits for all replies, stops the deployment, and returns the violations found. */
   async finish(): Promise<readonly string[]> {
     this.audit.finish();
     await this.until(() => this.audit.isDone);
     const { killed } = await this.stop();
-    return [...this.verdict(), ...killed.map((name) => `${name} had to be killed`)];
+    return [...this.violations(), ...killed.map((name) => `${name} had to be killed`)];
   }
 
   async stop(): Promise<{ readonly killed: readonly string[]; readonly pids: readonly number[] }> {
@@ -168,15 +174,15 @@ export class FaultCluster {
     return { killed, pids };
   }
 
-  /** Every way in which the answers so far are wrong. */
-  verdict(): readonly string[] {
+  /** Returns the safety violations in the replies so far. */
+  violations(): readonly string[] {
     const { lost, doubled, divergent } = this.audit;
-    const judged = checkLinearizable(this.audit.operations());
+    const checked = checkLinearizable(this.audit.operations());
     return [
       ...lost.map((text) => `lost: ${text}`),
       ...doubled.map((text) => `doubled: ${text}`),
       ...divergent.map((text) => `divergent: ${text}`),
-      ...(judged.kind === 'linearizable' ? [] : [`history: ${JSON.stringify(judged)}`]),
+      ...(checked.kind === 'linearizable' ? [] : [`history: ${JSON.stringify(checked)}`]),
     ];
   }
 
@@ -195,8 +201,8 @@ export function pause(ms: number): Promise<void> {
   return new Promise((resolve) => void systemClock.after(ms, resolve));
 }
 
-/** Roles whose processes may start again alone, as the command `run` decides it. */
-export function aloneIn(program: Program): (role: string) => boolean {
+/** Determines which roles may restart alone, in the same way as the `run` command. */
+export function restartsAloneIn(program: Program): (role: string) => boolean {
   const names = program.roles
     .filter((role) => !role.external)
     .filter((role) => recoverable(componentOfRole(program, role.name)).kind === 'holds')

@@ -1,16 +1,21 @@
 /**
- * A bad network between the processes of a deployment: a relay in user space for each ordered pair of nodes that talk, and
- * for the clients. Partitions (full, one-way, flapping), broken connections, delay; and loss, repetition and overtaking of
- * what the program allows. It lives in the tests: nobody gets it by mistake.
+ * A faulty network between the processes of a deployment, made of one user-space relay for each
+ * ordered pair of parties that communicate. It injects partitions, broken connections and delay, as
+ * well as loss, duplication and reordering on the channels that allow them.
  */
 import type { Prng } from '../../../src/base/prng.ts';
-import { dialAddress, type Listener, listenAt, systemClock } from '../../../src/runtime/sockets.ts';
-import type { Address, Stream, StreamEvents } from '../../../src/runtime/stream.ts';
-import { clientFacing, peersOf, type Topology } from '../../../src/runtime/topology.ts';
+import { clientFacingNodes, peersOf, type Topology } from '../../../src/exec/topology.ts';
+import {
+  dialAddress,
+  type Listener,
+  listenAt,
+  systemClock,
+} from '../../../src/runtime/transport/sockets.ts';
 import { CHANNEL_0 } from '../../../src/wire/handshake.ts';
-import { type Condition, type Liberty, type NetworkCounts, RelayPipe } from './relay-pipe.ts';
+import type { Address, Stream, StreamEvents } from '../../../src/wire/stream.ts';
+import { type AllowedFaults, type Condition, type NetworkCounts, RelayPipe } from './relay-pipe.ts';
 
-/** All clients together are one party; a node is one by its position in the topology. */
+/** The party number of all clients together. The party number of a node is its index. */
 export const CLIENTS = -1;
 
 interface Connection {
@@ -20,7 +25,7 @@ interface Connection {
   readonly pump: () => void;
 }
 
-interface Way {
+interface Relay {
   readonly from: number;
   readonly to: number;
   readonly listener: Listener;
@@ -28,8 +33,8 @@ interface Way {
 
 export type Disturbance = Pick<Condition, 'loss' | 'duplication' | 'delayMs' | 'delayMaxMs'>;
 
-const calm: Disturbance = { loss: 0, duplication: 0, delayMs: 0, delayMaxMs: 0 };
-const strict: Liberty = { lossy: false, duplicating: false, unordered: false };
+const noDisturbance: Disturbance = { loss: 0, duplication: 0, delayMs: 0, delayMaxMs: 0 };
+const strict: AllowedFaults = { lossy: false, duplicating: false, unordered: false };
 
 export class FaultNetwork {
   readonly counts: NetworkCounts = {
@@ -40,16 +45,16 @@ export class FaultNetwork {
     broken: 0,
   };
   readonly #prng: Prng;
-  readonly #liberties: readonly Liberty[];
+  readonly #allowedFaults: readonly AllowedFaults[];
   readonly #conditions = new Map<string, Condition>();
   readonly #connections = new Set<Connection>();
-  #ways: readonly Way[] = [];
-  /** Where the nodes listen. */
+  #relays: readonly Relay[] = [];
+  /** The real addresses of the nodes. */
   #targets: readonly (Address | null)[] = [];
 
   private constructor(topology: Topology, prng: Prng) {
     this.#prng = prng;
-    this.#liberties = Array.from(topology.channels.values(), ({ channel, sequenced }) => ({
+    this.#allowedFaults = Array.from(topology.channels.values(), ({ channel, sequenced }) => ({
       lossy: channel.flags.lossy && !sequenced,
       duplicating: channel.flags.duplicating && !sequenced,
       unordered: !channel.flags.ordered && !sequenced,
@@ -62,30 +67,37 @@ export class FaultNetwork {
       ...topology.nodes.flatMap((node) =>
         peersOf(topology, node).map(({ index }) => ({ from: node.index, to: index })),
       ),
-      ...clientFacing(topology).map(({ index }) => ({ from: CLIENTS, to: index })),
+      ...clientFacingNodes(topology).map(({ index }) => ({ from: CLIENTS, to: index })),
     ];
-    const ways: Way[] = [];
+    const relays: Relay[] = [];
     for (const { from, to } of pairs) {
       const any: Address = { kind: 'tcp', host: '127.0.0.1', port: 0 };
       const listener = await listenAt(any, (stream) => network.#relay(from, to, stream));
       if (listener.kind === 'err') throw new Error(`no relay: ${listener.error}`);
-      ways.push({ from, to, listener: listener.value });
+      relays.push({ from, to, listener: listener.value });
     }
-    network.#ways = ways;
+    network.#relays = relays;
     return network;
   }
 
-  /** The nodes' addresses as one party gets to know them: those of its relays. */
+  /** Returns the relay addresses that party `from` uses instead of the real ones. */
   seenBy(from: number, addresses: readonly (Address | null)[]): readonly (Address | null)[] {
     this.#targets = addresses;
     return addresses.map((address, to) => {
-      const way = this.#ways.find((each) => each.from === from && each.to === to);
-      return address === null || way === undefined ? null : way.listener.address;
+      const relay = this.#relays.find((each) => each.from === from && each.to === to);
+      return address === null || relay === undefined ? null : relay.listener.address;
     });
   }
 
-  /** Parties of the one group hear nothing of those of the other; `one-way`: only what the first say is lost on the way. */
-  part(some: readonly number[], others: readonly number[], how: 'both' | 'one-way' = 'both'): void {
+  /**
+   * Blocks traffic between two groups of parties. With `one-way`, only traffic from the first group
+   * is blocked.
+   */
+  partition(
+    some: readonly number[],
+    others: readonly number[],
+    how: 'both' | 'one-way' = 'both',
+  ): void {
     for (const a of some) {
       for (const b of others) {
         this.#condition(a, b).blocked = true;
@@ -94,21 +106,21 @@ export class FaultNetwork {
     }
   }
 
-  /** Ends partitions; what had been held up arrives. */
+  /** Ends all partitions, and delivers the blocked traffic. */
   heal(): void {
     for (const condition of this.#conditions.values()) condition.blocked = false;
     for (const connection of this.#connections) connection.pump();
   }
 
-  /** From now on, everywhere. */
+  /** Sets the loss, duplication and delay of all relays. */
   disturb(disturbance: Partial<Disturbance>): void {
-    for (const { from, to } of this.#ways) {
-      Object.assign(this.#condition(from, to), { ...calm, ...disturbance });
-      Object.assign(this.#condition(to, from), { ...calm, ...disturbance });
+    for (const { from, to } of this.#relays) {
+      Object.assign(this.#condition(from, to), { ...noDisturbance, ...disturbance });
+      Object.assign(this.#condition(to, from), { ...noDisturbance, ...disturbance });
     }
   }
 
-  /** Breaks connections with a party, as a box on the way that forgets its table. */
+  /** Resets all connections of a party, as a middlebox does when it loses its state. */
   break(party: number): void {
     for (const connection of [...this.#connections]) {
       if (connection.from !== party && connection.to !== party) continue;
@@ -118,33 +130,39 @@ export class FaultNetwork {
   }
 
   close(): void {
-    for (const { listener } of this.#ways) listener.close();
+    for (const { listener } of this.#relays) listener.close();
     for (const connection of [...this.#connections]) connection.break();
   }
 
   #condition(from: number, to: number): Condition {
     const key = `${from} ${to}`;
-    const condition = this.#conditions.get(key) ?? { blocked: false, ...calm };
+    const condition = this.#conditions.get(key) ?? { blocked: false, ...noDisturbance };
     this.#conditions.set(key, condition);
     return condition;
   }
 
-  /** A connection that one party opened: passed on to the other, byte by byte, under the conditions of both directions. */
+  /** Relays a connection that party `from` opened, under the conditions of each direction. */
   #relay(from: number, to: number, stream: Stream): StreamEvents {
     const target = this.#targets[to];
     if (target === undefined || target === null) {
       stream.close();
       return { onBytes: () => undefined, onClosed: () => undefined };
     }
-    const liberty = (tag: number): Liberty => this.#liberties[tag - CHANNEL_0] ?? strict;
-    const common = { liberty, counts: this.counts, prng: this.#prng, clock: systemClock };
-    const there = new RelayPipe({
+    const allowedFaults = (tag: number): AllowedFaults =>
+      this.#allowedFaults[tag - CHANNEL_0] ?? strict;
+    const common = {
+      allowedFaults,
+      counts: this.counts,
+      prng: this.#prng,
+      clock: systemClock,
+    };
+    const forward = new RelayPipe({
       ...common,
       condition: this.#condition(from, to),
       from: () => stream,
     });
-    // Acknowledgements of nodes, and answers to clients.
-    const back = new RelayPipe({
+    // The reverse direction carries acknowledgements and replies to clients.
+    const backward = new RelayPipe({
       ...common,
       condition: this.#condition(to, from),
       from: () => dialled,
@@ -153,38 +171,38 @@ export class FaultNetwork {
       from,
       to,
       break: () => {
-        there.stop();
-        back.stop();
+        forward.stop();
+        backward.stop();
         stream.close();
         dialled.close();
       },
       pump: () => {
-        there.pump();
-        back.pump();
+        forward.pump();
+        backward.pump();
       },
     };
     this.#connections.add(connection);
-    // The end of one side may be held up by a partition, and must still arrive when that heals.
+    // A partition may delay the close of one side, which must still arrive after it heals.
     let openEnds = 2;
     const closed = (): void => {
       openEnds -= 1;
       if (openEnds === 0) this.#connections.delete(connection);
     };
     const dialled = dialAddress(target, {
-      onOpen: () => there.connect(dialled),
-      onBytes: (chunk) => back.push(chunk),
+      onOpen: () => forward.connect(dialled),
+      onBytes: (chunk) => backward.push(chunk),
       onClosed: () => {
-        there.stop();
-        back.end();
+        forward.stop();
+        backward.end();
         closed();
       },
     });
-    back.connect(stream);
+    backward.connect(stream);
     return {
-      onBytes: (chunk) => there.push(chunk),
+      onBytes: (chunk) => forward.push(chunk),
       onClosed: () => {
-        back.stop();
-        there.end();
+        backward.stop();
+        forward.end();
         closed();
       },
     };

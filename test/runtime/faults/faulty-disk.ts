@@ -1,43 +1,48 @@
-/** Processes whose disk fails on demand: what they ask of the system for their log goes through here first. */
+/**
+ * An entry module for node processes that intercepts their file system calls, so that a test can
+ * make them fail.
+ */
 import { mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { compiledPath } from '../../support/compiled.ts';
 
 export interface DiskFault {
-  /** Part of the names of the files that it is about. */
+  /** The fault applies to files whose path contains this text. */
   readonly match: string;
-  /** `write` takes half of the bytes before it fails. */
+  /** A failing `write` first writes half of its bytes. */
   readonly call: 'write' | 'fdatasync';
-  /** That of the error; `stall` when the call never comes back. */
+  /** The error code, or `stall` for a call that never returns. */
   readonly code: string;
 }
 
 export class FaultyDisk {
-  /** The module of the processes. */
+  /** Path of the entry module of the processes. */
   readonly entry: string;
-  readonly #order: string;
+  readonly #faultFile: string;
 
   constructor() {
     const folder = mkdtempSync(join(tmpdir(), 'compart-'));
     this.entry = join(folder, 'faulty-disk.mjs');
-    this.#order = join(folder, 'disk-fault.json');
-    writeFileSync(this.entry, moduleText(this.#order));
+    this.#faultFile = join(folder, 'disk-fault.json');
+    writeFileSync(this.entry, moduleText(this.#faultFile));
     this.heal();
   }
 
-  /** Processes read the order at any moment, so it is there whole or not at all. */
+  /**
+   * Activates a fault. The file is replaced atomically, because processes may read it at any time.
+   */
   fail(fault: DiskFault): void {
-    writeFileSync(`${this.#order}.tmp`, JSON.stringify(fault));
-    renameSync(`${this.#order}.tmp`, this.#order);
+    writeFileSync(`${this.#faultFile}.tmp`, JSON.stringify(fault));
+    renameSync(`${this.#faultFile}.tmp`, this.#faultFile);
   }
 
   heal(): void {
-    rmSync(this.#order, { force: true });
+    rmSync(this.#faultFile, { force: true });
   }
 }
 
-const moduleText = (order: string): string => `
+const moduleText = (faultFile: string): string => `
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { promisify } from 'node:util';
@@ -51,7 +56,7 @@ fs.openSync = (file, ...rest) => {
 };
 function ordered() {
   try {
-    return readFileSync(${JSON.stringify(order)}, 'utf8');
+    return readFileSync(${JSON.stringify(faultFile)}, 'utf8');
   } catch (error) {
     if (error.code === 'ENOENT') return 'null';
     throw error;

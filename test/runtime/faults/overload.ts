@@ -1,36 +1,34 @@
 /**
- * More requests than a deployment can take. First closed-loop clients find what it takes; then requests come at many times
- * that rate, whether the ones before were answered or not, from one client after the other.
- * What is answered then against what was answered before is the goodput.
+ * Measures goodput under overload. Closed-loop clients first find the peak rate. Open-loop clients
+ * then send at a multiple of that rate, and the rate of replies is the goodput.
  */
 import { Prng } from '../../../src/base/prng.ts';
 import { ClientConnection } from '../../../src/client/connection.ts';
 import type { Fact } from '../../../src/exec/value.ts';
 import { defaultRuntimeLimits } from '../../../src/runtime/limits.ts';
-import { dialAddress, systemClock } from '../../../src/runtime/sockets.ts';
-import type { Supervisor } from '../../../src/runtime/supervisor.ts';
+import type { Supervisor } from '../../../src/runtime/supervisor/supervisor.ts';
+import { dialAddress, systemClock } from '../../../src/runtime/transport/sockets.ts';
 import { pause } from './fault-cluster.ts';
 
 export interface Overload {
-  /** With as many clients as keep it busy, and with `factor` times as many requests. */
+  /** The reply rate with closed-loop clients. `goodput` is the rate under overload. */
   readonly peak: Rate;
   readonly goodput: Rate;
   readonly offered: number;
-  /** Requests that couldn't even leave. */
+  /** Requests per second that the client dropped because of back-pressure. */
   readonly shed: number;
   readonly residentMax: number;
 }
 
 export interface Rate {
   readonly perSecond: number;
-  /** Of all processes together: what other work does to this machine doesn't change it. */
+  /** Replies per CPU second of all processes together, which does not depend on other load. */
   readonly perCpuSecond: number;
 }
 
 export interface OverloadOptions {
   readonly supervisor: Supervisor;
   readonly channel: string;
-  readonly members: number;
   readonly fact: (client: number, id: number) => Fact;
   readonly factor: number;
   readonly clients: number;
@@ -44,11 +42,13 @@ const retryMs = 500;
 export async function overload(options: OverloadOptions): Promise<Overload> {
   const { supervisor, clients, factor, peakMs, overloadMs } = options;
   const ids = new Uint32Array(clients);
-  /** The last request of each client that was answered: several may answer the same. */
+  /**
+   * The last answered request id of each client, because several nodes may reply to one request.
+   */
   const done = new Uint32Array(clients);
-  const askedAt = new Float64Array(clients);
+  const issuedAt = new Float64Array(clients);
   let answered = 0;
-  let onFree = (client: number): void => void ask(client);
+  let onReply = (client: number): void => void issue(client);
   const connection = new ClientConnection({
     topology: supervisor.topology,
     plan: supervisor.plan,
@@ -62,7 +62,7 @@ export async function overload(options: OverloadOptions): Promise<Overload> {
       if (id <= (done[client] ?? 0)) return;
       done[client] = id;
       answered += 1;
-      onFree(client);
+      onReply(client);
     },
     limits: defaultRuntimeLimits,
     dial: dialAddress,
@@ -70,24 +70,24 @@ export async function overload(options: OverloadOptions): Promise<Overload> {
     prng: Prng.fromSeed(1),
     defer: setImmediate,
   });
-  const ask = (client: number): boolean => {
+  const issue = (client: number): boolean => {
     const id = (ids[client] ?? 0) + 1;
     ids[client] = id;
-    askedAt[client] = systemClock.now();
+    issuedAt[client] = systemClock.now();
     return connection.send(options.channel, 0, options.fact(client, id));
   };
   await connection.ready();
-  // Until there is a leader nobody answers.
+  // There are no replies until a leader is elected.
   while (answered === 0) {
-    ask(0);
+    issue(0);
     await pause(100);
   }
-  for (let client = 1; client < closedClients; client++) ask(client);
+  for (let client = 1; client < closedClients; client++) issue(client);
   let isClosedLoop = true;
   const retry = (): void => {
     const now = systemClock.now();
     for (let client = 0; client < closedClients; client++) {
-      if (now - (askedAt[client] ?? 0) > retryMs) ask(client);
+      if (now - (issuedAt[client] ?? 0) > retryMs) issue(client);
     }
     if (isClosedLoop) systemClock.after(50, retry);
   };
@@ -107,8 +107,8 @@ export async function overload(options: OverloadOptions): Promise<Overload> {
   await rate(peakMs / 2);
   const peak = await rate(peakMs);
   isClosedLoop = false;
-  // From now on nobody waits for an answer: clients that have one are free to be drawn again.
-  onFree = () => undefined;
+  // Switch to an open loop: a reply no longer triggers the next request.
+  onReply = () => undefined;
   let next = 0;
   let sent = 0;
   let shed = 0;
@@ -118,7 +118,7 @@ export async function overload(options: OverloadOptions): Promise<Overload> {
     if (isOver) return;
     const due = ((systemClock.now() - began) / 1000) * peak.perSecond * factor;
     while (sent + shed < due) {
-      if (ask(next % clients)) sent += 1;
+      if (issue(next % clients)) sent += 1;
       else shed += 1;
       next += 1;
     }

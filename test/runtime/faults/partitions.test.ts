@@ -1,136 +1,128 @@
-/** Fault table, rows 4, 5 and 6: lost, repeated, late and overtaking messages, partitions, and processes that stand still. */
+/**
+ * Network faults: loss, duplication, delay, reordering, partitions and paused processes
+ * (docs/faults.md).
+ */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, test } from 'vitest';
-import { systemClock } from '../../../src/runtime/sockets.ts';
+import { systemClock } from '../../../src/runtime/transport/sockets.ts';
 import { compiledPath } from '../../support/compiled.ts';
 import { root } from '../../support/files.ts';
-import { programOf } from '../values.ts';
+import { programOf } from '../support/values.ts';
 import { FaultCluster, pause } from './fault-cluster.ts';
 import { CLIENTS } from './fault-network.ts';
 
-const timeout = 300_000;
 const seed = 30;
 const nodeEntry = compiledPath('src/runtime/node-process.ts');
-let cluster: FaultCluster | null = null;
+let current: FaultCluster | null = null;
 
 afterEach(() => {
-  cluster?.remove();
-  cluster = null;
+  current?.remove();
+  current = null;
 });
 
 async function started(path: string): Promise<FaultCluster> {
   const program = programOf(readFileSync(join(root, path), 'utf8'), 'paxos');
   const options = { program, entry: nodeEntry, seed, clients: 12, network: true };
-  // However slow the machine is, none of them is to be taken for dead.
-  cluster = new FaultCluster({ ...options, deployment: { leaseMs: 600_000 } });
-  await cluster.start();
-  return cluster;
+  // The long lease keeps the supervisor from killing paused or slow processes.
+  current = new FaultCluster({ ...options, deployment: { leaseMs: 600_000 } });
+  await current.start();
+  return current;
 }
 
-/** The side of one proposer and less than a majority of acceptors, and the other side with the rest. */
-function halves(made: FaultCluster): readonly [readonly number[], readonly number[]] {
-  const small = made.indexes('proposer:0', 'acceptor:0', 'replica:0');
-  const all = made.nodes.map(({ place }) => place.index);
-  return [small, [CLIENTS, ...all.filter((index) => !small.includes(index))]];
+/**
+ * Splits the parties into a minority (one member of each role) and the rest, including the clients.
+ */
+function halves(cluster: FaultCluster): readonly [readonly number[], readonly number[]] {
+  const minority = cluster.indexes('proposer:0', 'acceptor:0', 'replica:0');
+  const all = cluster.nodes.map(({ identity }) => identity.index);
+  return [minority, [CLIENTS, ...all.filter((index) => !minority.includes(index))]];
 }
 
 describe.each([
   ['paxos', 'protocols/paxos.ir'],
   ['a plan of paxos', 'test/data/runtime/paxos.plan.ir'],
 ] as const)('%s', (_, path) => {
-  test(
-    `is right on a bad network, and goes on when it heals (seed ${seed})`,
-    async () => {
-      const made = await started(path);
-      const { network } = made;
-      await made.progress();
-      const [small, large] = halves(made);
+  test(`stays correct on a faulty network and recovers when it heals (seed ${seed})`, async () => {
+    const cluster = await started(path);
+    const { network } = cluster;
+    await cluster.progress();
+    const [minority, majority] = halves(cluster);
 
-      network.part(small, large);
-      await made.progress();
+    network.partition(minority, majority);
+    await cluster.progress();
+    network.heal();
+    await cluster.until(() => cluster.isHealthy);
+
+    // Messages from the old leader are blocked, but it still receives those of the others.
+    network.partition(minority, majority, 'one-way');
+    await cluster.progress();
+    network.heal();
+
+    // No proposer can reach a majority.
+    const acceptors = cluster.indexes('acceptor:0', 'acceptor:1');
+    network.partition(acceptors, cluster.indexes('proposer:0', 'proposer:1'));
+    const since = systemClock.now();
+    await pause(600);
+    expect(cluster.audit.lastAnsweredIssueTime).toBeLessThan(since);
+    network.heal();
+    await cluster.progress();
+
+    for (let flap = 0; flap < 8; flap++) {
+      network.partition(minority, majority, flap % 2 === 0 ? 'both' : 'one-way');
+      await pause(80);
       network.heal();
-      await made.until(() => made.isWhole);
+      if (flap % 2 === 1) for (const party of [CLIENTS, ...minority]) network.break(party);
+      await pause(60);
+    }
+    await cluster.progress();
 
-      // What the old leader says isn't heard; what the others say is.
-      network.part(small, large, 'one-way');
-      await made.progress();
-      network.heal();
+    network.disturb({ loss: 0.1, duplication: 0.1, delayMs: 0, delayMaxMs: 12 });
+    await cluster.progress();
+    await cluster.progress();
+    network.disturb({});
+    await cluster.progress();
+    const { dropped, duplicated, overtaken, broken } = network.counts;
+    for (const count of [dropped, duplicated, overtaken, broken]) {
+      expect(count).toBeGreaterThan(0);
+    }
+    expect(await cluster.finish()).toEqual([]);
+  });
 
-      // Nobody has a majority.
-      const acceptors = made.indexes('acceptor:0', 'acceptor:1');
-      network.part(acceptors, made.indexes('proposer:0', 'proposer:1'));
-      const since = systemClock.now();
-      await pause(600);
-      expect(made.audit.youngest).toBeLessThan(since);
-      network.heal();
-      await made.progress();
+  test(`a replica that crashed behind a partition catches up and can reply alone (seed ${seed})`, async () => {
+    const cluster = await started(path);
+    const { network } = cluster;
+    await cluster.progress();
+    const [minority, majority] = halves(cluster);
+    network.partition(minority, majority);
+    cluster.signal('replica:0', 'SIGKILL');
+    await cluster.until(() => cluster.node('replica:0').restarts > 0);
+    await cluster.progress();
+    network.heal();
+    network.partition(cluster.indexes('replica:1', 'replica:2'), [CLIENTS]);
+    await cluster.progress();
+    await cluster.progress();
+    network.heal();
+    expect(await cluster.finish()).toEqual([]);
+  });
 
-      for (let flap = 0; flap < 8; flap++) {
-        network.part(small, large, flap % 2 === 0 ? 'both' : 'one-way');
-        await pause(80);
-        network.heal();
-        if (flap % 2 === 1) for (const party of [CLIENTS, ...small]) network.break(party);
-        await pause(60);
-      }
-      await made.progress();
-
-      network.disturb({ loss: 0.1, duplication: 0.1, delayMs: 0, delayMaxMs: 12 });
-      await made.progress();
-      await made.progress();
-      network.disturb({});
-      await made.progress();
-      const { dropped, duplicated, overtaken, broken } = network.counts;
-      for (const count of [dropped, duplicated, overtaken, broken]) {
-        expect(count).toBeGreaterThan(0);
-      }
-      expect(await made.finish()).toEqual([]);
-    },
-    timeout,
-  );
-
-  test(
-    `a replica that died behind a partition catches up, and answers alone (seed ${seed})`,
-    async () => {
-      const made = await started(path);
-      const { network } = made;
-      await made.progress();
-      const [small, large] = halves(made);
-      network.part(small, large);
-      made.signal('replica:0', 'SIGKILL');
-      await made.until(() => made.node('replica:0').restarts > 0);
-      await made.progress();
-      network.heal();
-      network.part(made.indexes('replica:1', 'replica:2'), [CLIENTS]);
-      await made.progress();
-      await made.progress();
-      network.heal();
-      expect(await made.finish()).toEqual([]);
-    },
-    timeout,
-  );
-
-  test(
-    `a leader that stood still finds another one, and does no harm (seed ${seed})`,
-    async () => {
-      const made = await started(path);
-      await made.progress();
-      const proposers = made.nodes.filter(({ place }) => place.role.startsWith('proposer'));
-      for (const member of [0, 1]) {
-        const parts = proposers.filter(({ place }) => place.member === member);
-        for (const { place } of parts) made.signal(place.name, 'SIGSTOP');
-        await made.progress();
-        for (const { place } of parts) made.signal(place.name, 'SIGCONT');
-        await made.progress();
-      }
-      const { place } = made.node('acceptor:2');
-      made.signal(place.name, 'SIGSTOP');
-      await made.progress();
-      made.signal(place.name, 'SIGCONT');
-      await made.progress();
-      expect(made.events).toEqual([]);
-      expect(await made.finish()).toEqual([]);
-    },
-    timeout,
-  );
+  test(`a paused leader is replaced, and does no harm when it resumes (seed ${seed})`, async () => {
+    const cluster = await started(path);
+    await cluster.progress();
+    const proposers = cluster.nodes.filter(({ identity }) => identity.role.startsWith('proposer'));
+    for (const member of [0, 1]) {
+      const parts = proposers.filter(({ identity }) => identity.member === member);
+      for (const { identity } of parts) cluster.signal(identity.name, 'SIGSTOP');
+      await cluster.progress();
+      for (const { identity } of parts) cluster.signal(identity.name, 'SIGCONT');
+      await cluster.progress();
+    }
+    const { identity } = cluster.node('acceptor:2');
+    cluster.signal(identity.name, 'SIGSTOP');
+    await cluster.progress();
+    cluster.signal(identity.name, 'SIGCONT');
+    await cluster.progress();
+    expect(cluster.events).toEqual([]);
+    expect(await cluster.finish()).toEqual([]);
+  });
 });

@@ -1,25 +1,25 @@
 /**
- * One direction of a connection between two nodes, as a bad network treats it. It cuts the bytes into frames: those of
- * channels that the program declares lossy may be dropped, those declared duplicating come twice, and only frames
- * whose order nobody may rely on overtake others. Everything else is at most late: it went over TCP.
+ * One direction of a relayed connection. It splits the bytes into frames, and drops, duplicates or
+ * reorders only frames of channels whose declaration allows that. All other frames are at most
+ * delayed, as with TCP.
  */
 import type { Prng } from '../../../src/base/prng.ts';
-import type { Clock, Stream } from '../../../src/runtime/stream.ts';
+import type { Clock, Stream } from '../../../src/wire/stream.ts';
 
-/** What the network does to bytes from one party to another; changed while it runs. */
+/** The current state of the network from one party to another. Tests change it at run time. */
 export interface Condition {
-  /** Nothing passes, and nothing is lost either: packets of TCP are sent again until they get through. */
+  /** Blocked frames are held and not lost, because TCP retransmits until they get through. */
   blocked: boolean;
-  /** Of a frame that may be: the probability that it is dropped, or that it comes twice. */
+  /** The probability of dropping a frame that may be dropped. `duplication` is analogous. */
   loss: number;
   duplication: number;
-  /** Each frame takes between so many milliseconds. */
+  /** Each frame is delayed by `delayMs` to `delayMaxMs`. */
   delayMs: number;
   delayMaxMs: number;
 }
 
-/** What the program lets happen to frames of a tag. */
-export interface Liberty {
+/** The faults that the program allows for the frames with one tag. */
+export interface AllowedFaults {
   readonly lossy: boolean;
   readonly duplicating: boolean;
   readonly unordered: boolean;
@@ -35,7 +35,7 @@ export interface NetworkCounts {
 
 export interface PipeOptions {
   readonly condition: Condition;
-  readonly liberty: (tag: number) => Liberty;
+  readonly allowedFaults: (tag: number) => AllowedFaults;
   readonly counts: NetworkCounts;
   readonly prng: Prng;
   readonly clock: Clock;
@@ -47,7 +47,7 @@ interface Packet {
   readonly due: number;
 }
 
-/** A source that is further ahead than this waits, as it would for a window of TCP. */
+/** The source is paused above this backlog, as it would be by a TCP window. */
 const heldBytesMax = 1 << 20;
 
 export class RelayPipe {
@@ -56,9 +56,9 @@ export class RelayPipe {
   #rest: Buffer = Buffer.alloc(0);
   #queue: Packet[] = [];
   #held = 0;
-  /** When the last frame that must not be overtaken arrives. */
-  #strictDue = 0;
-  #isOver = false;
+  /** The delivery time of the last frame that must stay in order. */
+  #orderedDue = 0;
+  #hasEnded = false;
   #isPaused = false;
   #cancel: (() => void) | null = null;
 
@@ -66,7 +66,7 @@ export class RelayPipe {
     this.#options = options;
   }
 
-  /** Where the bytes go; until then they wait. */
+  /** Sets the destination. Frames are queued until then. */
   connect(to: Stream): void {
     this.#to = to;
     this.pump();
@@ -85,13 +85,13 @@ export class RelayPipe {
     this.pump();
   }
 
-  /** The source has said its last word. */
+  /** Records that the source has closed. The destination is closed once the queue is empty. */
   end(): void {
-    this.#isOver = true;
+    this.#hasEnded = true;
     this.pump();
   }
 
-  /** Sends on what is due, unless the way is blocked. */
+  /** Forwards the frames that are due, unless this direction is blocked. */
   pump(): void {
     this.#cancel?.();
     this.#cancel = null;
@@ -125,7 +125,7 @@ export class RelayPipe {
     if (waiting.length > 0 || isFull) {
       const pauseMs = Math.max(1, Math.min(next - now, isFull ? 5 : Infinity));
       this.#cancel = clock.after(pauseMs, () => this.pump());
-    } else if (this.#isOver) to.end();
+    } else if (this.#hasEnded) to.end();
   }
 
   stop(): void {
@@ -135,8 +135,8 @@ export class RelayPipe {
   }
 
   #frame(bytes: Buffer): void {
-    const { condition, liberty, counts, prng, clock } = this.#options;
-    const { lossy, duplicating, unordered } = liberty(bytes.readUInt16LE(4));
+    const { condition, allowedFaults, counts, prng, clock } = this.#options;
+    const { lossy, duplicating, unordered } = allowedFaults(bytes.readUInt16LE(4));
     if (lossy && condition.loss > 0 && prng.chance(condition.loss)) {
       counts.dropped += 1;
       return;
@@ -149,13 +149,13 @@ export class RelayPipe {
       const extra = delayMaxMs > delayMs ? prng.below(Math.ceil(delayMaxMs - delayMs) + 1) : 0;
       let due = delayMs + extra === 0 ? 0 : clock.now() + delayMs + extra;
       if (!unordered) {
-        due = Math.max(due, this.#strictDue);
-        this.#strictDue = due;
+        due = Math.max(due, this.#orderedDue);
+        this.#orderedDue = due;
       }
       this.#queue.push({ bytes, due });
       this.#held += bytes.length;
     }
-    // A source that sends into a blocked way waits too.
+    // `pump` does nothing while blocked, so apply back-pressure here.
     if (condition.blocked && this.#held > heldBytesMax && !this.#isPaused) {
       this.#isPaused = true;
       this.#options.from().pause();

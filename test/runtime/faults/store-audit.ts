@@ -1,19 +1,20 @@
 /**
- * Clients of the replicated store who check every answer. Each has a key of its own, writes a new version to it, and reads
- * it back: an acknowledged write that isn't there is lost, an older version that comes back was done twice. Now and then they
- * write and read keys that all share; those operations are recorded, to be judged for linearizability.
+ * Clients of the replicated store that check every reply. Each writes increasing versions to its
+ * own key and reads them back. A missing acknowledged write is lost, and an older version that
+ * reappears was executed twice. Some operations use shared keys, and are recorded for a
+ * linearizability check.
  */
 import { Prng } from '../../../src/base/prng.ts';
 import { ClientConnection } from '../../../src/client/connection.ts';
+import type { Topology } from '../../../src/exec/topology.ts';
 import { defaultRuntimeLimits } from '../../../src/runtime/limits.ts';
-import { dialAddress, systemClock } from '../../../src/runtime/sockets.ts';
-import type { Address } from '../../../src/runtime/stream.ts';
-import type { Topology } from '../../../src/runtime/topology.ts';
+import { dialAddress, systemClock } from '../../../src/runtime/transport/sockets.ts';
 import {
   type ClientEvent,
   type ClientOperation,
   operationsOf,
 } from '../../../src/verify/history/client-history.ts';
+import type { Address } from '../../../src/wire/stream.ts';
 
 export interface AuditOptions {
   readonly topology: Topology;
@@ -22,21 +23,11 @@ export interface AuditOptions {
   readonly first: number;
   readonly count: number;
   readonly seed: number;
-  /** One operation in so many is on a shared key. */
+  /** One in this many operations uses a shared key. */
   readonly shareEvery: number;
-  /** A client asks the next member when there is no answer. */
+  /** Time without a reply after which a client tries the next member. */
   readonly retryMs: number;
   readonly token: string;
-}
-
-export interface Audit {
-  readonly acknowledged: number;
-  readonly retried: number;
-  /** One sentence each. */
-  readonly lost: readonly string[];
-  readonly doubled: readonly string[];
-  /** Two answers to one request that differ. */
-  readonly divergent: readonly string[];
 }
 
 interface Operation {
@@ -52,21 +43,26 @@ interface Operation {
 
 interface Client {
   readonly number: number;
-  /** Of the last request; ids of a client rise. */
+  /** The id of the last request. Ids increase per client. */
   id: number;
-  /** Of its own key: written last, and the highest that was read. */
+  /** The last version written to the client's own key. `seen` is the highest version read. */
   version: number;
   seen: number;
   open: Operation | null;
   last: { readonly id: number; readonly value: string } | null;
   member: number;
-  turn: number;
+  step: number;
 }
 
-/** Operations on one shared key: the search for an order grows with their number. */
+/**
+ * Bounds the history of one shared key, because the cost of the linearizability check grows with
+ * its length.
+ */
 const operationsPerKey = 400;
 const sharedKeys = 4;
-/** Clients that use them: so does it with the number of operations that are open at the same time. */
+/**
+ * The number of clients that use shared keys. The cost of the check also grows with concurrency.
+ */
 const sharers = 12;
 const firstSharedKey = 1_000_000;
 
@@ -76,13 +72,16 @@ export class StoreAudit {
   readonly #connection: ClientConnection;
   readonly #clients: readonly Client[];
   readonly #events: ClientEvent[] = [];
+  /** Acknowledged writes that a later read did not see. Each list holds one message per violation. */
   readonly lost: string[] = [];
+  /** Writes that were executed twice. */
   readonly doubled: string[] = [];
+  /** Requests that received two different replies. */
   readonly divergent: string[] = [];
   acknowledged = 0;
   retried = 0;
-  /** When the youngest of the answered requests was first sent. */
-  youngest: number = Number.NEGATIVE_INFINITY;
+  /** The latest time at which an answered request was first sent. */
+  lastAnsweredIssueTime: number = Number.NEGATIVE_INFINITY;
   #shared = 0;
   #isIssuing = true;
   #cancel: (() => void) | null = null;
@@ -98,7 +97,7 @@ export class StoreAudit {
       open: null,
       last: null,
       member: 0,
-      turn: at,
+      step: at,
     }));
     this.#connection = new ClientConnection({
       ...options,
@@ -118,12 +117,12 @@ export class StoreAudit {
     this.#retry();
   }
 
-  /** Clients all of whose requests from before that time are answered. */
+  /** Returns true if all requests issued before `time` have been answered. */
   answeredSince(time: number): boolean {
     return this.#clients.every(({ open }) => open === null || open.issued >= time);
   }
 
-  /** No new requests; those that are open are still asked again. */
+  /** Stops issuing requests. Open requests are still retried. */
   finish(): void {
     this.#isIssuing = false;
   }
@@ -137,7 +136,7 @@ export class StoreAudit {
     this.#connection.close();
   }
 
-  /** Requests on shared keys, with those that weren't answered. */
+  /** Returns the operations on shared keys, including unanswered ones. */
   operations(): readonly ClientOperation[] {
     const paired = operationsOf(this.#events);
     if (paired.kind === 'err') throw new Error(JSON.stringify(paired.error));
@@ -147,11 +146,11 @@ export class StoreAudit {
   #next(client: Client): void {
     client.open = null;
     if (!this.#isIssuing) return;
-    client.turn += 1;
+    client.step += 1;
     client.id += 1;
     const { shareEvery, first } = this.#options;
     const operation =
-      client.turn % shareEvery === 0 && client.number - first < sharers
+      client.step % shareEvery === 0 && client.number - first < sharers
         ? this.#sharedOperation(client)
         : ownOperation(client);
     const now = systemClock.now();
@@ -195,7 +194,7 @@ export class StoreAudit {
     const now = systemClock.now();
     for (const client of this.#clients) {
       const { open } = client;
-      if (open === null || now - open.sentAt < this.#pauseMs(open)) continue;
+      if (open === null || now - open.sentAt < this.#retryDelayMs(open)) continue;
       open.attempts += 1;
       open.member = (open.member + 1) % this.#options.topology.members('proposer');
       open.sentAt = now;
@@ -205,8 +204,8 @@ export class StoreAudit {
     this.#cancel = systemClock.after(20, () => this.#retry());
   }
 
-  /** Grows, so that what was slow isn't made slower. */
-  #pauseMs({ attempts }: Operation): number {
+  /** Exponential backoff, so that retries do not slow an overloaded store further. */
+  #retryDelayMs({ attempts }: Operation): number {
     return this.#options.retryMs * Math.min(8, 2 ** attempts);
   }
 
@@ -221,7 +220,7 @@ export class StoreAudit {
     client.last = { id, value };
     client.member = open.member;
     this.acknowledged += 1;
-    this.youngest = Math.max(this.youngest, open.issued);
+    this.lastAnsweredIssueTime = Math.max(this.lastAnsweredIssueTime, open.issued);
     if (open.key >= firstSharedKey) this.#record(client, 'ok', value);
     else if (open.f === 'write') client.version = versionOf(open.value);
     else this.#check(client, value);
@@ -231,16 +230,18 @@ export class StoreAudit {
   #check(client: Client, value: string): void {
     const read = value === '' ? 0 : versionOf(value);
     const { version, seen, number } = client;
-    const what = `client ${number} wrote version ${version} and read ${read}`;
-    if (read < seen) this.doubled.push(`${what}, after it had read ${seen}`);
-    else if (read !== version) this.lost.push(what);
+    const problem = `client ${number} wrote version ${version} and read ${read}`;
+    if (read < seen) this.doubled.push(`${problem}, after it had read ${seen}`);
+    else if (read !== version) this.lost.push(problem);
     client.seen = Math.max(seen, read);
   }
 }
 
-/** Write, read, read: the second read finds what was done again in the meantime. */
-function ownOperation({ number, turn, version }: Client): Pick<Operation, 'f' | 'key' | 'value'> {
-  const isWrite = turn % 3 === 0;
+/**
+ * Cycles through write, read, read. The second read detects an old write that was executed again.
+ */
+function ownOperation({ number, step, version }: Client): Pick<Operation, 'f' | 'key' | 'value'> {
+  const isWrite = step % 3 === 0;
   return isWrite
     ? { f: 'write', key: number, value: `${number}.${version + 1}` }
     : { f: 'read', key: number, value: '' };

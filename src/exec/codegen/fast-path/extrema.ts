@@ -1,15 +1,16 @@
 /**
- * The least or the greatest of everything, while a reaction is written: there is one fact of it all the time, and what a message
- * brings may take its place.
+ * Global (ungrouped) minima and maxima on the fast path. Such a relation has at most one fact,
+ * which a fact derived from the input may replace.
  */
 
-import { takesPlace } from '../aggregate/extremum-text.ts';
-import { hasRecords } from '../aggregate/kept-groups.ts';
-import type { Brought } from '../join-text.ts';
+import { emitBeatsExtremum } from '../aggregate/emit-extremum.ts';
+import { hasGroupRecords } from '../aggregate/group-kind.ts';
+import type { LocalFact } from '../join-writer.ts';
+import { block, identifier, type Lines } from '../js-source.ts';
 import type { ModuleContext } from '../module-context.ts';
 import type { ClausePlan } from '../plan/clause-plan.ts';
-import { block, identifier, type Lines } from '../text.ts';
 
+/** Tracks the global extrema of one fast-path function. */
 export class Extrema {
   readonly #context: ModuleContext;
   readonly #names = new Map<number, string>();
@@ -18,7 +19,10 @@ export class Extrema {
     this.#context = context;
   }
 
-  /** Text that finds the fact; `replaced` is its record once another one takes its place. Null where the clause says no such fact. */
+  /**
+   * Emits the lookup of the current fact. The variable `replaced` holds its record once it has been
+   * replaced. Returns null unless the clause is a global extremum and its head's only writer.
+   */
   find(
     plan: ClausePlan,
   ): { readonly variables: Lines; readonly replaced: string; readonly lines: Lines } | null {
@@ -26,8 +30,10 @@ export class Extrema {
     const { plan: role, join } = this.#context;
     const table = join.tableOf(slot);
     const isOnly = role.clauses.every((other) => other === plan || other.slot !== slot);
-    const isKept = strategy === 'delta' && hasRecords(plan) && table.options.groups === null;
-    if (!isOnly || !isKept || takesPlace(this.#context, plan, [], []) === null) return null;
+    const isMaintained =
+      strategy === 'delta' && hasGroupRecords(plan) && table.options.virtualCount === null;
+    if (!isOnly || !isMaintained || emitBeatsExtremum(this.#context, plan, [], []) === null)
+      return null;
     const name = identifier(role.layout.names[slot] ?? '', slot);
     this.#names.set(slot, name);
     return {
@@ -37,8 +43,11 @@ export class Extrema {
     };
   }
 
-  /** The fact of the slot that the state has, unless it is replaced. */
-  before(slot: number): Brought | null {
+  /**
+   * Returns the stored fact of the slot, which is absent once replaced. Null if the slot is not
+   * tracked.
+   */
+  before(slot: number): LocalFact | null {
     const name = this.#names.get(slot);
     if (name === undefined) return null;
     return {
@@ -47,12 +56,15 @@ export class Extrema {
     };
   }
 
-  /** Brings the row if it is ahead of the fact that is there. */
-  takePlace(plan: ClausePlan, row: readonly string[], bring: Lines): Lines | null {
+  /**
+   * Emits code that runs `derive` if the row beats the stored fact. Null if the clause is not
+   * tracked.
+   */
+  emitReplace(plan: ClausePlan, row: readonly string[], derive: Lines): Lines | null {
     const name = this.#names.get(plan.slot);
-    const there = this.before(plan.slot)?.values ?? [];
-    const isAhead = takesPlace(this.#context, plan, row, there);
+    const current = this.before(plan.slot)?.values ?? [];
+    const isAhead = emitBeatsExtremum(this.#context, plan, row, current);
     if (name === undefined || isAhead === null) return null;
-    return block(`if (s_${name} === null || ${isAhead})`, [`g_${name} = s_${name};`, ...bring]);
+    return block(`if (s_${name} === null || ${isAhead})`, [`g_${name} = s_${name};`, ...derive]);
   }
 }

@@ -1,16 +1,17 @@
-/** The variables of a reaction (reaction.ts), in which it keeps the one fact that a message brings of a relation. */
+/** The local variables of a fast-path function, which hold at most one new fact per relation. */
 import { defined } from '../../../base/assert.ts';
-import type { Brought } from '../join-text.ts';
-import { type Lines, range } from '../text.ts';
+import type { LocalFact } from '../join-writer.ts';
+import { type Lines, range } from '../js-source.ts';
 
-/** Leaves the message to a whole tick. */
-export const giveUp = 'return false;';
+/** The statement that leaves the fast path, so that a full tick handles the input. */
+export const bailOut = 'return false;';
 
+/** Declares and assigns the variables of one function. */
 export class Locals {
   readonly #declared: string[] = [];
-  /** Names that are known everywhere in the function, and that nobody reads before they have their last value. */
+  /** Function-scoped names that are read only after their last assignment. */
   readonly #names: Set<string>;
-  /** By variable: what it is set to, in one place or another. */
+  /** By variable: every expression that is assigned to it. */
   readonly #values = new Map<string, Set<string>>();
 
   constructor(parameters: readonly string[]) {
@@ -21,13 +22,13 @@ export class Locals {
     return this.#declared.length === 0 ? [] : [`let ${this.#declared.join(', ')};`];
   }
 
-  /** Each as `name = value`. */
+  /** Declares variables, each given as `name = value`. */
   declare(...variables: readonly string[]): void {
     this.#declared.push(...variables);
   }
 
-  /** Room for one fact, which isn't there yet. */
-  fact(name: string, arity: number): Brought {
+  /** Declares the variables of one fact, which is initially absent. */
+  fact(name: string, arity: number): LocalFact {
     const values = range(arity).map((column) => `b${column}_${name}`);
     this.declare(`b_${name} = false`, ...values.map((value) => `${value} = null`));
     for (const value of values) {
@@ -37,21 +38,21 @@ export class Locals {
     return { when: `b_${name}`, values };
   }
 
-  /** Statements that make these values the fact; there is no room for a second one. */
-  set({ when, values: names }: Brought, values: readonly string[]): Lines {
+  /** Emits the assignment of a fact. The code bails out if the fact is already set. */
+  set({ when, values: names }: LocalFact, values: readonly string[]): Lines {
     const sets = names.map((name, column) => {
       const value = defined(values[column], 'a column');
       this.#values.get(name)?.add(value);
       return `${name} = ${value};`;
     });
-    return [`if (${when}) ${giveUp}`, [`${when} = true;`, ...sets].join(' ')];
+    return [`if (${when}) ${bailOut}`, [`${when} = true;`, ...sets].join(' ')];
   }
 
   /**
-   * Copy propagation, once all that sets the fact is written: a column that can only be a copy is called by the name of its source.
-   * Who compares the two later sees from their names that they are equal.
+   * Applies copy propagation; call it after all assignments of the fact are emitted. A column with
+   * a single source takes that source's name, so that later equality tests of the two are elided.
    */
-  propagated({ when, values }: Brought): Brought {
+  propagated({ when, values }: LocalFact): LocalFact {
     const sourceOf = (name: string): string => {
       const [only = name, ...others] = this.#values.get(name) ?? [];
       const isKnown = this.#names.has(only) || /^(\d+|true|false)$/.test(only);

@@ -1,33 +1,37 @@
 /**
- * A sweep marks all facts of a relation at once, as a timer does with what it will send again the next time:
+ * Recognizes and emits sweeps. A sweep marks all facts of a relation at once, as a retransmission
+ * timer does:
  *
  *     r(x, old)  :+ r(x, old), .., !timer()
  *     r(x, true) :+ r(x, _),   .., timer()
  *
- * A whole tick would make a second record for each fact and free the first. A reaction (reaction.ts) writes into the records that are there.
+ * A full tick would allocate a second record for each fact and free the first. The fast path
+ * overwrites the existing records.
  */
+
 import { type Expression, variablesOf } from '../../../ir/expression.ts';
-import { printClause, printLiteral } from '../../../ir/print-clause.ts';
-import { printExpression } from '../../../ir/print-expression.ts';
+import { printClause, printLiteral } from '../../../ir/print/clause.ts';
+import { printExpression } from '../../../ir/print/expression.ts';
 import type { Goal } from '../../goal.ts';
-import { activeText } from '../clause-text.ts';
-import { JoinWriter } from '../join-text.ts';
+import { namesIn } from '../../goal.ts';
+import { ownGoal } from '../carry-clause.ts';
+import { emitCanFire } from '../emit-clause.ts';
+import { JoinWriter } from '../join-writer.ts';
+import { block, comment, type Lines } from '../js-source.ts';
 import type { ModuleContext } from '../module-context.ts';
 import type { ClausePlan } from '../plan/clause-plan.ts';
-import { ownGoal } from '../plan/own-goal.ts';
+import { carriersOf, countGoalsOn } from '../plan/idle-tick.ts';
 import { isConstant } from '../plan/solutions.ts';
-import { namesIn } from '../plan/views.ts';
-import { block, comment, type Lines } from '../text.ts';
-import { carriersOf, goalsAbout } from './at-rest.ts';
 
+/** The two clauses of a sweep. */
 export interface Sweep {
-  /** Carries the facts as they are until the input comes. */
+  /** Carries the facts unchanged while the input is absent. */
   readonly keeps: ClausePlan;
-  /** Carries the same facts when it comes, with constants in some columns. */
+  /** Carries the same facts when the input arrives, with constants in some columns. */
   readonly marks: ClausePlan;
 }
 
-/** The sweeps that the channel or timer of slot `input` starts. */
+/** Returns the sweeps that the channel or timer of slot `input` triggers. */
 export function sweepsOf(context: ModuleContext, input: number): readonly Sweep[] {
   const { plan } = context;
   return plan.clauses.flatMap((keeps) => {
@@ -51,7 +55,7 @@ export function sweepsOf(context: ModuleContext, input: number): readonly Sweep[
         each.clause.kind === 'next' &&
         each.slot === keeps.slot &&
         reads(each, 'match', input) &&
-        goalsAbout(plan, each, each.slot) === 1 &&
+        countGoalsOn(plan, each, each.slot) === 1 &&
         setsConstants({ keeps, marks: each }) &&
         conditions(each) === conditions(keeps),
     );
@@ -59,7 +63,7 @@ export function sweepsOf(context: ModuleContext, input: number): readonly Sweep[
   });
 }
 
-/** The clause asks once for the slot, and only whether there is any fact of it. */
+/** Whether the clause reads the slot exactly once, in a goal of this kind with only wildcards. */
 function reads({ goals }: ClausePlan, kind: Goal['kind'], slot: number): boolean {
   const [goal, ...more] = goals.filter((each) => 'slot' in each && each.slot === slot);
   if (goal?.kind !== kind || more.length > 0 || !('args' in goal)) return false;
@@ -67,7 +71,10 @@ function reads({ goals }: ClausePlan, kind: Goal['kind'], slot: number): boolean
   return !isTested && goal.args.every((arg) => arg.kind === 'wildcard');
 }
 
-/** Each column stays, or is set whatever it was; whether a fact is kept doesn't depend on those that are set. */
+/**
+ * Whether each column is either copied or set to a constant, and carrying does not depend on the
+ * columns that are set.
+ */
 function setsConstants({ keeps, marks }: Sweep): boolean {
   const from = marks.goals.find((goal) => goal.kind === 'match' && goal.slot === marks.slot);
   if (from?.kind !== 'match' || marks.head.shape !== 'plain') return false;
@@ -82,15 +89,18 @@ function setsConstants({ keeps, marks }: Sweep): boolean {
   });
 }
 
-/** Conditions under which another clause may carry a fact. While none does, the body of `keeps` holds for each record. */
-export function sweepBlocks(context: ModuleContext, { keeps }: Sweep): readonly string[] {
+/**
+ * Returns the conditions under which another clause may carry a fact of the relation. While none
+ * holds, the body of `keeps` holds for every record.
+ */
+export function sweepBlockers(context: ModuleContext, { keeps }: Sweep): readonly string[] {
   return carriersOf(context.plan, keeps.slot)
     .filter((each) => each !== keeps)
-    .map((each) => activeText(context, each));
+    .map((each) => emitCanFire(context, each));
 }
 
-/** Marks each record; one whose marked fact has a record already goes. */
-export function sweepText({ join }: ModuleContext, { marks }: Sweep): Lines {
+/** Emits the loop that marks each record. A record whose marked fact already exists is deleted. */
+export function emitSweep({ join }: ModuleContext, { marks }: Sweep): Lines {
   const table = join.tableOf(marks.slot);
   const writer = new JoinWriter(join);
   const { row } = marks.head;
@@ -107,7 +117,7 @@ export function sweepText({ join }: ModuleContext, { marks }: Sweep): Lines {
     ...block(table.probeRecords('r', [], []).head, [
       `const ${[...values, `marked = ${table.seek}(${parameters})`].join(', ')};`,
       `if (marked === null) ${table.replace}(r, ${parameters});`,
-      `else if (marked !== r) go_${id}(r);`,
+      `else if (marked !== r) retract_${id}(r);`,
     ]),
   ];
 }

@@ -1,26 +1,31 @@
 /**
- * What the compiler decides before it writes: the tables of a role, which clauses are run for the events of a tick, which
- * are kept up to date by what changed, and which are run again as a whole.
+ * Plans a role before any code is emitted: the strategy of each clause, the order of the strata,
+ * and the properties of each slot that determine its table (ADR 6).
  */
+
 import { defined } from '../../../base/assert.ts';
+import { stronglyConnected } from '../../../base/graph.ts';
 import { atomOf, type Clause } from '../../../ir/clause.ts';
 import { type Expression, variablesOf } from '../../../ir/expression.ts';
 import type { Program, Role } from '../../../ir/program.ts';
 import { visibleIn } from '../../../ir/schema.ts';
 import type { Type } from '../../../ir/type.ts';
-import { eventRelations, isEventClause } from '../../events.ts';
 import type { Goal } from '../../goal.ts';
-import { evaluable, goalOf } from '../../goal.ts';
+import { boundBy, evaluable, goalOf } from '../../goal.ts';
 import { planHead } from '../../head.ts';
 import { type Layout, slotOfLiteral } from '../../layout.ts';
-import { components } from '../../strata.ts';
 import { totalFunctions } from '../../total.ts';
+import { range } from '../js-source.ts';
 import { type ClausePlan, readsOf } from './clause-plan.ts';
-import { type Passing, passingOf } from './passing.ts';
+import { eventRelations, isEventClause } from './events.ts';
+import { findTransients, type Transients } from './transient.ts';
 import { inlineViews } from './views.ts';
 
-/** Relations that are derived together: one, or several that depend on each other in a tick. */
-export interface UnitPlan {
+/**
+ * A strongly connected component of the same-tick dependency graph, with the clauses that derive
+ * it.
+ */
+export interface Stratum {
   readonly slots: readonly number[];
   readonly clauses: readonly ClausePlan[];
   readonly recursive: boolean;
@@ -31,27 +36,37 @@ export interface RolePlan {
   readonly role: Role;
   readonly layout: Layout;
   readonly clauses: readonly ClausePlan[];
-  readonly units: readonly UnitPlan[];
-  /** By slot: it can only hold in a tick with an event, or is derived anew in each tick as if it did. */
+  /** The strata in evaluation order. */
+  readonly strata: readonly Stratum[];
+  /**
+   * By slot: whether it holds only in ticks with an event, or is transient and treated the same
+   * way.
+   */
   readonly isEvent: readonly boolean[];
-  /** By slot: nothing asks in a tick what it held in the last one, so that its table is emptied. */
-  readonly isBrief: readonly boolean[];
-  readonly passing: Passing;
-  /** Slots of relations that nothing but clauses looks at; none for who measures. */
+  /**
+   * By slot: whether its table is emptied after each tick, because no reader needs its old facts.
+   */
+  readonly isPerTick: readonly boolean[];
+  readonly transient: Transients;
+  /** The slots that only clauses read. Empty when the code measures. */
   readonly hidden: ReadonlySet<number>;
   readonly isLattice: readonly boolean[];
-  /** By slot: expected to hold few facts. */
+  /** By slot: whether it is expected to hold few facts. */
   readonly isSmall: readonly boolean[];
-  /** Slots that clauses carry over. */
+  /** The slots that `:+` clauses derive. */
   readonly carried: ReadonlySet<number>;
-  /** Slots with a clause `persist r`. */
+  /** The slots with a plain `persist r`. */
   readonly persisted: ReadonlySet<number>;
-  /** Slots of stable views that something reads. */
+  /** The slots of the stable views that must be materialized. */
   readonly watched: ReadonlySet<number>;
   readonly columnTypes: readonly (readonly (Type | null)[])[];
   readonly keyColumns: readonly (readonly number[])[];
 }
 
+/**
+ * Plans a checked role. `constant` evaluates constant expressions. `measure` disables the
+ * optimizations that would hide a clause's derivations.
+ */
 export function planRole(
   program: Program,
   role: Role,
@@ -66,18 +81,19 @@ export function planRole(
   const written = role.clauses.map((clause, index) =>
     planClause(clause, index, { layout, events, constant }),
   );
-  // Who measures wants to know what each clause derives.
   const hidden = measure ? noSlots : hiddenSlots(program, role, layout);
   const inlined = measure ? written : inlineViews(written, hidden, totalFunctions(program));
   const keyColumns = keyColumnsOf(program, role, layout);
-  const passing = measure ? noPassing : passingIn(role, layout, inlined, isEvent, keyColumns);
+  const transient = measure
+    ? noTransients
+    : transientsOf(role, layout, inlined, isEvent, keyColumns);
   const clauses = inlined.map((plan) =>
-    passing.clauses.has(plan.index) ? { ...plan, strategy: 'event' as const } : plan,
+    transient.clauses.has(plan.index) ? { ...plan, strategy: 'event' as const } : plan,
   );
   const carried = new Set(
     clauses.flatMap(({ clause, slot }) => (clause.kind === 'next' ? [slot] : [])),
   );
-  const units = planUnits(
+  const strata = planStrata(
     clauses.filter(({ clause, strategy }) => clause.kind === 'now' && strategy !== 'view'),
     layout.names.length,
   );
@@ -86,10 +102,10 @@ export function planRole(
       ? false
       : columns.some((column) => column.type.kind === 'lattice'),
   );
-  const mayPass = isEvent.map((its, slot) => its || passing.slots.has(slot));
+  const isEventOrTransient = isEvent.map((its, slot) => its || transient.slots.has(slot));
   const remembered = new Set([
     ...clauses.flatMap(({ strategy, reads }) => (strategy === 'event' ? [] : reads)),
-    ...units.flatMap((unit) => (unit.recursive ? unit.slots : [])),
+    ...strata.flatMap((stratum) => (stratum.recursive ? stratum.slots : [])),
     ...layout.stable.keys(),
   ]);
   return {
@@ -97,14 +113,18 @@ export function planRole(
     role,
     layout,
     clauses,
-    units,
-    isEvent: isEvent.map((its, slot) => its || (passing.slots.has(slot) && !remembered.has(slot))),
-    isBrief: mayPass.map((its, slot) => its && !remembered.has(slot) && isLattice[slot] !== true),
-    passing,
+    strata,
+    isEvent: isEvent.map(
+      (its, slot) => its || (transient.slots.has(slot) && !remembered.has(slot)),
+    ),
+    isPerTick: isEventOrTransient.map(
+      (its, slot) => its && !remembered.has(slot) && isLattice[slot] !== true,
+    ),
+    transient,
     hidden,
     isLattice,
-    isSmall: smallSlots(role, layout, clauses, mayPass).map(
-      (its, slot) => its || passing.registers.has(slot),
+    isSmall: smallSlots(role, layout, clauses, isEventOrTransient).map(
+      (its, slot) => its || transient.registers.has(slot),
     ),
     carried,
     persisted: new Set(clauses.flatMap((plan) => (isPersist(plan.clause) ? [plan.slot] : []))),
@@ -115,20 +135,20 @@ export function planRole(
 }
 
 const noSlots: ReadonlySet<number> = new Set();
-const noPassing: Passing = { registers: new Set(), slots: new Set(), clauses: new Set() };
+const noTransients: Transients = { registers: new Set(), slots: new Set(), clauses: new Set() };
 
-function passingIn(
+function transientsOf(
   role: Role,
   layout: Layout,
   clauses: readonly ClausePlan[],
   isEvent: readonly boolean[],
   keyColumns: readonly (readonly number[])[],
-): Passing {
+): Transients {
   const initial = new Set(role.initial.map(({ relation }) => relation));
-  const recursive = planUnits(
+  const recursive = planStrata(
     clauses.filter(({ clause }) => clause.kind === 'now'),
     layout.names.length,
-  ).flatMap((unit) => (unit.recursive ? unit.slots : []));
+  ).flatMap((stratum) => (stratum.recursive ? stratum.slots : []));
   const candidates = role.relations.flatMap(({ name, columns, durable }, slot) => {
     const isTimed = layout.sites.some(({ source }) => source === slot);
     const isLattice = columns.some(({ type }) => type.kind === 'lattice');
@@ -136,10 +156,12 @@ function passingIn(
     return durable || initial.has(name) || isTimed || isLattice || isOther ? [] : [slot];
   });
   const arityOf = (slot: number): number => layout.columns[slot]?.length ?? 0;
-  return passingOf(clauses, { keyColumns, arityOf, candidates: new Set(candidates) });
+  return findTransients(clauses, { keyColumns, arityOf, candidates: new Set(candidates) });
 }
 
-/** `r(x, ..) :+ r(x, ..)` with distinct variables: every fact stays, however the clause was written. */
+/**
+ * Whether the clause is `r(x, ..) :+ r(x, ..)` with distinct variables, and so carries every fact.
+ */
 export function isPersist(clause: Clause): boolean {
   const [literal] = clause.body;
   if (clause.kind !== 'next' || clause.body.length !== 1 || literal?.kind !== 'atom') return false;
@@ -165,38 +187,37 @@ function planClause(clause: Clause, index: number, site: ClauseSite): ClausePlan
   );
   const head = planHead(clause.head);
   const overs = head.fallbacks.map(({ over }) => ({
-    slot: defined(layout.slotOf.get(over.relation), 'declared, says the checker'),
+    slot: defined(layout.slotOf.get(over.relation), 'the checker resolves every relation name'),
     args: over.args,
   }));
-  const isAgain = head.shape === 'index' || overs.length > 0 || !goals.every(canChange(goals));
+  const mustRecompute =
+    head.shape === 'index' || overs.length > 0 || !goals.every(canStartDeltaJoin(goals));
   return {
     clause,
     index,
     goals,
     head,
-    strategy: isEventClause(clause, events) ? 'event' : isAgain ? 'again' : 'delta',
+    strategy: isEventClause(clause, events) ? 'event' : mustRecompute ? 'recompute' : 'delta',
     slot:
       clause.kind === 'send'
         ? -1
-        : defined(layout.slotOf.get(clause.head.relation), 'declared, says the checker'),
+        : defined(
+            layout.slotOf.get(clause.head.relation),
+            'the checker resolves every relation name',
+          ),
     reads: readsOf(goals, overs),
     overs,
   };
 }
 
 /**
- * A change of the goal's relation can start the join: what its arguments say about a fact, they say column by column.
- * Under `!` that leaves out variables that stand for any value and occur twice, and tuples with such in them.
+ * Returns a test of whether a delta join can start from a goal. A negated goal qualifies only if
+ * each argument is `_` or is fully bound by other goals.
  */
-function canChange(goals: readonly Goal[]): (goal: Goal) => boolean {
+function canStartDeltaJoin(goals: readonly Goal[]): (goal: Goal) => boolean {
   return (goal) => {
     if (goal.kind !== 'absent') return true;
-    const elsewhere = new Set(
-      goals.flatMap((other) => {
-        if (other.kind === 'match') return other.args.flatMap(variablesOf);
-        return other.kind === 'bind' ? [other.variable] : [];
-      }),
-    );
+    const elsewhere = boundBy(goals);
     return goal.args.every(
       (arg) =>
         arg.kind === 'wildcard' ||
@@ -210,24 +231,24 @@ function hasWildcard(expression: Expression): boolean {
   return expression.kind === 'tuple' && expression.items.some(hasWildcard);
 }
 
-function planUnits(derivations: readonly ClausePlan[], slotCount: number): readonly UnitPlan[] {
+function planStrata(derivations: readonly ClausePlan[], slotCount: number): readonly Stratum[] {
   const byHead: ClausePlan[][] = Array.from({ length: slotCount }, () => []);
   const reads: number[][] = Array.from({ length: slotCount }, () => []);
   for (const plan of derivations) {
     byHead[plan.slot]?.push(plan);
     reads[plan.slot]?.push(...plan.reads);
   }
-  return components(slotCount, reads).flatMap((slots): readonly UnitPlan[] => {
+  const components = stronglyConnected(range(slotCount), (slot) => reads[slot] ?? []);
+  return components.flatMap(({ nodes: slots, cyclic }): readonly Stratum[] => {
     const clauses = slots.flatMap((slot) => byHead[slot] ?? []).sort((a, b) => a.index - b.index);
-    if (clauses.length === 0) return [];
-    const [first] = slots;
-    const recursive =
-      slots.length > 1 || (first !== undefined && reads[first]?.includes(first) === true);
-    return [{ slots, clauses, recursive }];
+    return clauses.length === 0 ? [] : [{ slots, clauses, recursive: cyclic }];
   });
 }
 
-/** Slots of relations that nothing but clauses looks at from tick to tick. */
+/**
+ * Returns the relations that no invariant, initial fact, dependency, disk, expiry or lattice
+ * observes.
+ */
 function hiddenSlots(program: Program, role: Role, layout: Layout): ReadonlySet<number> {
   const named = new Set(
     program.invariants
@@ -237,15 +258,18 @@ function hiddenSlots(program: Program, role: Role, layout: Layout): ReadonlySet<
   const initial = new Set(role.initial.map(({ relation }) => relation));
   return new Set(
     role.relations.flatMap(({ name, columns, dependencies, durable }, slot) => {
-      const isSeen = named.has(name) || initial.has(name) || durable || dependencies.length > 0;
+      const isObserved = named.has(name) || initial.has(name) || durable || dependencies.length > 0;
       const isTimed = layout.sites.some(({ source }) => source === slot);
       const isLattice = columns.some(({ type }) => type.kind === 'lattice');
-      return isSeen || isTimed || isLattice ? [] : [slot];
+      return isObserved || isTimed || isLattice ? [] : [slot];
     }),
   );
 }
 
-/** Events, lists of members, relations without columns, with an empty key, or filled by aggregates of everything. */
+/**
+ * Marks the slots expected to be small: events, member lists, nullary relations, relations with an
+ * empty key, and global aggregates.
+ */
 function smallSlots(
   role: Role,
   layout: Layout,
@@ -261,19 +285,22 @@ function smallSlots(
   );
   return layout.names.map((name, slot) => {
     const heads = clauses.filter((plan) => plan.slot === slot);
-    const isWhole = (plan: ClausePlan): boolean =>
+    const isGlobalAggregate = (plan: ClausePlan): boolean =>
       plan.head.shape === 'aggregate' && plan.head.parts.every((part) => part.kind !== 'plain');
     return (
       isEvent[slot] === true ||
       layout.members.some((each) => each.slot === slot) ||
       layout.columns[slot]?.length === 0 ||
       single.has(name) ||
-      (heads.length > 0 && heads.every(isWhole))
+      (heads.length > 0 && heads.every(isGlobalAggregate))
     );
   });
 }
 
-/** Stable views that clauses or invariants read, and those of relations that nothing carries over: what is on disk. */
+/**
+ * Returns the stable views that a clause or invariant reads, and those of relations that are not
+ * carried, where the view is the only copy of the disk.
+ */
 function watchedSlots(
   program: Program,
   layout: Layout,
@@ -295,7 +322,7 @@ function watchedSlots(
   );
 }
 
-/** The columns of a declared key, where there is one; without a key, or with an empty one, all. */
+/** Returns each slot's shortest non-empty declared key, or all columns if it has none. */
 function keyColumnsOf(
   program: Program,
   role: Role,

@@ -1,16 +1,22 @@
-/** What is known of the solutions of a body without looking at facts. */
+/** Static properties of the solutions of a clause body. */
 import type { Expression } from '../../../ir/expression.ts';
 import type { ClausePlan } from './clause-plan.ts';
 
-/** No solution of the body has the row of another one: every column that it reads is in the row. */
+/**
+ * Whether distinct solutions have distinct rows: every non-constant argument of a positive goal is
+ * a variable of the row.
+ */
 export function solutionsDiffer({ head, goals }: ClausePlan): boolean {
   const named = new Set(head.row.flatMap((each) => (each.kind === 'variable' ? [each.name] : [])));
-  const isSaid = (arg: Expression): boolean =>
+  const isInRow = (arg: Expression): boolean =>
     arg.kind === 'variable' ? named.has(arg.name) : isConstant(arg);
-  return goals.every((goal) => goal.kind !== 'match' || goal.args.every(isSaid));
+  return goals.every((goal) => goal.kind !== 'match' || goal.args.every(isInRow));
 }
 
-/** The head has one aggregate, a count, and no solution of the body has the row of another one. */
+/**
+ * Whether the head's only aggregate is a count without a default, and distinct solutions have
+ * distinct rows.
+ */
 export function countsSolutions(plan: ClausePlan): boolean {
   const aggregates = plan.head.parts.filter((part) => part.kind !== 'plain');
   const [count] = aggregates;
@@ -18,7 +24,7 @@ export function countsSolutions(plan: ClausePlan): boolean {
   return count.aggregate === 'count' && plan.overs.length === 0 && solutionsDiffer(plan);
 }
 
-/** The head has the arguments of the goal, which are variables. */
+/** Whether the head's arguments are the same variables as the goal's. */
 export function repeatsGoal(
   { head }: ClausePlan,
   { args }: { readonly args: readonly Expression[] },
@@ -30,7 +36,7 @@ export function repeatsGoal(
   return isSame && args.length === head.row.length;
 }
 
-/** It has one value for as long as the member lives. */
+/** Whether the expression is a literal, a parameter or `me`, and so is fixed for a member. */
 export function isConstant({ kind }: Expression): boolean {
   return ['int', 'bool', 'string', 'parameter', 'me'].includes(kind);
 }

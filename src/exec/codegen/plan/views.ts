@@ -1,16 +1,22 @@
 /**
- * Relations that are only ever negated, as `forget_r` of `persist r until ..`: `forget_r(s) :- r(_, s), top(t), s < t` and
- * `r(x, s) :+ r(x, s), !forget_r(s)` are `r(x, s) :+ r(x, s), !(top(t), s < t)`, which keeps no fact of `forget_r`. What the reader
- * says itself needn't be said of what it negates.
+ * Inlines relations that are only read under negation, so that they need no table. The main case is
+ * the relation that `persist r until ..` generates:
+ *
+ *     forget_r(s) :- r(_, s), top(t), s < t
+ *     r(x, s)     :+ r(x, s), !forget_r(s)
+ *
+ * The second clause becomes `r(x, s) :+ r(x, s), !(top(t), s < t)`. Goals of the view that the
+ * reader's body already implies are dropped.
  */
+
 import { invariant } from '../../../base/assert.ts';
 import { type Expression, substitute, variable, variablesOf } from '../../../ir/expression.ts';
-import { type Goal, isKnown } from '../../goal.ts';
+import { boundBy, type Goal, isKnown, namesIn } from '../../goal.ts';
 import { isTotal } from '../../total.ts';
 import { type ClausePlan, readsOf } from './clause-plan.ts';
 import { isConstant } from './solutions.ts';
 
-/** The clauses, those whose heads nobody reads any more as views; `hidden`: slots that may become one. */
+/** Inlines every `hidden` slot that qualifies, and gives its clauses the strategy `view`. */
 export function inlineViews(
   clauses: readonly ClausePlan[],
   hidden: ReadonlySet<number>,
@@ -33,12 +39,12 @@ export function inlineViews(
   return plans;
 }
 
-/** It says of its head what a body holds: a row of variables for each solution. */
+/** Whether the clause is a non-recursive `:-` clause whose head has only distinct variables. */
 function isView({ clause, head, strategy, slot, reads }: ClausePlan): boolean {
   const names = head.row.map((each) => (each.kind === 'variable' ? each.name : null));
   return (
     clause.kind === 'now' &&
-    strategy !== 'again' &&
+    strategy !== 'recompute' &&
     head.shape === 'plain' &&
     !names.includes(null) &&
     new Set(names).size === names.length &&
@@ -46,7 +52,7 @@ function isView({ clause, head, strategy, slot, reads }: ClausePlan): boolean {
   );
 }
 
-/** The clause with what the views' bodies say in place of their head; null when one of them can't be said in one goal. */
+/** Inlines the views into a reader. Returns null if one cannot be expressed as a single goal. */
 function withoutViews(
   plan: ClausePlan,
   views: readonly ClausePlan[],
@@ -64,15 +70,18 @@ function withoutViews(
     const others = plan.goals.filter((_, other) => other !== at);
     for (const view of views) {
       const body = bodyFor(view, goal.args, others, `${plan.index}.${at}.${view.index}`);
-      const denied = body === null ? null : deny(body, others, isTotalFunction);
-      if (denied === null) return null;
-      goals.push(denied);
+      const negated = body === null ? null : negate(body, others, isTotalFunction);
+      if (negated === null) return null;
+      goals.push(negated);
     }
   }
   return { ...plan, goals, reads: readsOf(goals, plan.overs) };
 }
 
-/** The view's body for these arguments of its head, less what the other goals say; its own variables have new names. */
+/**
+ * Instantiates the view's body for these arguments, with fresh names for its other variables, and
+ * drops the goals that `others` imply. Returns null if the body or an argument is unsupported.
+ */
 function bodyFor(
   view: ClausePlan,
   args: readonly Expression[],
@@ -87,7 +96,7 @@ function bodyFor(
     const isGiven = arg.kind === 'variable' ? bound.has(arg.name) : isConstant(arg);
     if (isGiven) names.set(own.name, arg);
     else if (arg.kind !== 'variable' && arg.kind !== 'wildcard') return null;
-    // A variable that is nowhere else stands for any value; twice, for the same one.
+    // An unbound variable is existential, but its occurrences must stay equal.
     else if (arg.kind === 'variable') names.set(own.name, variable(`${arg.name}#${suffix}`));
   }
   const renamed = (expression: Expression): Expression => {
@@ -105,27 +114,27 @@ function bodyFor(
   }
   return body.filter((goal, at) => {
     const rest = body.filter((_, other) => other !== at);
-    return !others.some((other) => isSaid(goal, other, rest));
+    return !others.some((other) => isImplied(goal, other, rest));
   });
 }
 
-/** The reader has a fact that meets the goal. */
-function isSaid(goal: Goal, by: Goal, rest: readonly Goal[]): boolean {
+/** Whether every fact that matches the reader's goal `by` also satisfies `goal`. */
+function isImplied(goal: Goal, by: Goal, rest: readonly Goal[]): boolean {
   if (goal.kind !== 'match' || by.kind !== 'match' || goal.slot !== by.slot) return false;
   const own = rest.flatMap(namesIn);
   const names = goal.args.flatMap(variablesOf);
   return goal.args.every((arg, at) => {
-    const said = by.args[at];
+    const actual = by.args[at];
     if (arg.kind === 'wildcard') return true;
     if (arg.kind !== 'variable') return false;
-    if (said?.kind === 'variable' && said.name === arg.name) return true;
+    if (actual?.kind === 'variable' && actual.name === arg.name) return true;
     const isFree = arg.name.includes('#') && !own.includes(arg.name);
     return isFree && names.indexOf(arg.name) === names.lastIndexOf(arg.name);
   });
 }
 
-/** That the body has no solution, as one goal. */
-function deny(
+/** Expresses the negation of a body as one goal, or returns null. */
+function negate(
   body: readonly Goal[],
   others: readonly Goal[],
   isTotalFunction: (name: string) => boolean,
@@ -138,11 +147,11 @@ function deny(
   if (fact.kind === 'match') {
     const names = new Set([...bound, ...fact.args.flatMap(variablesOf)]);
     const isClosed = tests.flatMap(variablesOf).every((name) => names.has(name));
-    const args = tests.length > 0 ? fact.args : columnByColumn(fact.args, bound);
+    const args = tests.length > 0 ? fact.args : withWildcards(fact.args, bound);
     return isClosed && args !== null ? { kind: 'absent', slot: fact.slot, args, tests } : null;
   }
   if (fact.kind !== 'absent' || tests.length > 0 || fact.tests.length > 0) return null;
-  // Not absent is there, where no variable may stand for several values.
+  // A double negation becomes a match only if it has no existential variables.
   const isOne = fact.args.every(
     (arg) => isConstant(arg) || (arg.kind === 'variable' && bound.has(arg.name)),
   );
@@ -150,41 +159,18 @@ function deny(
 }
 
 /**
- * Arguments that are each known or `_`, as a change of what is negated needs them to start a join: a variable that is nowhere else
- * stands for any value. Null where they say more, as `(z, z)` does.
+ * Replaces each single-use existential variable by `_`, since a delta join from a negated goal
+ * needs arguments that are bound or `_`. Returns null if that is not enough, as for `(z, z)`.
  */
-function columnByColumn(
+function withWildcards(
   args: readonly Expression[],
   bound: ReadonlySet<string>,
 ): readonly Expression[] | null {
   const names = args.flatMap(variablesOf);
   const isFree = (name: string): boolean =>
     !bound.has(name) && names.indexOf(name) === names.lastIndexOf(name);
-  const said = args.map(
+  const actual = args.map(
     (arg): Expression => (arg.kind === 'variable' && isFree(arg.name) ? { kind: 'wildcard' } : arg),
   );
-  return said.every((arg) => arg.kind === 'wildcard' || isKnown(arg, bound)) ? said : null;
-}
-
-function boundBy(goals: readonly Goal[]): ReadonlySet<string> {
-  return new Set(
-    goals.flatMap((goal) => {
-      if (goal.kind === 'match') return goal.args.flatMap(variablesOf);
-      return goal.kind === 'bind' ? [goal.variable] : [];
-    }),
-  );
-}
-
-/** The variables of a goal. */
-export function namesIn(goal: Goal): readonly string[] {
-  switch (goal.kind) {
-    case 'match':
-      return goal.args.flatMap(variablesOf);
-    case 'absent':
-      return [...goal.args, ...goal.tests].flatMap(variablesOf);
-    case 'test':
-      return variablesOf(goal.expression);
-    case 'bind':
-      return [goal.variable, ...variablesOf(goal.value)];
-  }
+  return actual.every((arg) => arg.kind === 'wildcard' || isKnown(arg, bound)) ? actual : null;
 }

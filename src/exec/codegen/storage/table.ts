@@ -1,25 +1,32 @@
 /**
- * The tables of a generated module, and the text of each: a class for its records, hash chains for the whole fact and for
- * each key that some clause probes, and what begins and ends a tick for it.
+ * The compile-time description of a generated table, and the code fragments that access it.
  *
- * A record knows the last tick and this one at once, so that a change can be joined with what held before and with
- * what holds now: `o` it held in the last tick, `n` it holds in this one. It holds while something supports it: `q` it was
- * carried into this tick, `t` the tick in which an event derived it, `s` how many derivations it has from what
- * isn't an event. For the next tick `u` and `k` are what `t` and `s` are for this one. A record has only those that some text
- * of the module writes. `l` is the tick that touched it last: only touched records are looked at when the tick ends, and
- * those that nothing supports are freed. `d` is what disk-text.ts knows it by.
+ * Emitting an access registers what it needs, such as an index or a support field. The table itself
+ * is therefore emitted last (emit-table.ts).
+ *
+ * A record holds one fact in the fields `c0, c1, ..` and covers two ticks, so that a delta can be
+ * joined with the old or the new state. Its other fields are:
+ * - `o`, `n`: 1 if the fact held in the previous tick (old), or holds in this one (new).
+ * - `q`: 1 if the fact was carried into this tick.
+ * - `t`, `u`: the last tick in which an event clause derived it with `:-` and with `:+`.
+ * - `s`, `k`: its number of derivations from state by `:-` and by `:+`.
+ * - `l`: the last tick that touched it. Only touched records are examined at the end of a tick, and
+ *   those without support are freed.
+ * - `h`, `x`: its hash and the next record in the chain. Index `i` uses `hi`, `xi` and `yi`.
+ * - `w`, `v`: the next record in the touched list and in the changed list.
+ * - `d`: its position among the pending disk writes (emit-disk.ts).
+ *
+ * A record has only the support fields that some code writes.
  */
-import { invariant } from '../../../base/assert.ts';
-import type { Type } from '../../../ir/type.ts';
-import { equalText, isFlat } from '../expression-text.ts';
-import { comment, identifier, type Lines, range } from '../text.ts';
-import { listClass, listText, rawText } from './list-text.ts';
-import { recordClass, recordText } from './record-text.ts';
-import { type Hashes, hashesOf, type TableOptions } from './table-options.ts';
-import { TailText } from './tail-text.ts';
-import { turnText } from './turn-text.ts';
 
-/** Derivations of a record: counted or in one tick, for this tick or the next one. */
+import { invariant } from '../../../base/assert.ts';
+import { emitEquals, isFlat } from '../emit-expression.ts';
+import { identifier, type Lines, range } from '../js-source.ts';
+import { type Hashes, hashesOf } from './emit-hash.ts';
+import type { Field, TableOptions } from './table-options.ts';
+import { TailEmitter } from './tail-emitter.ts';
+
+/** A record field that supports a fact (see the module comment). */
 export type Support = 's' | 't' | 'k' | 'u';
 
 const tests: Readonly<Record<Support, string>> = {
@@ -29,28 +36,24 @@ const tests: Readonly<Record<Support, string>> = {
   u: 'r.u === T',
 };
 
-/** Chains beside that of the whole fact; without columns, one list. */
+/**
+ * A secondary hash index. An index without columns is a list of all records, in insertion order.
+ */
 export interface Index {
-  /** From 1 on. */
+  /** The index's number, from 1. */
   readonly at: number;
   readonly columns: readonly number[];
-  /** Says that record `r` is in it; null where all are. */
-  readonly has: string | null;
+  /** The condition on record `r` if the index is partial, else null. */
+  readonly predicate: string | null;
 }
 
-interface Field {
-  readonly name: string;
-  readonly type: Type | null;
-  readonly value: string;
-}
-
-/** `head {` wants the body, `test` narrows. */
+/** A loop header, and the conditions that a visited record must still be tested for. */
 interface Loop {
   readonly head: string;
   readonly test: readonly string[];
 }
 
-/** Texts of the first record, and of the one after the loop's. */
+/** Expressions for the first record of a chain, and for the successor of the loop variable. */
 interface Chain {
   readonly first: string;
   readonly next: string;
@@ -60,19 +63,20 @@ function loopOver(record: string, { first, next }: Chain): string {
   return `for (let ${record} = ${first}; ${record} !== null; ${record} = ${next})`;
 }
 
+/** One table of a generated module. Members of type string are JavaScript fragments. */
 export class Table {
   readonly id: string;
   readonly options: TableOptions;
   readonly arity: number;
-  /** Where its bit is among the tables that a tick has touched (dirty-text.ts). */
+  /** The word and mask of the table's dirty bit (dirty-bits.ts). */
   readonly word: number;
   readonly bit: number;
-  readonly tail: TailText | null;
+  readonly tail: TailEmitter | null;
   readonly #indexes: Index[] = [];
   #flips: Lines = [];
   readonly #supports = new Set<Support>();
   readonly #counts = new Set<Support>();
-  #isSought = false;
+  #isProbed = false;
   #isReplaced = false;
 
   constructor(name: string, number: number, options: TableOptions) {
@@ -81,18 +85,20 @@ export class Table {
     this.arity = options.types.length;
     this.word = Math.floor(number / 30);
     this.bit = 1 << (number % 30);
-    this.tail = options.tailBy === null ? null : new TailText(this, options.tailBy);
+    this.tail = options.tailBy === null ? null : new TailEmitter(this, options.tailBy);
     if (options.isRecursive)
       for (const each of ['s', 't', 'k', 'u'] as const) this.#supports.add(each);
   }
 
-  /** Text of what a record is supported by, so that it may be written. */
+  /** Emits a support field of a record for writing, and registers the field. */
   support(record: string, by: Support): string {
     this.#supports.add(by);
     return `${record}.${by}`;
   }
 
-  /** A statement that adds `sg` to what supports a fact, or its record where that is known. */
+  /**
+   * Emits a statement that adds `sg` to a support count. It looks up the record if that is null.
+   */
   count(by: Support, record: string | null, values: readonly string[]): string {
     if (this.options.isRecursive) {
       const put =
@@ -103,39 +109,41 @@ export class Table {
     }
     this.#supports.add(by);
     this.#counts.add(by);
-    return `count_${by}_${this.id}(${record ?? `have_${this.id}(${values.join(', ')})`}, sg);`;
+    return `count_${by}_${this.id}(${record ?? `intern_${this.id}(${values.join(', ')})`}, sg);`;
   }
 
-  /** Supports that are counted by functions of their own. Asked once all that calls them is written. */
+  /** The supports that need a counting function. Valid once all writers are emitted. */
   get counts(): readonly Support[] {
     return [...this.#counts];
   }
 
-  /** Fields of its records that say what supports them. Asked once all that writes them is written. */
+  /** The support fields of a record. Valid once all writers are emitted. */
   get supports(): readonly string[] {
     return [...(this.isCarried ? ['q'] : []), ...this.#supports];
   }
 
   /**
-   * Records that go are kept for those that come. Whoever follows what went reads them until the next tick begins, so they wait
-   * in `FR_` until then; what else fills a table (timers, stable views, recursion) has its own order.
+   * Whether freed records are reused. Readers of a deletion may access a record until the next tick
+   * begins, so it waits in the list `FR_` until then. Timers, stable views and recursive relations
+   * have other lifetimes and are not pooled.
    */
   get isPooled(): boolean {
     return this.options.carry !== 'given' && !this.options.isRecursive;
   }
 
   /**
-   * A tuple in a log is kept item by item, in the record, and made anew for who reads the column. As an array it would be two young
-   * objects that an old one points to, which the collector has to find and copy.
+   * Whether a tuple column is stored as one field per item and rebuilt when read. Logs do this: an
+   * array would be two young objects referenced by an old one, which the garbage collector must
+   * find and copy.
    */
-  isSpread(column: number): boolean {
+  isFlattened(column: number): boolean {
     return this.options.isLog && isFlat(this.options.types[column] ?? null);
   }
 
-  /** The fields of a record that keep the column, each with its part of `value`. */
+  /** Returns the record fields that store the column, each with its part of `value`. */
   fields(column: number, value: string): readonly Field[] {
     const type = this.options.types[column] ?? null;
-    if (!this.isSpread(column) || !isFlat(type)) return [{ name: `c${column}`, type, value }];
+    if (!this.isFlattened(column) || !isFlat(type)) return [{ name: `c${column}`, type, value }];
     return type.items.map((item, at) => ({
       name: `c${column}_${at}`,
       type: item,
@@ -147,7 +155,7 @@ export class Table {
     return this.options.carry !== 'none' || this.options.isRecursive;
   }
 
-  /** Says whether record `r` is supported by what it was carried with and one of these. */
+  /** Emits the condition that record `r` has one of these supports, or that `carried` holds. */
   supported(by: readonly Support[], carried: string | null): string {
     const parts = [
       ...(carried === null ? [] : [carried]),
@@ -156,47 +164,54 @@ export class Table {
     return parts.length === 0 ? 'false' : `(${parts.join(' || ')})`;
   }
 
-  /** The number of the index on these columns, ascending; made when it is first asked for. */
-  #index(columns: readonly number[], has: string | null): number {
-    invariant(!this.options.isRaw, 'nothing looks up what is only walked over');
+  /** Returns the number of the index on these ascending columns, and creates it on first use. */
+  #index(columns: readonly number[], predicate: string | null): number {
+    invariant(!this.options.isRaw, 'a raw table is only scanned');
     const key = columns.join();
-    const found = this.#indexes.find((each) => each.columns.join() === key && each.has === has);
-    return found?.at ?? this.#indexes.push({ at: this.#indexes.length + 1, columns, has });
+    const found = this.#indexes.find(
+      (each) => each.columns.join() === key && each.predicate === predicate,
+    );
+    return found?.at ?? this.#indexes.push({ at: this.#indexes.length + 1, columns, predicate });
   }
 
   /**
-   * These columns begin with the same hash as the whole fact, a slot for instance. Their chains would be its chains, so they
-   * have none of their own until it takes a better one.
+   * Whether an index on these columns starts with the same hash as the primary key, such as a log
+   * position. It then uses the primary chains until the table switches to a better hash.
    */
   sharesChains(columns: readonly number[]): boolean {
     const [quickest, ...better] = this.hashes(this.options.keyColumns);
     return !this.options.isEvent && better.length > 0 && this.hashes(columns)[0] === quickest;
   }
 
-  /** The name of the function that finds the record of a fact. */
+  /** The name of the function that returns the record of a fact, or null if there is none. */
   get seek(): string {
-    invariant(!this.options.isRaw, 'nothing looks up what is only walked over');
-    this.#isSought = true;
+    invariant(!this.options.isRaw, 'a raw table is only scanned');
+    this.#isProbed = true;
     return `get_${this.id}`;
   }
 
-  /** The name of the function that makes a record say another fact. */
+  /** The name of the function that overwrites a record with another fact. */
   get replace(): string {
     this.#isReplaced = true;
     return `replace_${this.id}`;
   }
 
-  /** Asked once all that may call `replace` is written. */
+  /** Whether any code calls `replace`. Valid once all writers are emitted. */
   get isReplaced(): boolean {
     return this.#isReplaced;
   }
 
-  /** Nothing looks for a fact of it: a list is enough. Asked once all that reads it is written. */
+  /**
+   * Whether a list suffices, because no code probes the table. Valid once all readers are emitted.
+   */
   get isList(): boolean {
-    return this.options.mayRepeat && !this.#isSought && this.#indexes.length === 0;
+    return this.options.mayRepeat && !this.#isProbed && this.#indexes.length === 0;
   }
 
-  /** Text that runs in `end` when a record `r` flips to being carried or back; none but for what is on disk. */
+  /**
+   * Statements that `end` runs when record `r` starts or stops being carried. Empty unless the
+   * table is durable.
+   */
   get flips(): Lines {
     return this.#flips;
   }
@@ -205,7 +220,7 @@ export class Table {
     this.#flips = flips;
   }
 
-  /** A loop over the facts whose columns have these values. */
+  /** Emits a loop over the records whose columns have these values. */
   probe(record: string, columns: readonly number[], values: readonly string[]): Loop {
     if (columns.length === 0 && this.options.isEvent) {
       return { head: this.eachTouched(record), test: [] };
@@ -218,13 +233,16 @@ export class Table {
     };
   }
 
-  /** As `probe`, without the rows of the tail. */
+  /** Like `probe`, but ignores the rows of the tail. */
   probeRecords(record: string, columns: readonly number[], values: readonly string[]): Loop {
     const head = loopOver(record, this.#chain(record, columns, values));
     return { head, test: this.#tests(record, columns, values) };
   }
 
-  /** A loop over the records whose column is between `low` and `high`; over all of them unless `isNear`. */
+  /**
+   * Emits a loop over the records whose column lies in `low..high`, or over all records if `isNear`
+   * is false at run time.
+   */
   probeNear(record: string, column: number): { readonly head: string; readonly test: string } {
     const all = this.#chain(record, [], []);
     const near = this.#chain(record, [column], ['near']);
@@ -236,13 +254,13 @@ export class Table {
     };
   }
 
-  /** The records that may have these values. */
+  /** Returns the chain that contains all records with these values. */
   #chain(record: string, columns: readonly number[], values: readonly string[]): Chain {
     const { id } = this;
     const { keyColumns } = this.options;
     if (columns.length > 0 && columns.join() === keyColumns.join()) {
-      // Facts are found by the hash of their key anyway.
-      this.#isSought = true;
+      // The primary chains are hashed by the key, so no index is needed.
+      this.#isProbed = true;
       return { first: `H_${id}[hash_${id}(${values.join(', ')}) & M_${id}]`, next: `${record}.x` };
     }
     if (columns.length === 0) {
@@ -259,7 +277,9 @@ export class Table {
     };
   }
 
-  /** Who asks for flags alone, and always for the same, gets a partial index: of the records that have them. */
+  /**
+   * Returns the predicate of a partial index if the probe uses only boolean constants, else null.
+   */
   #partial(columns: readonly number[], values: readonly string[]): string | null {
     const isFixed = values.every((value) => value === 'true' || value === 'false');
     return isFixed && !this.options.isEvent ? this.#tests('r', columns, values).join(' && ') : null;
@@ -269,59 +289,64 @@ export class Table {
     return columns.map((column, place) => this.equal(record, column, values[place] ?? ''));
   }
 
-  /** Text of a column of a record. */
+  /** Emits a column of a record. */
   column(record: string, column: number): string {
     const { isRaw } = this.options;
     return isRaw ? `${record}[${column}]` : `${record}.c${column}`;
   }
 
-  /** Says that a record holds in this tick, or held in the last one; nothing of events, which do. */
+  /**
+   * Emits the conditions that a record holds in the new or old state. An event always holds in the
+   * new.
+   */
   holds(record: string, mode: 'n' | 'o'): readonly string[] {
     return this.options.isEvent && mode === 'n' ? [] : [`${record}.${mode} === 1`];
   }
 
-  /** A loop over the records that this tick touched; all of them, of events. */
+  /**
+   * Emits a loop header over the records touched in this tick. For events, those are all records.
+   */
   eachTouched(record: string): string {
     if (this.options.isRaw) return `for (const ${record} of L_${this.id})`;
     return `for (let ${record} = L_${this.id}; ${record} !== null; ${record} = ${record}.w)`;
   }
 
-  /** A loop over the records that hold and didn't, or did and don't. */
+  /** Emits a loop header over the delta: the records inserted or deleted in this tick. */
   eachChange(record: string): string {
     return `for (let ${record} = E_${this.id}; ${record} !== null; ${record} = ${record}.v)`;
   }
 
-  /** How many records and rows it has. */
+  /** An expression for the number of records and tail rows. */
   get size(): string {
     return this.tail === null ? `N_${this.id}` : `N_${this.id} + ${this.tail.name}.size`;
   }
 
-  /** The chains of all its facts. */
+  /** An expression for the primary buckets, which first unpacks the tail. */
   get heads(): string {
     return this.tail === null ? `H_${this.id}` : `(${this.tail.unpack()}, H_${this.id})`;
   }
 
-  /** Says that there are any. */
-  get isFilled(): string {
-    const { groups } = this.options;
-    return `${groups === null ? this.size : `CN_${groups.index}`} !== 0`;
+  /** The condition that the table is not empty. */
+  get isNonEmpty(): string {
+    const { virtualCount } = this.options;
+    return `${virtualCount === null ? this.size : `CN_${virtualCount.index}`} !== 0`;
   }
 
-  /** Its facts are looked for one by one, and found by the hash of the whole. */
+  /** Whether the table has records, which a virtual count does not. */
   get isSeekable(): boolean {
-    return this.options.groups === null;
+    return this.options.virtualCount === null;
   }
 
   get isTouched(): string {
     return `L_${this.id} !== null`;
   }
 
-  /** Says that this tick touched it. */
+  /** The statement that sets the table's dirty bit. */
   get mark(): string {
     return `D${this.word} |= ${this.bit};`;
   }
 
-  get settleText(): string {
+  get settleCall(): string {
     return `if (${this.isTouched}) settle_${this.id}();`;
   }
 
@@ -329,7 +354,7 @@ export class Table {
     return `E_${this.id} !== null`;
   }
 
-  /** Puts a record at the end of what was touched. */
+  /** Emits the append of a record to the touched list. */
   listTouched(record: string): string {
     const { id } = this;
     return `if (L_${id} === null) L_${id} = ${record}; else LT_${id}.w = ${record}; LT_${id} = ${record};`;
@@ -340,14 +365,14 @@ export class Table {
     return `if (E_${id} === null) E_${id} = ${record}; else ET_${id}.v = ${record}; ET_${id} = ${record};`;
   }
 
-  /** Says that a column of the record is this value. */
+  /** Emits the condition that a column of the record equals the value. */
   equal(record: string, column: number, value: string): string {
     return this.fields(column, value)
-      .map((field) => equalText(field.type, `${record}.${field.name}`, field.value))
+      .map((field) => emitEquals(field.type, `${record}.${field.name}`, field.value))
       .join(' && ');
   }
 
-  /** How these columns are hashed, as parameters of their names. */
+  /** Returns the alternative hashes of these columns, over the parameters `c0, c1, ..`. */
   hashes(columns: readonly number[]): Hashes {
     return hashesOf(
       columns.map((column) => this.options.types[column] ?? null),
@@ -355,12 +380,12 @@ export class Table {
     );
   }
 
-  /** The columns by whose hash facts are found, as arguments. */
+  /** The key columns as a parameter list. */
   get keyParameters(): string {
     return this.options.keyColumns.map((column) => `c${column}`).join(', ');
   }
 
-  /** The fact as arguments: `c0, c1`. */
+  /** All columns as a parameter list: `c0, c1`. */
   get parameters(): string {
     return range(this.arity)
       .map((column) => `c${column}`)
@@ -369,24 +394,6 @@ export class Table {
 
   columnsOf(record: string): readonly string[] {
     return range(this.arity).map((column) => this.column(record, column));
-  }
-
-  /** Shared by all machines of the module: were each to have its own, the engine would know no record's shape. */
-  classText(): Lines {
-    if (this.options.isRaw) return [];
-    return this.isList ? listClass(this) : recordClass(this);
-  }
-
-  text(): Lines {
-    if (this.options.isRaw) return [...comment(this.options.title), ...rawText(this), ''];
-    if (this.isList) return [...comment(this.options.title), ...listText(this), ''];
-    return [
-      ...comment(this.options.title),
-      ...recordText(this),
-      ...turnText(this),
-      ...(this.tail?.text() ?? []),
-      '',
-    ];
   }
 
   get indexes(): readonly Index[] {

@@ -1,18 +1,18 @@
-/** Every answer to a small graph of choices, by trying every node of every class. */
-import type { ChoiceGraph } from '../../../../src/egraph/extract/choice-graph.ts';
-import { judgeSelection, trimmed } from '../../../../src/egraph/extract/selection.ts';
+/** Enumerates all solutions of a small choice graph by brute force. */
+import type { ChoiceGraph } from '../../../../src/egraph/extract/dag/choice-graph.ts';
+import { checkSelection, restrictSelection } from '../../../../src/egraph/extract/dag/selection.ts';
 
-export type Tried = { readonly selection: Int32Array; readonly cost: number };
+export type CostedSolution = { readonly selection: Int32Array; readonly cost: number };
 
-/** By cost, without doubles; classes that an answer doesn't need are -1. */
-export function allAnswers(graph: ChoiceGraph): readonly Tried[] {
-  const found = new Map<string, Tried>();
+/** The distinct solutions by increasing cost. Unreachable classes have the node -1. */
+export function allSolutions(graph: ChoiceGraph): readonly CostedSolution[] {
+  const found = new Map<string, CostedSolution>();
   const selection = new Int32Array(graph.classCount).fill(-1);
   const tryFrom = (id: number): void => {
     if (id === graph.classCount) {
-      const judged = judgeSelection(graph, selection);
+      const judged = checkSelection(graph, selection);
       if (judged.kind === 'invalid') return;
-      const needed = trimmed(selection, judged.order);
+      const needed = restrictSelection(selection, judged.order);
       found.set(needed.join(), { selection: needed, cost: judged.cost });
       return;
     }

@@ -1,4 +1,4 @@
-/** The example of extraction in docs/egraph.md; a test holds the two together. */
+/** The extraction example of docs/egraph.md. docs.test.ts keeps the two identical. */
 // example: begin
 import {
   EGraph,

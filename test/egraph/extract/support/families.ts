@@ -1,15 +1,15 @@
-/** Graphs of choices by kind of structure, from small ones for brute force to 10^5 nodes; equal seeds give equal graphs. */
+/** Seeded generators of choice graphs, from a few nodes for brute force up to 10^5 nodes. */
 import { Prng } from '../../../../src/base/prng.ts';
 import {
   type ChoiceGraph,
   type ChoiceNode,
   choiceGraph,
-} from '../../../../src/egraph/extract/choice-graph.ts';
-import { choicesOfEGraph } from '../../../../src/egraph/extract/sources.ts';
+} from '../../../../src/egraph/extract/dag/choice-graph.ts';
+import { choicesOfEGraph } from '../../../../src/egraph/extract/dag/convert.ts';
 import { saturate } from '../../../../src/egraph/saturate.ts';
 import { mathGraph, mathRules } from '../../support/math-language.ts';
 
-export function made(
+export function graphOfClasses(
   classes: readonly (readonly ChoiceNode[])[],
   roots: readonly number[],
 ): ChoiceGraph {
@@ -22,7 +22,7 @@ function listOf<T>(count: number, item: (index: number) => T): readonly T[] {
   return Array.from({ length: count }, (_, index) => item(index));
 }
 
-/** Anything: cycles, free nodes, equal costs, classes without a finite term, empty classes. */
+/** A small graph that may have cycles, zero costs, ties, empty classes and no finite term. */
 export function anySmall(prng: Prng): ChoiceGraph {
   const count = prng.between(1, 7);
   const costMax = prng.pick([1, 2, 5, 100]);
@@ -35,20 +35,20 @@ export function anySmall(prng: Prng): ChoiceGraph {
       children: listOf(prng.below(4), () => childOf(id)).filter((child) => child !== id),
     })),
   );
-  return made(
+  return graphOfClasses(
     classes,
     listOf(prng.between(1, 3), () => prng.below(count)),
   );
 }
 
-/** No cycles; each class needs some of the `span` classes after it, so that much is shared. */
+/** An acyclic graph with much sharing: children are among the next `span` classes. */
 export function sharing(seed: number, classCount: number, span: number): ChoiceGraph {
   const prng = Prng.fromSeed(seed);
   const childrenOf = (id: number): readonly number[] =>
     id >= classCount - span
       ? []
       : listOf(prng.between(1, 3), () => id + 1 + prng.below(Math.min(span, classCount - id - 1)));
-  return made(
+  return graphOfClasses(
     listOf(classCount, (id) =>
       listOf(prng.between(1, 4), () => ({ cost: prng.between(1, 20), children: childrenOf(id) })),
     ),
@@ -56,11 +56,11 @@ export function sharing(seed: number, classCount: number, span: number): ChoiceG
   );
 }
 
-/** Each item is in some sets, and all items are wanted: the cheapest sets that cover them. */
+/** An instance of weighted set cover. */
 export function covering(seed: number, items: number, sets: number): ChoiceGraph {
   const prng = Prng.fromSeed(seed);
   const all = { cost: 0, children: listOf(items, (item) => item + 1) };
-  return made(
+  return graphOfClasses(
     [
       [all],
       ...listOf(items, () =>
@@ -72,7 +72,7 @@ export function covering(seed: number, items: number, sets: number): ChoiceGraph
   );
 }
 
-/** Most cheap nodes lead back up; leaves are few and dear. */
+/** A graph in which most cheap nodes close cycles, and leaves are rare and expensive. */
 export function cyclic(seed: number, classCount: number): ChoiceGraph {
   const prng = Prng.fromSeed(seed);
   const childOf = (id: number): number =>
@@ -81,13 +81,13 @@ export function cyclic(seed: number, classCount: number): ChoiceGraph {
     position === 0 && (prng.chance(0.15) || id > classCount - 5)
       ? { cost: 5 * prng.between(1, 10), children: [] }
       : { cost: prng.between(1, 10), children: listOf(prng.between(1, 2), () => childOf(id)) };
-  return made(
+  return graphOfClasses(
     listOf(classCount, (id) => listOf(prng.between(1, 4), (position) => nodeOf(id, position))),
     [0],
   );
 }
 
-/** What saturation makes of symbolic mathematics, each operator at a cost of its own. */
+/** The math e-graph after some iterations, with a random cost per operator. */
 export function mathematics(seed: number, iterationsMax: number): ChoiceGraph {
   const prng = Prng.fromSeed(seed);
   const egraph = mathGraph();

@@ -1,0 +1,57 @@
+/** Counts the work per command of each role of a plan, by simulating its program. */
+
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { invariant } from '../../src/base/assert.ts';
+import { componentLoad } from '../../src/extract/component-load.ts';
+import { mapWork } from '../../src/extract/cost-model.ts';
+import type { Program } from '../../src/ir/program.ts';
+import { defaultLoadOptions, measureLoad } from '../../src/sim/profile/profiler.ts';
+import { loadProgram } from '../../src/syntax/load.ts';
+import type { PlanLoad } from './fit.ts';
+import type { PublishedPlan } from './published.ts';
+
+export function loadOf(root: string, plan: PublishedPlan): PlanLoad {
+  const { name, protocol, use, machines, commandsPerSecond, between } = plan;
+  const roles = workOfRoles(join(root, plan.program), plan);
+  return { name, protocol, use, machines, commandsPerSecond, between, roles };
+}
+
+/** Loads the program in `file` with the parameters `set`, and counts the work of its roles. */
+export function workOfRoles(
+  file: string,
+  { set, outside }: Pick<PublishedPlan, 'set' | 'outside'>,
+): PlanLoad['roles'] {
+  const loaded = loadProgram({ name: file, text: readFileSync(file, 'utf8') }, { set });
+  invariant(loaded.kind === 'ok', `${file} is a valid program`);
+  return workOfProgram(loaded.value.program, outside);
+}
+
+/**
+ * Counts the work per command of each role, to six significant digits. Roles listed in `outside`
+ * are treated as clients and left out of the result. Throws if the simulation fails or leaves a
+ * command unanswered.
+ */
+export function workOfProgram(
+  program: Program,
+  outside: readonly string[] = [],
+): PlanLoad['roles'] {
+  const profile = measureLoad(program, defaultLoadOptions);
+  invariant(profile.kind === 'ok', `${program.name} runs`);
+  invariant(profile.value.answered === profile.value.commands, `${program.name} answers`);
+  const modelled = {
+    ...program,
+    roles: program.roles.map((role) => {
+      return { ...role, external: role.external || outside.includes(role.name) };
+    }),
+  };
+  const internal = modelled.roles.filter((role) => !role.external);
+  return internal.map((role) => {
+    const component = { role: role.name, relayed: [], observed: [], clauses: role.clauses };
+    const load = componentLoad(
+      { component, program: modelled, role },
+      { program: modelled, profile: profile.value },
+    );
+    return { role: role.name, work: mapWork((term) => Number(load.work[term].toPrecision(6))) };
+  });
+}

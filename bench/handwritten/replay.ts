@@ -1,0 +1,57 @@
+/**
+ * Replays the recorded inputs of one Paxos process and prints its CPU time per command.
+ *
+ * bench/handwritten.ts starts this script with a file that holds a serialized `ReplayJob`. Each
+ * replay gets its own process, because running other roles first would make V8's inline caches
+ * polymorphic.
+ */
+import { readFileSync } from 'node:fs';
+import { deserialize } from 'node:v8';
+import type { NodeInput } from '../../src/exec/node-state.ts';
+import { CompiledEvaluator, type EvaluatorFactory } from '../../src/runtime/node/evaluator.ts';
+import { defaultDeployOptions, deploy } from '../../src/sim/deployment.ts';
+import { loadProgram } from '../../src/syntax/load.ts';
+import { shippedText } from '../shipped.ts';
+import { handwritten } from './process.ts';
+
+export interface ReplayJob {
+  readonly kind: 'compiled' | 'by hand';
+  /** The index of the process in the deployment. */
+  readonly index: number;
+  readonly clients: number;
+  readonly batches: readonly (readonly NodeInput[])[];
+  /** The index of the first timed batch. `commands` counts the commands from there on. */
+  readonly from: number;
+  readonly commands: number;
+  readonly repeats: number;
+}
+
+const [file = ''] = process.argv.slice(2);
+const { kind, index, clients, batches, from, commands, repeats } = deserialize(
+  readFileSync(file),
+) as ReplayJob;
+const loaded = loadProgram({ name: 'paxos.ir', text: shippedText('paxos') });
+if (loaded.kind === 'err') throw new Error('shipped programs load');
+const target = deploy(loaded.value.program, { ...defaultDeployOptions, clients }).processes[index];
+if (target === undefined) throw new Error('a process of the deployment');
+const make: EvaluatorFactory =
+  kind === 'by hand'
+    ? handwritten
+    : (code, me, recovered) => new CompiledEvaluator(code, me, recovered);
+
+/** Replays all batches and returns the CPU time per command, in microseconds. */
+function replay(code: NonNullable<typeof target>): number {
+  const machine = make(code.code, code.member, null);
+  let start = process.cpuUsage();
+  for (const [at, inputs] of batches.entries()) {
+    if (at === from) start = process.cpuUsage();
+    const { fault } = machine.evaluate(inputs);
+    if (fault !== null) throw new Error(fault.message);
+  }
+  const { user, system } = process.cpuUsage(start);
+  return (user + system) / commands;
+}
+
+const times = Array.from({ length: repeats + 1 }, () => replay(target));
+// The first replay only warms up the JIT compiler.
+console.log(JSON.stringify(times.slice(1)));

@@ -1,0 +1,220 @@
+/** Computes the tables of `docs/results.md` and the README by running compart. */
+
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { availableParallelism, tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { throughputModel } from '../../cost-models/index.ts';
+import { defined } from '../../src/base/assert.ts';
+import { memoized } from '../../src/base/memoized.ts';
+import { type PlanDocument, verify, writePlan } from '../../src/index.ts';
+import { defaultScope, type Scope } from '../../src/verify/model/scope.ts';
+import { compareWithPublished } from '../cost-model/comparison.ts';
+import { fitCosts } from '../cost-model/fit.ts';
+import { readLoads } from '../cost-model/published.ts';
+import { gainRange } from '../cost-model/ranges.ts';
+import { headerLines, tableLine } from '../markdown-table.ts';
+import { paxosScope } from '../paxos-scope.ts';
+import { type Case, optimizeText, shippedText } from '../shipped.ts';
+import { compareWithExperts, expertsCases } from './experts.ts';
+
+const root = fileURLToPath(new URL('../..', import.meta.url));
+
+interface Protocol extends Case {
+  readonly title: string;
+  /** Differences from the default bounds of the model checker. */
+  readonly scope?: Partial<Scope>;
+}
+
+const paxos: Protocol = { title: 'Multi-Paxos', name: 'paxos', machines: 20, scope: paxosScope };
+const voting: Protocol = { title: 'Voting', name: 'voting', machines: 26 };
+const twoPhase: Protocol = { title: 'Two-phase commit', name: '2pc', machines: 46 };
+const chain: Protocol = { title: 'Chain replication', name: 'chain', machines: 20 };
+const tickets: Protocol = { title: 'Ticket counter', name: 'tickets', machines: 6 };
+
+const protocols: readonly Protocol[] = [
+  paxos,
+  { ...paxos, title: 'Multi-Paxos, small', machines: 10 },
+  voting,
+  twoPhase,
+  { title: '2PC with recovery', name: '2pc-recovery', machines: 46, scope: { retries: 0 } },
+  { title: 'Verified key-value store', name: 'verified-kvs', machines: 20 },
+  { title: 'Key-value store', name: 'kvs', machines: 8 },
+  {
+    title: 'ABD registers',
+    name: 'abd',
+    machines: 20,
+    scope: { statesMax: 100_000, statesPerSearchMax: 20_000 },
+  },
+  chain,
+  { title: 'CORFU', name: 'corfu', machines: 20, scope: { retries: 0 } },
+  { title: 'Rate limiter', name: 'quota', machines: 12 },
+  { title: 'Blob store', name: 'blob-store', machines: 15 },
+  tickets,
+];
+
+const planOf = memoized(async (protocol: Protocol): Promise<PlanDocument> => {
+  return (await optimizeText(protocol, shippedText(protocol.name))).document;
+});
+
+const times = (ratio: number): string => `${ratio.toFixed(2)}x`;
+const grouped = (count: number): string => count.toLocaleString('en-US');
+const gainOf = ({ original, plan }: PlanDocument): string =>
+  times(plan.predicted.throughput / original.predicted.throughput);
+const machinesOf = ({ original, plan }: PlanDocument): string =>
+  `${original.machines} to ${plan.machines}`;
+
+type Row = readonly (string | number)[];
+
+async function table<T>(
+  header: readonly string[],
+  cases: readonly T[],
+  rowOf: (each: T) => Row | Promise<Row>,
+): Promise<string> {
+  const lines = [headerLines(header)];
+  for (const each of cases) lines.push(tableLine(await rowOf(each)));
+  return lines.join('\n');
+}
+
+function summary(): Promise<string> {
+  const header = ['Protocol', 'Machines', 'Predicted throughput'];
+  return table(header, [paxos, voting, twoPhase, chain, tickets], async (protocol) => {
+    const plan = await planOf(protocol);
+    return [protocol.title, machinesOf(plan), gainOf(plan)];
+  });
+}
+
+function plans(): Promise<string> {
+  const header = ['Protocol', 'File', 'Limit', 'Machines', 'Predicted', 'Bottleneck', 'Rules used'];
+  return table(header, protocols, async (protocol) => {
+    const document = await planOf(protocol);
+    const rules = [...new Set(document.trace.map(({ rule }) => rule))];
+    return [
+      protocol.title,
+      `\`${protocol.name}.ir\``,
+      protocol.machines,
+      machinesOf(document),
+      gainOf(document),
+      document.plan.predicted.bottleneck,
+      rules.join(', ') || 'none applies',
+    ];
+  });
+}
+
+function published(): Promise<string> {
+  const loads = readLoads(root);
+  const { regions } = fitCosts(loads);
+  const rows = compareWithPublished(loads, throughputModel.work);
+  const cases = loads.flatMap((load, index) => {
+    const base = loads.find(({ protocol }) => protocol === load.protocol) ?? load;
+    return base === load ? [] : [{ load, base, row: defined(rows[index], 'one row per plan') }];
+  });
+  const header = ['Plan', 'Machines', 'Fitted', 'Published', 'Predicted', 'Range'];
+  return table(header, cases, ({ load, base, row }) => {
+    const { min, max } = gainRange(regions, base.roles, load.roles);
+    return [
+      row.name,
+      row.machines,
+      row.use === 'fit' ? 'yes' : 'no',
+      times(row.publishedRatio),
+      times(row.predictedRatio),
+      `${times(min)} to ${times(max)}`,
+    ];
+  });
+}
+
+function experts(): Promise<string> {
+  const header = ['Protocol', 'Limit', 'Machines used', 'compart', 'Experts', 'As published'];
+  return table(header, expertsCases, async (each) => {
+    const row = await compareWithExperts(each);
+    const ratios = [row.ratio, row.experts.ratio, row.published ?? row.experts.ratio];
+    return [row.label, row.machines, row.used, ...ratios.map(times)];
+  });
+}
+
+function verification(): Promise<string> {
+  // The same limit as `verify --exhaustive`.
+  const limits = { statesMax: 10_000_000, statesPerSearchMax: 10_000_000 };
+  const header = ['Protocol', 'Verdict', 'Search', 'States', 'Client histories', 'Random runs'];
+  return table(header, protocols, async (protocol) => {
+    const scope = { ...defaultScope, ...limits, ...protocol.scope };
+    const result = verify(await planOf(protocol), { scope });
+    if (result.kind === 'err') throw new Error(`cannot verify ${protocol.name}`);
+    const { verdict, exhaustive, random } = result.value;
+    const { complete, states, histories } = defined(exhaustive, 'a scope was given');
+    const search = complete ? 'complete' : 'incomplete';
+    return [
+      protocol.title,
+      verdict,
+      search,
+      grouped(states),
+      grouped(histories),
+      random?.seeds ?? 0,
+    ];
+  });
+}
+
+/** Runs the built command line on a plan, in a temporary folder, and returns its output. */
+function runOnPlan(document: PlanDocument, command: string, flags: readonly string[]): string {
+  const cwd = mkdtempSync(join(tmpdir(), 'compart-'));
+  try {
+    writeFileSync(join(cwd, 'plan.json'), writePlan(document));
+    const argv = [join(root, 'dist/src/cli/main.js'), command, 'plan.json', ...flags];
+    return execFileSync(process.execPath, argv, { cwd, encoding: 'utf8' });
+  } finally {
+    rmSync(cwd, { recursive: true, force: true });
+  }
+}
+
+async function measured(): Promise<string> {
+  const header = ['Protocol', 'Machines', 'Predicted', 'Throughput', 'Capacity', 'Histories'];
+  const rows = await table(header, [paxos, voting, twoPhase], async (protocol) => {
+    const document = await planOf(protocol);
+    const flags = ['--mode', 'wall', '--repeats', '3', '--json'];
+    const { ratio, original, optimized } = JSON.parse(runOnPlan(document, 'bench', flags));
+    const histories = new Set([original.history.verdict, optimized.history.verdict]);
+    const ratios = [gainOf(document), times(ratio.throughput), times(ratio.capacity)];
+    return [protocol.title, machinesOf(document), ...ratios, [...histories].join(', ')];
+  });
+  const date = new Date().toISOString().slice(0, 10);
+  return `${rows}\n\nMeasured on ${date} with ${availableParallelism()} cores and Node ${process.version}.`;
+}
+
+async function picture(): Promise<string> {
+  const path = 'docs/images/voting.svg';
+  writeFileSync(join(root, path), runOnPlan(await planOf(voting), 'emit', ['--target', 'svg']));
+  return `![The voting protocol before and after optimization](${path})`;
+}
+
+/** A generated part of a document. It stands between `<!-- results:NAME -->` and `<!-- end -->`. */
+export interface Section {
+  readonly name: string;
+  /** The path of the document, from the repository root. */
+  readonly document: string;
+  /** Returns the Markdown of the section. */
+  readonly compute: () => Promise<string>;
+}
+
+export const sections: readonly Section[] = [
+  { name: 'summary', document: 'README.md', compute: summary },
+  { name: 'picture', document: 'README.md', compute: picture },
+  ...Object.entries({ plans, published, experts, verification, measured }).map(
+    ([name, compute]) => ({ name, document: 'docs/results.md', compute }),
+  ),
+];
+
+/** Splits a document around a section. Throws if the section's markers are missing. */
+export function locate({ name, document }: Section): {
+  readonly before: string;
+  readonly content: string;
+  readonly after: string;
+} {
+  const text = readFileSync(join(root, document), 'utf8');
+  const pattern = new RegExp(`^(.*<!-- results:${name} -->\n)(.*?)(\n<!-- end -->.*)$`, 's');
+  const [, before, content, after] = pattern.exec(text) ?? [];
+  if (before === undefined || content === undefined || after === undefined) {
+    throw new Error(`${document} needs the lines <!-- results:${name} --> and <!-- end -->`);
+  }
+  return { before, content, after };
+}

@@ -1,0 +1,33 @@
+/** Loads and optimizes the shipped protocols for benchmarks and tests. */
+
+import { readFileSync } from 'node:fs';
+import { renderDiagnostics } from '../src/base/diagnostic-text.ts';
+import { type Optimized, type OptimizeOptions, optimize, provedRules } from '../src/index.ts';
+
+/** A protocol and the settings to optimize it with. */
+export interface Case {
+  /** The name of a file in `protocols/`, without its extension. */
+  readonly name: string;
+  /** The most machines that the plan may use. */
+  readonly machines: number;
+  /** Overrides parameters of the program. */
+  readonly set?: Readonly<Record<string, number>>;
+}
+
+/** Returns the text of the shipped protocol with this name. */
+export function shippedText(name: string): string {
+  return readFileSync(new URL(`../protocols/${name}.ir`, import.meta.url), 'utf8');
+}
+
+/** Optimizes `text` for throughput under the default cost model. Throws if that fails. */
+export async function optimizeText(
+  { name, machines, set = {} }: Case,
+  text: string,
+  onProgress: OptimizeOptions['onProgress'] = () => {},
+  rules: OptimizeOptions['rules'] = provedRules,
+): Promise<Optimized> {
+  const source = { name: `${name}.ir`, text };
+  const result = await optimize(source, { set, rules, machinesMax: machines, onProgress });
+  if (result.kind === 'err') throw new Error(renderDiagnostics(result.error, source));
+  return result.value;
+}

@@ -1,0 +1,215 @@
+/** The side conditions specific to `normalize/push-projection`. */
+
+import { componentOfRole } from '../../../src/analysis/component.ts';
+import { duplicateInsensitive } from '../../../src/analysis/delivery.ts';
+import { inferDependencies, termsOf } from '../../../src/analysis/dependencies/inference.ts';
+import { eventClause } from '../../../src/analysis/events.ts';
+import { variablesOf } from '../../../src/ir/expression.ts';
+import type { Channel, Program } from '../../../src/ir/program.ts';
+import { baseRole } from '../../../src/ir/schema.ts';
+import { showAtoms } from '../../../src/prove/encode/relational.ts';
+import type { PassCondition, PassMatch } from '../../../src/rewrite/rule.ts';
+import * as smt from '../../../src/smt/build.ts';
+import type { Formula, Term, Variable } from '../../../src/smt/formula.ts';
+import { type Obligation, obligation } from '../../../src/smt/obligation.ts';
+import { functionSymbol } from '../../../src/smt/sort.ts';
+import { substitute, substitution } from '../../../src/smt/substitute.ts';
+import { changedChannel } from '../../shared/channel/change.ts';
+import { columnArguments, type LocatedClause } from '../../shared/channel/channel-use.ts';
+import {
+  analyzeReaderStuttering,
+  requireFinding,
+  unwatchedAtoms,
+} from '../../shared/channel/conditions.ts';
+import { clauseAfter, encodeInRole, roleAfter } from '../../shared/channel/encoding.ts';
+import { no, yes } from '../../shared/conditions.ts';
+import { bodyHolds, member } from '../../shared/cut-lemma.ts';
+import type { Projection } from './match.ts';
+
+/** No invariant refers to the dropped column, as `copy(_, x, y) => y == hash(x)` does to `y`. */
+export const columnUnwatched: PassCondition<Projection> = unwatchedAtoms(
+  ({ channel, columns: [column] }, { relation, args }) =>
+    relation === channel && args[column]?.kind !== 'wildcard',
+);
+
+/**
+ * The column does not separate groups. Without `k`, `copy@n(k, count<x>)` would count all groups
+ * together, and a lattice column would merge messages that differed only in `k`.
+ */
+export const keepsGroups: PassCondition<Projection> = {
+  name: 'keeps-groups',
+  holds: (match) => {
+    const [column] = match.change.columns;
+    const { channel, senders } = changedChannel(match);
+    const rest = channel.columns.filter((_, at) => at !== column);
+    const merging = rest.find(({ type }) => type.kind === 'lattice');
+    if (merging !== undefined)
+      return no(
+        `the lattice column \`${merging.name}\` would merge messages that differ in the column`,
+      );
+    const grouping = senders.find(({ clause }) => {
+      const args = columnArguments(clause, channel);
+      const folds = clause.head.args.some((arg, at) => arg.kind !== 'plain' && at !== column);
+      return args.length === 0 || (folds && args[column]?.kind === 'plain');
+    });
+    if (grouping === undefined) return yes('no aggregate groups by the column');
+    return no(`\`${grouping.clause.id}\` groups its facts by the column`);
+  },
+};
+
+/**
+ * Merging messages that differ only in the column is unobservable. On a lossy channel, merging
+ * removes a chance to arrive. If the clause sends only new facts, the second message is not sent at
+ * all, which a counting reader observes. Nothing merges if the other columns and the destination
+ * determine the column.
+ */
+export const oneMessageEach: PassCondition<Projection> = {
+  name: 'one-message-each',
+  holds: (match) => {
+    const { channel, senders } = changedChannel(match);
+    const [column] = match.change.columns;
+    const name = channel.columns[column]?.name ?? '';
+    if (isDetermined(match.before, channel, senders, column)) {
+      return yes(`the remaining columns of \`${channel.name}\` determine \`${name}\``);
+    }
+    if (channel.flags.lossy) {
+      return no(
+        `messages that differ only in \`${name}\` would merge, and \`${channel.name}\` may lose the merged one`,
+      );
+    }
+    const stateDriven = senders.find(
+      ({ role, clause }) => !eventClause(componentOfRole(match.before, role.name), clause),
+    );
+    if (stateDriven === undefined) return yes('only messages of the same tick merge');
+    if (duplicateInsensitive(match.before, channel).kind !== 'holds') {
+      return no(
+        `\`${stateDriven.clause.id}\` would send messages that differ only in \`${name}\` once, and the reader can observe that`,
+      );
+    }
+    return requireFinding(
+      analyzeReaderStuttering(match),
+      'the reader cannot observe that some messages arrive only once',
+    );
+  },
+};
+
+/** Whether a message's other columns and destination determine the column, for each sender. */
+function isDetermined(
+  program: Program,
+  channel: Channel,
+  senders: readonly LocatedClause[],
+  column: number,
+): boolean {
+  const bases = senders.map(({ role }) => baseRole(program, role.name));
+  const closed = senders.map(({ clause }) => columnArguments(clause, channel)[column]);
+  const [first] = closed;
+  const isClosed = first?.kind === 'plain' && variablesOf(first.value).length === 0;
+  if (isClosed && closed.every((each) => JSON.stringify(each) === JSON.stringify(first)))
+    return true;
+  if (new Set(bases).size !== bases.length) return false;
+  const dependencies = inferDependencies(program);
+  return senders.every(({ role, clause }) => {
+    const component = componentOfRole(program, role.name);
+    const { congruence, head, destination } = termsOf(dependencies, component, clause, 'ever');
+    const wanted = head[column];
+    // An aggregate has one row per group, and an event-triggered clause sends its rows every time.
+    if (wanted?.kind === 'aggregate') return eventClause(component, clause);
+    if (wanted === undefined || wanted.kind !== 'plain') return false;
+    const plain = head.filter(({ kind }, at) => kind === 'plain' && at !== column);
+    const known = [
+      ...plain.map(({ term }) => term),
+      ...(destination === null ? [] : [destination]),
+    ];
+    return congruence.determinedBy(known)(wanted.term);
+  });
+}
+
+/**
+ * Cost condition: another column is distributed at least as evenly. Otherwise this column may be
+ * the best partitioning key for the receiver, and is worth its bytes.
+ */
+export const keepsPartitioningKey: PassCondition<Projection> = {
+  name: 'keeps-spread',
+  holds: (match) => {
+    const { channel } = changedChannel(match);
+    const [column] = match.change.columns;
+    const shares = channel.columns.map((_, at) => match.facts.topValueShare(channel.name, at) ?? 1);
+    const own = shares[column] ?? 1;
+    const rest = shares.filter((_, at) => at !== column);
+    if (own >= 1 || Math.min(1, ...rest) <= own)
+      return yes('another column is at least as good a partitioning key');
+    const name = channel.columns[column]?.name ?? '';
+    return no(
+      `\`${name}\` is a better partitioning key for \`${channel.name}\` than any other column`,
+    );
+  },
+};
+
+/**
+ * Each reader derives the same facts without the column. A projected message is present exactly if
+ * the original is present with some value in the column.
+ */
+export const columnUnread: PassCondition<Projection> = {
+  name: 'column-unread',
+  holds: (match) => ({
+    kind: 'ask',
+    claim: 'the readers derive the same facts without the column',
+    obligations: changedChannel(match).readers.map((place) => readerUnaffected(match, place)),
+  }),
+};
+
+function readerUnaffected(
+  match: PassMatch<Projection>,
+  { role, clause }: LocatedClause,
+): Obligation {
+  const { channel } = changedChannel(match);
+  const [column] = match.change.columns;
+  const before = encodeInRole(match.before, role, clause);
+  const after = encodeInRole(match.after, roleAfter(match, role), clauseAfter(match.after, clause));
+  const project = <T>(args: readonly T[]): readonly T[] => args.filter((_, at) => at !== column);
+  const whole = before.body.filter(({ relation }) => relation.name === channel.name);
+  const absent = before.negated.filter(({ relation }) => relation.name === channel.name);
+  const witnesses = whole.flatMap(({ args }): readonly (readonly [Variable, Term])[] => {
+    const dropped = args[column];
+    return dropped?.kind === 'variable' ? [[dropped, witnessOf(dropped, project(args))]] : [];
+  });
+  const some = substitution(witnesses);
+  const isWhole = (args: readonly Term[]): Formula => member(channel.name, args);
+  return obligation({
+    rule: 'normalize/push-projection',
+    lemma: 'column-unread',
+    kind: 'instance',
+    title: `${clause.id} derives the same facts from \`${channel.name}\` without the column`,
+    hypotheses: [
+      {
+        name: 'projected',
+        text: 'a projected message is present exactly if an original message was present',
+        formula: smt.and([
+          ...whole.map(({ args }) => smt.implies(isWhole(args), isWhole(project(args)))),
+          ...whole.map(({ args }) =>
+            smt.implies(isWhole(project(args)), substitute(isWhole(args), some)),
+          ),
+          ...absent.map(({ args }) =>
+            smt.iff(member(channel.name, args), member(channel.name, project(args))),
+          ),
+        ]),
+      },
+    ],
+    goal: smt.and([
+      smt.implies(bodyHolds(before), bodyHolds(after)),
+      smt.implies(bodyHolds(after), substitute(bodyHolds(before), some)),
+      smt.equalAll(before.head.args, after.head.args),
+      smt.equalAll(
+        before.head.args.map((each) => substitute(each, some)),
+        after.head.args,
+      ),
+    ]),
+    show: showAtoms([...before.body, before.head], ''),
+  });
+}
+
+/** A Skolem function: some value that the dropped column has, given the other columns. */
+function witnessOf(dropped: Variable, others: readonly Term[]): Term {
+  const sorts = others.map((each) => each.sort);
+  return smt.apply(functionSymbol(`some ${dropped.name}`, sorts, dropped.sort), others);
+}

@@ -1,0 +1,100 @@
+/** The side conditions of `normalize/share-definitions`. */
+
+import { defined } from '../../../src/base/assert.ts';
+import { renameInClause } from '../../../src/ir/edit.ts';
+import { printExpression } from '../../../src/ir/print/expression.ts';
+import type { Relation, Role } from '../../../src/ir/program.ts';
+import { printType } from '../../../src/ir/type.ts';
+import type { PassCondition, PassMatch } from '../../../src/rewrite/rule.ts';
+import { unwatchedRelation } from '../../shared/channel/conditions.ts';
+import { wholeRoleView } from '../../shared/channel/encoding.ts';
+import { no, yes } from '../../shared/conditions.ts';
+import { sameBindings } from '../../shared/cut-lemma.ts';
+import { canonical, definitionOf, type Sharing } from './match.ts';
+
+interface Duplicates {
+  readonly role: Role;
+  readonly name: string;
+  readonly instead: string;
+}
+
+function duplicatesOf({ before, change }: PassMatch<Sharing>): Duplicates {
+  const role = before.roles.find((each) => each.name === change.role);
+  const { name, instead } = change;
+  return { role: defined(role, 'the changed role exists'), name, instead };
+}
+
+/** No invariant refers to the removed relation. */
+export const duplicateUnwatched: PassCondition<Sharing> = unwatchedRelation(
+  ({ change }) => change.name,
+);
+
+/** Both relations have the same schema, durability and initial facts. */
+export const sameStorage: PassCondition<Sharing> = {
+  name: 'kept-alike',
+  holds: (match) => {
+    const { role, name, instead } = duplicatesOf(match);
+    if (storageSignature(role, name) === storageSignature(role, instead)) {
+      return yes(
+        `\`${name}\` and \`${instead}\` have the same schema, durability and initial facts`,
+      );
+    }
+    return no(`\`${name}\` and \`${instead}\` differ in schema, durability or initial facts`);
+  },
+};
+
+/** Serializes a relation's types, dependencies, durability and initial facts, without any names. */
+function storageSignature(role: Role, name: string): string {
+  const { columns, dependencies, durable } = defined(
+    role.relations.find((each) => each.name === name),
+    'both relations belong to the role',
+  );
+  const facts = role.initial
+    .filter((each) => each.relation === name)
+    .map(({ args }) => args.map(printExpression));
+  const at = (column: string): number => columns.findIndex((each) => each.name === column);
+  const declared = dependencies.map(({ from, to }) => [from.map(at), to.map(at)]);
+  const types = columns.map((each: Relation['columns'][number]) => printType(each.type));
+  return JSON.stringify([types, declared, durable, facts]);
+}
+
+/** Corresponding clauses of the two definitions derive the same facts. */
+export const sameDefinition: PassCondition<Sharing> = {
+  name: 'same-definition',
+  holds: (match) => {
+    const { role, name, instead } = duplicatesOf(match);
+    const view = wholeRoleView(match.before, role);
+    const back = new Map([[canonicalName(role, name), instead]]);
+    const clausesOf = (of: string): readonly ReturnType<typeof canonical>[] =>
+      definitionOf(role, of)
+        .map((clause) => renameInClause(canonical(clause, of), back, new Map()))
+        .sort((a, b) => (shapeOf(a) < shapeOf(b) ? -1 : 1));
+    const others = clausesOf(instead);
+    return {
+      kind: 'ask',
+      claim: `\`${name}\` has the same definition as \`${instead}\``,
+      obligations: clausesOf(name).map((clause, at) =>
+        sameBindings(
+          [view, clause],
+          [view, defined(others[at], 'both definitions have equally many clauses')],
+          {
+            rule: 'normalize/share-definitions',
+            lemma: 'same-definition',
+            title: `${clause.id} derives the same facts as ${others[at]?.id ?? ''}`,
+            show: [],
+          },
+        ),
+      ),
+    };
+  },
+};
+
+/** Returns the placeholder that `canonical` uses for a relation in its own definition. */
+function canonicalName(role: Role, name: string): string {
+  const [first] = definitionOf(role, name);
+  return first === undefined ? name : canonical(first, name).head.relation;
+}
+
+function shapeOf({ id: _id, ...rest }: ReturnType<typeof canonical>): string {
+  return JSON.stringify(rest);
+}

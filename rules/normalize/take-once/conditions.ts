@@ -1,0 +1,131 @@
+/** The side conditions of `normalize/take-once`. */
+
+import { hasLattice } from '../../../src/analysis/clause-shape.ts';
+import { componentOfRole } from '../../../src/analysis/component.ts';
+import { repetitionUnobservable } from '../../../src/analysis/delivery.ts';
+import { defined } from '../../../src/base/assert.ts';
+import { atomOf, type Clause } from '../../../src/ir/clause.ts';
+import type { Role } from '../../../src/ir/program.ts';
+import { roleNamed } from '../../../src/ir/schema.ts';
+import { asDeclared } from '../../../src/prove/encode/dependencies.ts';
+import { fromFinding } from '../../../src/prove/questions.ts';
+import { type PassCondition, type PassMatch, RATE_MIN } from '../../../src/rewrite/rule.ts';
+import { unwatchedRelation } from '../../shared/channel/conditions.ts';
+import { wholeRoleView } from '../../shared/channel/encoding.ts';
+import { no, yes } from '../../shared/conditions.ts';
+import { sameBindings } from '../../shared/cut-lemma.ts';
+import { copiedColumns, type TakeOnce } from './match.ts';
+
+/** The share of messages that must have the most frequent value in each copied column. */
+const REPEATED_SHARE_MIN = 0.95;
+
+interface ResolvedChange extends TakeOnce {
+  readonly before: Role;
+  readonly after: Role;
+  /** The deriving clause before the rewrite. */
+  readonly deriving: Clause;
+}
+
+function resolveChange({ before, after, change }: PassMatch<TakeOnce>): ResolvedChange {
+  const known = 'the changed role and clause exist';
+  const old = defined(roleNamed(before, change.role), known);
+  const deriving = defined(
+    old.clauses.find(({ id }) => id === change.clause),
+    known,
+  );
+  return { ...change, before: old, after: defined(roleNamed(after, change.role), known), deriving };
+}
+
+/**
+ * No invariant refers to the relation. `invariant known now: kept(_, e) => seen(e)` needs a fact
+ * that may have been deleted since its first derivation.
+ */
+export const derivedUnwatched: PassCondition<TakeOnce> = unwatchedRelation(
+  (match) => resolveChange(match).deriving.head.relation,
+);
+
+/** The relation has no lattice column, which would record the merge of the derived values. */
+export const plainColumns: PassCondition<TakeOnce> = {
+  name: 'plain-columns',
+  holds: (match) => {
+    const { before, deriving } = resolveChange(match);
+    const { relation } = deriving.head;
+    if (!hasLattice(componentOfRole(match.before, before.name), relation)) {
+      return yes('derived facts are recorded exactly');
+    }
+    return no(`\`${relation}\` merges its facts in a lattice column`);
+  },
+};
+
+/**
+ * Deriving a fact again has no effect. Otherwise the original would restore a deleted fact, and the
+ * plan would not.
+ */
+export const repeatsHarmless: PassCondition<TakeOnce> = {
+  name: 'repeats-harmless',
+  holds: (match) => {
+    const { after, delta } = resolveChange(match);
+    const found = repetitionUnobservable(componentOfRole(match.after, after.name), delta);
+    const claim = 'a fact that is derived again is either still present or has no consequences';
+    return fromFinding(found, claim, { program: match.after, declared: asDeclared });
+  },
+};
+
+/**
+ * Cost condition: nearly all messages repeat a fact. Recording each new fact costs more than
+ * deriving it again.
+ */
+export const newFactsRare: PassCondition<TakeOnce> = {
+  name: 'news-are-rare',
+  holds: (match) => {
+    const { role, channel, deriving } = resolveChange(match);
+    const columns = defined(
+      copiedColumns(deriving, channel),
+      'the matcher proposes only clauses that copy columns',
+    );
+    const { topValueShare, rate } = match.facts;
+    if ((rate(role, deriving.id) ?? 1) < RATE_MIN) {
+      return no(`\`${deriving.id}\` rarely derives a fact`);
+    }
+    if (columns.every((at) => (topValueShare(channel, at) ?? 1) >= REPEATED_SHARE_MIN)) {
+      return yes(`nearly all \`${channel}\` messages derive the same fact`);
+    }
+    return no(`\`${channel}\` messages derive new facts too often`);
+  },
+};
+
+/** The generated clauses suppress only facts that were derived in an earlier tick. */
+export const derivedBefore: PassCondition<TakeOnce> = {
+  name: 'derived-before',
+  holds: (match) => {
+    const { before, after, deriving, derived, delta } = resolveChange(match);
+    const byId = (id: string): Clause =>
+      defined(
+        after.clauses.find((each) => each.id === id),
+        'the rewrite adds this clause',
+      );
+    const now = byId(deriving.id);
+    const records = byId(`${deriving.id}Tells`);
+    const derives = byId(`${deriving.id}Derives`);
+    const [old, rewritten] = [
+      wholeRoleView(match.before, before),
+      wholeRoleView(match.after, after),
+    ];
+    const unguarded = now.body.filter((each) => atomOf(each)?.relation !== derived);
+    const named = { rule: 'normalize/take-once', lemma: 'derived-before', show: [] };
+    return {
+      kind: 'ask',
+      claim: 'every suppressed fact was derived in an earlier tick',
+      obligations: [
+        sameBindings([old, deriving], [rewritten, { ...now, body: unguarded }], {
+          ...named,
+          title: `${deriving.id} derives its original facts, except those it has recorded`,
+        }),
+        sameBindings([rewritten, { ...derives, kind: 'next' }], [rewritten, records], {
+          ...named,
+          title: `\`${derived}\` records each \`${delta}\` fact`,
+        }),
+      ],
+    };
+  },
+};

@@ -1,0 +1,201 @@
+/**
+ * The side conditions that are specific to `partition/dependencies`, and the equations between
+ * columns that their proofs use (docs/theory.md#partitioning).
+ */
+
+import { equationsOf, inferDependencies } from '../../../src/analysis/dependencies/inference.ts';
+import { expressionOf } from '../../../src/analysis/partitioning/key-functions.ts';
+import { readsOf } from '../../../src/ir/clause.ts';
+import { type Expression, subexpressions } from '../../../src/ir/expression.ts';
+import { keyExpression } from '../../../src/ir/partition-key.ts';
+import { printExpression } from '../../../src/ir/print/expression.ts';
+import type { Program, Role } from '../../../src/ir/program.ts';
+import { visibleIn } from '../../../src/ir/schema.ts';
+import {
+  encodeClauses,
+  encodeColumnFunction,
+  type Scope,
+} from '../../../src/prove/encode/clause.ts';
+import { dependenciesIn } from '../../../src/prove/encode/dependencies.ts';
+import {
+  coPartition,
+  type EquationsOf,
+  type RelationEquation,
+} from '../../../src/prove/lemmas/co-partition.ts';
+import { equationHolds } from '../../../src/prove/lemmas/equation.ts';
+import type { Condition, Match } from '../../../src/rewrite/rule.ts';
+import type { Obligation } from '../../../src/smt/obligation.ts';
+import { cachedLemmas, no, yes } from '../../shared/conditions.ts';
+import { asComponent } from '../../shared/cut.ts';
+import { keysOf, lemmaCacheKey, printPolicy } from '../../shared/partitioning.ts';
+
+const RULE = 'partition/dependencies';
+
+/**
+ * Facts that meet in a clause, including its head if local, have equal keys, given the equations
+ * between columns.
+ */
+export const dependencyLemma: Condition = {
+  name: 'dependencies',
+  holds: ({ site, proposal, declared }: Match) => {
+    const policy = proposal.kind === 'partition' ? proposal.policy : {};
+    const dependencies = dependenciesIn(asComponent(site), declared);
+    const equations = equationsIn(site);
+    const named = (clause: string): string => `${clause} under column equations`;
+    const read = new Set(site.component.clauses.flatMap(readsOf));
+    return {
+      kind: 'ask',
+      claim: `facts that meet have the same key: ${printPolicy(site, policy)}`,
+      obligations: [
+        ...equationLemmas(RULE, site, read),
+        ...site.component.clauses.flatMap((clause) => {
+          const known = readsOf(clause).map((name) => equations(name).map(({ text }) => text));
+          const cacheKey = named(
+            `${RULE} ${lemmaCacheKey(clause, policy, dependencies)} ${JSON.stringify(known)}`,
+          );
+          return cachedLemmas(clause, cacheKey, () =>
+            encodeClauses(site, clause, dependencies).map((each) =>
+              coPartition({
+                rule: RULE,
+                clause: each,
+                keys: keysOf(site, each, policy),
+                equations,
+              }),
+            ),
+          );
+        }),
+      ],
+    };
+  },
+};
+
+/**
+ * The key function is defined for every message. A clause can guard a partial function, as in
+ * `cell(x / n) :- put(x, n), n > 0`, but the sender of `put(1, 0)` must still choose a partition.
+ * Without a key the message is lost, along with everything that other clauses derive from it.
+ */
+export const totalKeys: Condition = {
+  name: 'total-keys',
+  holds: ({ site, proposal }) => {
+    const policy = proposal.kind === 'partition' ? proposal.policy : {};
+    const keyTerms = Object.entries(policy).flatMap(([name, key]) =>
+      key.flatMap((keyTerm) => (typeof keyTerm === 'number' ? [] : [{ name, keyTerm }])),
+    );
+    const assumed = new Set<string>();
+    for (const { name, keyTerm } of keyTerms) {
+      const partial = undefinedCase(site.program, keyTerm, assumed);
+      if (partial !== null) return no(`the key of \`${name}\` has no value where ${partial}`);
+    }
+    return yes('every message has a key', [...assumed]);
+  },
+};
+
+/**
+ * Describes a case in which the expression is undefined, or returns null if it is total. Adds the
+ * assumptions that this depends on to `assumed`.
+ */
+function undefinedCase(program: Program, of: Expression, assumed: Set<string>): string | null {
+  for (const each of subexpressions(of)) {
+    const found = undefinedCase(program, each, assumed);
+    if (found !== null) return found;
+  }
+  if (of.kind === 'binary') {
+    const { operator, right } = of;
+    if (operator === '/' || operator === '%') {
+      return isNonZero(program, right) ? null : `\`${operator}\` divides by zero`;
+    }
+    assumed.add('integers stay within 2^53');
+    return null;
+  }
+  if (of.kind !== 'call') return null;
+  const declared = program.functions.find((each) => each.name === of.function);
+  if (declared !== undefined) {
+    if (declared.body !== null) return undefinedCase(program, declared.body, assumed);
+    assumed.add(`\`${of.function}\` gives a value for all arguments`);
+    return null;
+  }
+  return null;
+}
+
+function isNonZero(program: Program, of: Expression): boolean {
+  if (of.kind === 'int') return of.value !== 0;
+  if (of.kind !== 'parameter') return false;
+  return program.parameters.some(({ name, value }) => name === of.name && value !== 0);
+}
+
+/**
+ * Returns the equations between the columns of each relation or channel that a role reads, such as
+ * `h == hash(v)` in every `stored(h, v)`. The dependency analysis proposes them, and
+ * `equationLemmas` proves them. A relation with initial facts has none.
+ */
+function equationsIn(scope: Scope): EquationsOf {
+  const { program, role } = scope;
+  const dependencies = inferDependencies(program, 'environment');
+  const initial = new Set(role.initial.map((fact) => fact.relation));
+  const known = new Map<string, readonly RelationEquation[]>();
+  return (relation) => {
+    const found = known.get(relation) ?? (initial.has(relation) ? [] : find(relation));
+    known.set(relation, found);
+    return found;
+  };
+
+  function find(relation: string): readonly RelationEquation[] {
+    const columns = (visibleIn(program, role).get(relation)?.columns ?? []).map((c) => c.name);
+    return equationsOf(dependencies, role.name, relation, 'ever').flatMap(({ column, term }) => {
+      // An equation between two plain columns has no function and cannot define a key by itself.
+      const value = term.kind === 'apply' ? expressionOf(term) : null;
+      if (value === null) return [];
+      return [encoded(relation, column, value, columns)];
+    });
+  }
+
+  function encoded(
+    relation: string,
+    column: number,
+    value: Expression,
+    columns: readonly string[],
+  ): RelationEquation {
+    const text = `${columns[column] ?? column} == ${printExpression(keyExpression(value, columns))}`;
+    return { column, value: encodeColumnFunction(scope, relation, value), text };
+  }
+}
+
+/**
+ * Returns the obligations that prove the equations of these relations and of all that they depend
+ * on: one per equation and deriving clause, including the senders of a channel. Together they form
+ * an induction over ticks and strata.
+ */
+function equationLemmas(
+  rule: string,
+  scope: Scope,
+  relations: Iterable<string>,
+): readonly Obligation[] {
+  const { program } = scope;
+  const pending = [...relations].map((relation) => ({ role: scope.role, relation }));
+  const done = new Set<string>();
+  const found: Obligation[] = [];
+  for (let next = pending.pop(); next !== undefined; next = pending.pop()) {
+    const { role, relation } = next;
+    const key = JSON.stringify([role.name, relation]);
+    if (done.has(key)) continue;
+    done.add(key);
+    const own = equationsIn({ program, role })(relation);
+    if (own.length === 0) continue;
+    for (const deriver of deriversOf(role, relation)) {
+      const equations = equationsIn({ program, role: deriver });
+      for (const clause of deriver.clauses.filter(({ head }) => head.relation === relation)) {
+        for (const each of encodeClauses({ program, role: deriver }, clause, () => [])) {
+          for (const equation of own)
+            found.push(equationHolds({ rule, clause: each, equation, equations }));
+        }
+        pending.push(...readsOf(clause).map((name) => ({ role: deriver, relation: name })));
+      }
+    }
+  }
+  return found;
+
+  function deriversOf(role: Role, relation: string): readonly Role[] {
+    const isChannel = program.channels.some((channel) => channel.name === relation);
+    return isChannel ? program.roles : [role];
+  }
+}

@@ -1,0 +1,169 @@
+/**
+ * Finds the sets of clauses that asymmetric decoupling can move: for each input channel, the
+ * smallest set that contains its readers and reads nothing from the other clauses. A batch can
+ * carry only relations that are empty in ticks without input, so a persistent relation moves
+ * together with all its readers.
+ */
+
+import { hasLattice } from '../../../src/analysis/clause-shape.ts';
+import { namesOf, referencesOf } from '../../../src/analysis/component.ts';
+import { eventRelations } from '../../../src/analysis/events.ts';
+import { defined } from '../../../src/base/assert.ts';
+import { groupBy } from '../../../src/base/collections.ts';
+import { memoized } from '../../../src/base/memoized.ts';
+import type { Clause } from '../../../src/ir/clause.ts';
+import type { Channel } from '../../../src/ir/program.ts';
+import { externalInputs } from '../../../src/rewrite/component-view.ts';
+import { RATE_MIN, type Site } from '../../../src/rewrite/rule.ts';
+import { asComponent, type KnownClause, readersIn } from '../cut.ts';
+
+/** The clauses that a cut moves. */
+export type MovedClauses = ReadonlySet<KnownClause>;
+
+/**
+ * Returns the distinct movable sets that send enough messages. Memoized, because two rules use it.
+ */
+export const busyMovableSets: (site: Site) => readonly MovedClauses[] = memoized((site) => {
+  const found = new Map<string, MovedClauses>();
+  for (const moved of movableSets(site)) {
+    const key = [...moved].map((each) => each.id).join();
+    const sent = [...moved].filter(({ clause }) => clause.kind === 'send');
+    const isBusy = sent.some(({ clause }) => site.rate(clause.id) >= RATE_MIN);
+    if (isBusy && !found.has(key)) found.set(key, moved);
+  }
+  return [...found.values()];
+});
+
+/**
+ * Yields the closure of the readers of each declared channel, followed by its downstream extension
+ * if that is larger.
+ */
+function* movableSets(site: Site): Iterable<MovedClauses> {
+  const index = indexClauses(site);
+  // Generated channels already connect two components, so they do not start a new cut.
+  const declared = new Set(site.base.channels.map((channel) => channel.name));
+  const sentByClients = new Set(externalInputs(site.view));
+  const isFixed = (clause: KnownClause): boolean =>
+    index.reads(clause).some((name) => sentByClients.has(name));
+  for (const [input, readers] of index.readers) {
+    if (!declared.has(input)) continue;
+    const inside = closure(index, readers);
+    if (inside.size === site.clauses.length) continue;
+    yield inOrder(site, inside);
+    const wider = extendDownstream(index, inside, isFixed);
+    if (wider.size > inside.size) yield inOrder(site, wider);
+  }
+}
+
+function inOrder({ clauses }: Site, inside: MovedClauses): MovedClauses {
+  return new Set(clauses.filter((each) => inside.has(each)));
+}
+
+/**
+ * Extends a set with the readers of its deltas, unless they need a channel that clients send. Given
+ * `accepted(x) :- vote(x, x)`, it also moves `votes(x) :- accepted(x)`; otherwise every vote would
+ * cost a batch.
+ */
+function extendDownstream(
+  index: ClauseIndex,
+  start: MovedClauses,
+  isFixed: (clause: KnownClause) => boolean,
+): MovedClauses {
+  let inside = start;
+  for (let before = 0; before < inside.size; ) {
+    before = inside.size;
+    for (const name of new Set([...inside].map(({ clause }) => clause.head.relation))) {
+      const outside = (index.readers.get(name) ?? []).filter((each) => !inside.has(each));
+      if (outside.length === 0) continue;
+      const wider = closure(index, [...inside, ...outside]);
+      if (![...wider].some(isFixed)) inside = wider;
+    }
+  }
+  return inside;
+}
+
+/** An index of a site's clauses by name. A component may have hundreds of channels. */
+interface ClauseIndex {
+  readonly reads: (clause: KnownClause) => readonly string[];
+  readonly readers: ReadonlyMap<string, readonly KnownClause[]>;
+  /** The clauses that derive each relation. */
+  readonly derivers: ReadonlyMap<string, readonly KnownClause[]>;
+  /** The clauses that send on each channel. */
+  readonly senders: ReadonlyMap<string, readonly KnownClause[]>;
+  /** Checks whether a relation can be sent as a per-tick delta, so that its readers may stay. */
+  readonly isDelta: (relation: string) => boolean;
+}
+
+function indexClauses(site: Site): ClauseIndex {
+  const { view, clauses } = site;
+  const component = asComponent(view);
+  const reads = ({ clause }: KnownClause): readonly string[] => referencesOf(component, clause);
+  const headOf = ({ clause }: KnownClause): string => clause.head.relation;
+  const names = namesOf(component);
+  const events = eventRelations(component);
+  return {
+    reads,
+    readers: readersIn(site),
+    derivers: groupBy(
+      clauses.filter((each) => !isSend(each)),
+      headOf,
+    ),
+    senders: groupBy(clauses.filter(isSend), headOf),
+    isDelta: (name) =>
+      names.get(name)?.kind === 'relation' && events.has(name) && !hasLattice(component, name),
+  };
+}
+
+function isSend({ clause }: KnownClause): boolean {
+  return clause.kind === 'send';
+}
+
+/**
+ * Closes a set of clauses under dependencies. It adds the clauses that derive or read any name in
+ * use, except readers of deltas, and the sending clauses that need nothing from outside the set.
+ */
+function closure(index: ClauseIndex, start: readonly KnownClause[]): MovedClauses {
+  const inside = new Set(start);
+  const known = new Set<string>();
+  const derived = new Set<string>();
+  const downstreamSends = new Set<KnownClause>();
+  for (let added = start; added.length > 0; ) {
+    const heads = added.filter((each) => !isSend(each)).map(({ clause }) => clause.head.relation);
+    const fresh = new Set([...heads, ...added.flatMap(index.reads)].filter((n) => !known.has(n)));
+    for (const name of fresh) known.add(name);
+    for (const name of heads) {
+      if (derived.has(name)) continue;
+      derived.add(name);
+      for (const each of index.readers.get(name) ?? []) if (isSend(each)) downstreamSends.add(each);
+    }
+    const needed = [...fresh].flatMap((name) => [
+      ...(index.derivers.get(name) ?? []),
+      ...(derived.has(name) && index.isDelta(name) ? [] : (index.readers.get(name) ?? [])),
+    ]);
+    const before = inside.size;
+    for (const each of needed) inside.add(each);
+    // All senders of a channel move together, or both sides could send the same message.
+    const isFree = ({ clause }: KnownClause): boolean =>
+      (index.senders.get(clause.head.relation) ?? []).every(
+        (each) => inside.has(each) || index.reads(each).every((name) => known.has(name)),
+      );
+    for (const each of [...downstreamSends].filter(isFree)) inside.add(each);
+    added = [...inside].slice(before);
+  }
+  return inside;
+}
+
+/** Returns the channel on which a clause sends. */
+export function channelOf({ view }: Pick<Site, 'view'>, { head }: Clause): Channel {
+  const found = view.program.channels.find((channel) => channel.name === head.relation);
+  return defined(found, 'a sending clause names a declared channel');
+}
+
+/** Returns the type of a channel's addresses. A role declared `of` another uses that role's ids. */
+export function addressOf(
+  { view }: Pick<Site, 'view'>,
+  channel: Channel,
+): { kind: 'id'; role: string } {
+  const to = view.program.roles.find((role) => role.name === channel.to);
+  return { kind: 'id', role: to?.of ?? channel.to };
+}

@@ -1,0 +1,533 @@
+/**
+ * Generates the barrier protocol between a coordinator and its partitions (ADR 9).
+ *
+ * Replicated inputs wait at the coordinator for a round, which has three steps:
+ *
+ * 1. The coordinator locks all partitions. Each confirms, and buffers its keyed inputs.
+ * 2. The coordinator applies the replicated inputs and broadcasts them with their counts.
+ * 3. Each partition applies them in a tick of their own, admits its buffer, and acknowledges.
+ *
+ * The buffered inputs come in a later tick, because one of them may have been sent by a client that
+ * has already seen the round. Rounds need no numbers, since each ends before the next begins. The
+ * coordinator also runs the replicated clauses, owns their disk, and sends the outputs that depend
+ * only on them.
+ */
+
+import {
+  atom,
+  binary,
+  count,
+  holds,
+  is,
+  lacks,
+  next,
+  now,
+  persistWhile,
+  plain,
+  sendToSelf,
+  variables,
+  wildcardsFor,
+} from '../../../src/ir/build.ts';
+import type { Clause, HeadArgument, Literal } from '../../../src/ir/clause.ts';
+import { type Expression, int, variable, WILDCARD } from '../../../src/ir/expression.ts';
+import type { Channel } from '../../../src/ir/program.ts';
+import { type Renaming, renameRelations } from '../../../src/ir/rename.ts';
+import type { ComponentView } from '../../../src/rewrite/component-view.ts';
+import type { Construction, Fresh } from '../../../src/rewrite/rule.ts';
+import {
+  broadcasts,
+  channelsOf,
+  type DiskNames,
+  type Gate,
+  type Names,
+  namesFor,
+  type RoundPayload,
+  relationsOf,
+  type SumNames,
+  toAll,
+  toOne,
+} from './names.ts';
+import { onlyPersists, type Split } from './split.ts';
+
+const p = variable('p');
+
+/**
+ * The clauses of the coordinator (`stay`) and of a partition (`move`), with the generated
+ * declarations.
+ */
+export interface Coordinated extends Construction {
+  readonly stay: readonly Clause[];
+  readonly move: readonly Clause[];
+  /** The channels that are routed by their first column, a partition number. */
+  readonly numbered: readonly Channel[];
+  readonly broadcasts: readonly string[];
+  readonly names: Names;
+}
+
+/** The number of partitions that the cost estimate of a coordinator assumes (ADR 9). */
+const PARTITIONS_ASSUMED = 8;
+
+/**
+ * Generates the coordinator and the partitions. `copies` are the replicated clauses that every
+ * partition evaluates too.
+ */
+export function buildCoordinated(
+  view: ComponentView,
+  split: Split,
+  copies: readonly Clause[],
+  fresh: Fresh,
+): Coordinated {
+  const names = namesFor({ view, split, copies }, fresh);
+  const channels = channelsOf(split.role, names);
+  const forCoordinator = rewriteForCoordinator(names);
+  const protocol = partitionProtocol(names);
+  const process = rewriteForPartition(split, copies, names);
+  const sent = new Set(broadcasts(names));
+  return {
+    relations: relationsOf(names, { view, split, copies }),
+    channels,
+    parameters: [names.partitionCount],
+    measured: profilingClauses(names, process.slice(0, copies.length)),
+    stay: [
+      ...[...split.replicated, ...split.replicatedSends].map(forCoordinator),
+      ...coordinatorProtocol(names),
+      ...sumSendClauses(split, names),
+    ],
+    move: [...protocol, ...process],
+    numbered: channels.filter(({ name }) => sent.has(name) || name === names.channel.turn),
+    broadcasts: [...sent],
+    names,
+  };
+}
+
+/** Generates the coordinator's side of the barrier protocol. */
+function coordinatorProtocol(names: Names): readonly Clause[] {
+  const { payloads, sums, coordinator: c, channel } = names;
+  const partitionCount: Expression = { kind: 'parameter', name: names.partitionCount };
+  const n = payloads.map((_, at) => variable(`n${at + 1}`));
+  const m = sums.map((_, at) => variable(`m${at + 1}`));
+  const counted = payloads.map(({ size }, at) => holds(size, [n[at] ?? WILDCARD]));
+  return [
+    // The first tick after every start is a round, which initializes the partitions.
+    now(c.starting, [], [lacks(c.begun, [])]),
+    next(c.begun, [], [holds(c.starting, [])]),
+    next(c.begun, [], [holds(c.begun, [])], `${c.begun}Stays`),
+    now(c.each, [int(0)], [holds(c.locks, [])], `${c.each}1`),
+    now(c.each, [int(0)], [holds(c.grants, [])], `${c.each}2`),
+    now(c.each, [int(0)], [holds(c.unlocks, wildcardsFor(n))], `${c.each}3`),
+    now(
+      c.each,
+      [binary(p, '+', int(1))],
+      [holds(c.each, [p]), is(binary(binary(p, '+', int(1)), '<', partitionCount))],
+      `${c.each}4`,
+    ),
+    now(c.locks, [], [holds(c.wants, []), lacks(c.busy, []), lacks(c.starting, [])]),
+    toEach(channel.lock, [p], [holds(c.locks, []), holds(c.each, [p])]),
+    next(c.busy, [], [holds(c.locks, [])], `${c.busy}1`),
+    next(c.busy, [], [holds(c.starting, [])], `${c.busy}2`),
+    persistWhile(c.busy, [], lacks(c.ends, [])),
+    now(c.lockedBy, [p], [holds(channel.locked, [p])]),
+    persistWhile(c.lockedBy, [p], lacks(c.grants, [])),
+    now(c.lockedCount, [count([p], null)], [holds(c.lockedBy, [p])]),
+    now(c.grants, [], [holds(c.lockedCount, [partitionCount])], `${c.grants}1`),
+    now(c.grants, [], [holds(c.starting, [])], `${c.grants}2`),
+    ...payloads.flatMap((each) => broadcastClauses(each, names)),
+    // Unlock one tick later, so that the message leaves only after the round's writes are on disk.
+    next(c.unlocks, n, counted),
+    toEach(channel.unlock, [p, ...n], [holds(c.unlocks, n), holds(c.each, [p])]),
+    now(c.takenBy, [p, ...m], [holds(channel.taken, [p, ...m])]),
+    persistWhile(c.takenBy, [p, ...m], lacks(c.ends, [])),
+    now(c.takenCount, [count([p], null)], [holds(c.takenBy, [p, ...wildcardsFor(m)])]),
+    ...sums.flatMap((each, at) => combineShares(each, at, names)),
+    now(
+      c.ends,
+      [],
+      [
+        holds(c.takenCount, [partitionCount]),
+        ...sums.flatMap(({ owed, receivedCount }, at) => {
+          const x = m[at] ?? WILDCARD;
+          return [holds(owed, [x]), holds(receivedCount, [x])];
+        }),
+      ],
+    ),
+  ];
+}
+
+function toEach(channel: string, args: readonly Expression[], body: readonly Literal[]): Clause {
+  return { ...sendToSelf(channel, args, body), id: toAll(channel) };
+}
+
+/** Generates the clauses that collect a payload for the round and broadcast it. */
+function broadcastClauses(payload: RoundPayload, { coordinator: c }: Names): readonly Clause[] {
+  const { kind, of, taken, size, sent, held, fresh, variables: columns } = payload;
+  const x = variables(columns);
+  const all = [
+    toEach(sent, [p, ...x], [holds(taken, x), holds(c.each, [p])]),
+    now(size, [count(x, atom(c.grants, []))], [holds(c.grants, []), holds(taken, x)]),
+  ];
+  switch (kind) {
+    case 'input':
+      return [
+        now(held, x, [holds(of, x)]),
+        persistWhile(held, x, lacks(c.grants, [])),
+        now(c.wants, [], [holds(held, wildcardsFor(x))], `${c.wants}${of}`),
+        now(taken, x, [holds(held, x), holds(c.grants, [])]),
+        ...all,
+      ];
+    case 'seed':
+      return [now(taken, x, [holds(c.starting, []), holds(of, x)]), ...all];
+    case 'disk':
+      // Partitions cannot observe the coordinator's flushes, so each flush needs a round too.
+      return [
+        now(fresh, x, [{ kind: 'stable', atom: atom(of, x) }, lacks(held, x)]),
+        now(c.wants, [], [holds(fresh, wildcardsFor(x))], `${c.wants}${of}Disk`),
+        now(taken, x, [holds(fresh, x), holds(c.grants, [])]),
+        ...all,
+        ...trackFlushed(payload, x, taken, of),
+      ];
+  }
+}
+
+/**
+ * Generates the clauses that track which facts are known to be on disk, while the relation still
+ * holds them.
+ */
+function trackFlushed(
+  { now: known, held }: Pick<DiskNames, 'now' | 'held'>,
+  x: readonly Expression[],
+  taken: string,
+  of: string,
+): readonly Clause[] {
+  return [
+    now(known, x, [holds(taken, x)], `${known}1`),
+    now(known, x, [holds(held, x), holds(of, x)], `${known}2`),
+    next(held, x, [holds(taken, x)], `${held}1`),
+    next(held, x, [holds(held, x), holds(of, x)], `${held}2`),
+  ];
+}
+
+/** Generates the clauses that collect the shares of a round, count them and combine them. */
+function combineShares(
+  each: SumNames,
+  at: number,
+  { coordinator: c, sums }: Names,
+): readonly Clause[] {
+  const { sum, sent, received, receivedCount, owed, total } = each;
+  const x = variables(each.variables);
+  const m = sums.map((_, index) => (index === at ? variable('m') : WILDCARD));
+  const folded = x[sum.column] ?? WILDCARD;
+  const head = x.map((value, index): HeadArgument => {
+    if (index !== sum.column) return plain(value);
+    const adds = sum.fold === 'count' || sum.fold === 'sum';
+    return {
+      kind: 'aggregate',
+      aggregate: adds ? 'sum' : sum.fold === 'min' ? 'min' : 'max',
+      of: adds ? [folded, p] : [folded],
+      fallback: null,
+    };
+  });
+  const sized: HeadArgument = {
+    kind: 'aggregate',
+    aggregate: 'sum',
+    of: [variable('m'), p],
+    fallback: null,
+  };
+  return [
+    now(received, [p, ...x], [holds(sent, [p, ...x])]),
+    persistWhile(received, [p, ...x], lacks(c.ends, [])),
+    now(
+      receivedCount,
+      [count([p, ...x], atom(c.takenCount, [WILDCARD]))],
+      [holds(received, [p, ...x]), holds(c.takenCount, [WILDCARD])],
+    ),
+    now(owed, [sized], [holds(c.takenBy, [p, ...m])]),
+    now(total, head, [holds(c.ends, []), holds(received, [p, ...x])]),
+  ];
+}
+
+/**
+ * Rewrites original clauses for the coordinator, so that they see replicated inputs and flushes
+ * only in a round.
+ */
+function rewriteForCoordinator(names: Names): (clause: Clause) => Clause {
+  const { payloads } = names;
+  const renaming: Renaming = {
+    reads: new Map(
+      payloads.flatMap(({ kind, of, taken }) => (kind === 'input' ? [[of, taken]] : [])),
+    ),
+    disk: diskNames(names),
+    heads: new Map(),
+  };
+  return (clause) => renameRelations(clause, renaming);
+}
+
+function diskNames({ payloads }: Names): ReadonlyMap<string, string> {
+  return new Map(payloads.flatMap(({ kind, of, now: on }) => (kind === 'disk' ? [[of, on]] : [])));
+}
+
+/**
+ * Generates the outputs that read sums. They are sent when all shares have arrived, and read the
+ * replicated state from a snapshot taken in the round.
+ */
+function sumSendClauses({ sumSends }: Split, names: Names): readonly Clause[] {
+  const { kept: then, keptDisk, sums, payloads, coordinator: c } = names;
+  const disk = diskNames(names);
+  const replicatedInputs = new Map(
+    payloads.map(({ kind, of, taken }) => [kind === 'input' ? of : '', taken]),
+  );
+  const snapshot = (name: string, copy: string, columns: readonly string[]): readonly Clause[] => {
+    const x = variables(columns);
+    return [
+      next(copy, x, [holds(c.grants, []), holds(name, x)], `${copy}1`),
+      persistWhile(copy, x, lacks(c.ends, [])),
+    ];
+  };
+  const renaming: Renaming = {
+    reads: new Map([...then, ...sums.map(({ sum, total }) => [sum.relation.name, total] as const)]),
+    disk: keptDisk,
+    heads: new Map(),
+  };
+  const widths = widthsOf(sumSends);
+  const columnsOf = (name: string): readonly string[] =>
+    Array.from({ length: widths.get(name) ?? 0 }, (_, at) => `x${at + 1}`);
+  return [
+    ...[...then].flatMap(([name, copy]) =>
+      snapshot(replicatedInputs.get(name) ?? name, copy, columnsOf(name)),
+    ),
+    ...[...keptDisk].flatMap(([name, copy]) =>
+      snapshot(disk.get(name) ?? name, copy, columnsOf(name)),
+    ),
+    ...sumSends.map((clause) => renameRelations(clause, renaming)),
+  ];
+}
+
+function widthsOf(clauses: readonly Clause[]): ReadonlyMap<string, number> {
+  return new Map(
+    clauses.flatMap(({ body }) =>
+      body.flatMap((literal): readonly (readonly [string, number])[] =>
+        literal.kind === 'condition' || literal.kind === 'bind'
+          ? []
+          : [[literal.atom.relation, literal.atom.args.length]],
+      ),
+    ),
+  );
+}
+
+/** Generates a partition's side of the barrier protocol. */
+function partitionProtocol(names: Names): readonly Clause[] {
+  const { payloads, sums, gates, process: own, channel } = names;
+  const n = payloads.map((_, at) => variable(`n${at + 1}`));
+  const m = sums.map((_, at) => variable(`m${at + 1}`));
+  const complete = payloads.map(({ receivedCount }, at) =>
+    holds(receivedCount, [n[at] ?? WILDCARD]),
+  );
+  return [
+    // A partition starts locked, because it has no replicated state yet.
+    next(own.free, [], [holds(own.opens, [])]),
+    persistWhile(own.free, [], lacks(channel.lock, [WILDCARD])),
+    next(own.locking, [p], [holds(channel.lock, [p])]),
+    // Confirm one tick later, so that the message leaves only after earlier writes are on disk.
+    toCoordinator(channel.locked, [p], [holds(own.locking, [p])]),
+    ...gates.flatMap((gate) => gateClauses(gate, names)),
+    now(own.unlocked, [p, ...n], [holds(channel.unlock, [p, ...n])]),
+    persistWhile(own.unlocked, [p, ...n], lacks(own.takes, [])),
+    now(
+      own.arrives,
+      [],
+      [holds(channel.unlock, [WILDCARD, ...wildcardsFor(n)])],
+      `${own.arrives}0`,
+    ),
+    ...payloads.flatMap((payload, at) => receiveClauses(payload, at, names)),
+    now(
+      own.takes,
+      [],
+      [holds(own.arrives, []), holds(own.unlocked, [WILDCARD, ...n]), ...complete],
+    ),
+    now(own.started, [], [holds(own.takes, [])]),
+    next(own.started, [], [holds(own.started, [])], `${own.started}Stays`),
+    ...sums.flatMap((each) => shareClauses(each, names)),
+    sendToSelf(
+      channel.turn,
+      [p, ...m],
+      [
+        holds(own.takes, []),
+        holds(own.unlocked, [p, ...wildcardsFor(n)]),
+        ...sums.map((each, at) => holds(each.shares, [m[at] ?? WILDCARD])),
+      ],
+    ),
+    // A message to itself arrives only after the round has settled.
+    now(own.opens, [], [holds(channel.turn, [WILDCARD, ...wildcardsFor(m)])]),
+    toCoordinator(channel.taken, [p, ...m], [holds(channel.turn, [p, ...m])]),
+  ];
+}
+
+function toCoordinator(
+  channel: string,
+  args: readonly Expression[],
+  body: readonly Literal[],
+): Clause {
+  return { ...sendToSelf(channel, args, body), id: toOne(channel) };
+}
+
+function gateClauses(
+  { channel, variables: columns, now: taken, held }: Gate,
+  { process: { free, opens } }: Names,
+): readonly Clause[] {
+  const x = variables(columns);
+  const arrived = holds(channel.name, x);
+  return [
+    now(taken, x, [arrived, holds(free, [])], `${taken}1`),
+    now(taken, x, [arrived, holds(opens, [])], `${taken}2`),
+    now(taken, x, [holds(held, x), holds(opens, [])], `${taken}3`),
+    next(held, x, [arrived, lacks(free, []), lacks(opens, [])]),
+    persistWhile(held, x, lacks(opens, [])),
+  ];
+}
+
+function receiveClauses(payload: RoundPayload, at: number, names: Names): readonly Clause[] {
+  const {
+    kind,
+    of,
+    sent,
+    received,
+    receivedCount,
+    now: known,
+    copied,
+    variables: columns,
+  } = payload;
+  const { arrives, takes, unlocked } = names.process;
+  const x = variables(columns);
+  const sizes = wildcardsFor(names.payloads);
+  const copy = names.copies.get(of) ?? of;
+  const taken = kind === 'input' ? known : kind === 'seed' ? copy : copied.fresh;
+  return [
+    now(received, x, [holds(sent, [WILDCARD, ...x])]),
+    persistWhile(received, x, lacks(takes, [])),
+    now(
+      receivedCount,
+      [count(x, atom(unlocked, [WILDCARD, ...sizes]))],
+      [holds(received, x), holds(unlocked, [WILDCARD, ...sizes])],
+    ),
+    now(arrives, [], [holds(sent, [WILDCARD, ...wildcardsFor(x)])], `${arrives}${at + 1}`),
+    now(taken, x, [holds(takes, []), holds(received, x)], `${received}Taken`),
+    ...(kind === 'disk' ? trackFlushed(copied, x, copied.fresh, copy) : []),
+  ];
+}
+
+function shareClauses(
+  { sum, sent, shares: size, variables: columns }: SumNames,
+  names: Names,
+): readonly Clause[] {
+  const { takes, unlocked } = names.process;
+  const x = variables(columns);
+  const { name } = sum.relation;
+  return [
+    toCoordinator(
+      sent,
+      [p, ...x],
+      [holds(takes, []), holds(unlocked, [p, ...wildcardsFor(names.payloads)]), holds(name, x)],
+    ),
+    now(size, [count(x, atom(takes, []))], [holds(takes, []), holds(name, x)]),
+  ];
+}
+
+/**
+ * Rewrites original clauses for a partition, so that they read the copies and the gated inputs. A
+ * clause that needs no input and does more than persist waits for the first round.
+ */
+function rewriteForPartition(
+  split: Split,
+  copied: readonly Clause[],
+  names: Names,
+): readonly Clause[] {
+  const reads = new Map([
+    ...names.copies,
+    ...names.gates.map((gate) => [gate.channel.name, gate.now] as const),
+    ...names.payloads.flatMap((each) =>
+      each.kind === 'input' ? [[each.of, each.now] as const] : [],
+    ),
+  ]);
+  const disk = new Map(
+    names.payloads.flatMap((each) =>
+      each.kind === 'disk' ? [[each.of, each.copied.now] as const] : [],
+    ),
+  );
+  const over: Renaming = { reads, disk, heads: names.copies };
+  const inputs = new Set(split.inputs.map(({ name }) => name));
+  const isOfInput = (clause: Clause): boolean =>
+    clause.body.some((literal) => literal.kind === 'atom' && inputs.has(literal.atom.relation));
+  const gated = (clause: Clause): Clause => {
+    const rewritten = renameRelations(clause, over);
+    if (onlyPersists(clause) || isOfInput(clause)) return rewritten;
+    return {
+      ...rewritten,
+      body: [...rewritten.body, holds(names.process.started, [])],
+      written: 'clause',
+    };
+  };
+  return [
+    ...copied.map((clause) => ({ ...renameRelations(clause, over), id: `${clause.id}Copy` })),
+    ...split.partitioned.map(gated),
+    ...split.sums.map(({ clause }) => gated(clause)),
+  ];
+}
+
+/**
+ * Generates stand-in clauses that estimate the load of the protocol in a profiling run of the
+ * original. Keyed inputs pass as if never locked, and every tick with a replicated input counts as
+ * a round. Each protocol message is counted once for a partition and `PARTITIONS_ASSUMED` times for
+ * the coordinator.
+ */
+function profilingClauses(names: Names, copies: readonly Clause[]): readonly Clause[] {
+  const { payloads, gates, sums, channel, coordinator: c } = names;
+  const replicatedInputs = payloads.filter(({ kind }) => kind === 'input');
+  const passes = gates.map(({ channel: { name }, now: taken, variables: columns }) =>
+    now(taken, variables(columns), [holds(name, variables(columns))], `${taken}1`),
+  );
+  const taken = replicatedInputs.map(({ of, now: known, received, variables: columns }) =>
+    now(known, variables(columns), [holds(of, variables(columns))], `${received}Taken`),
+  );
+  const cause = holds(c.wants, []);
+  const wants = replicatedInputs.map(({ of, variables: columns }) =>
+    now(c.wants, [], [holds(of, wildcardsFor(columns))], `${c.wants}${of}`),
+  );
+  const each = Array.from({ length: PARTITIONS_ASSUMED }, (_, at) =>
+    now(c.each, [int(at)], [cause], `${c.each}Counted${at + 1}`),
+  );
+  const p = variable('p');
+  const started = now(names.process.started, [], [lacks(c.begun, [])]);
+  const one = (name: string, id: string, args: readonly Expression[], body: Literal): Clause => {
+    return { ...sendToSelf(name, [int(0), ...args], [body]), id };
+  };
+  const many = (name: string, id: string, args: readonly Expression[], body: Literal): Clause => {
+    return { ...sendToSelf(name, [p, ...args], [body, holds(c.each, [p])]), id };
+  };
+  const sent = (name: string, args: readonly Expression[], body: Literal): readonly Clause[] => [
+    one(name, name, args, body),
+    many(name, toAll(name), args, body),
+  ];
+  const replies = (name: string, width: number): readonly Clause[] => [
+    one(name, toOne(name), zeros(width), cause),
+    many(name, name, zeros(width), cause),
+  ];
+  return [
+    ...passes,
+    ...taken,
+    ...copies,
+    started,
+    ...wants,
+    ...each,
+    ...sent(channel.lock, [], cause),
+    ...replies(channel.locked, 0),
+    ...sent(channel.unlock, zeros(payloads.length), cause),
+    one(channel.turn, channel.turn, zeros(sums.length), cause),
+    ...replies(channel.taken, sums.length),
+    ...replicatedInputs.flatMap(({ of, sent: name, variables: columns }) =>
+      sent(name, variables(columns), holds(of, variables(columns))),
+    ),
+  ];
+}
+
+function zeros(width: number): readonly Expression[] {
+  return Array.from({ length: width }, () => int(0));
+}

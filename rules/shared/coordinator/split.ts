@@ -1,0 +1,322 @@
+/**
+ * Splits a component for partial partitioning (ADR 9). The channels without a key are the
+ * replicated inputs. State that depends only on them is replicated on every partition, and
+ * everything else is partitioned.
+ */
+
+import { persistenceOf } from '../../../src/analysis/clause-shape.ts';
+import {
+  type Component,
+  channelsReadBy,
+  derivations,
+  readersOf,
+  referencesOf,
+} from '../../../src/analysis/component.ts';
+import { defined } from '../../../src/base/assert.ts';
+import { type Atom, atomOf, type Clause, type Literal } from '../../../src/ir/clause.ts';
+import { type Expression, variable } from '../../../src/ir/expression.ts';
+import type { Channel, Program, Relation, Role, StaticRelation } from '../../../src/ir/program.ts';
+import type { Column } from '../../../src/ir/type.ts';
+import type { ComponentView } from '../../../src/rewrite/component-view.ts';
+import { asComponent } from '../cut.ts';
+
+/**
+ * An aggregate over partitioned facts. Each partition computes a share, and the coordinator
+ * combines the shares.
+ */
+export interface Sum {
+  readonly relation: Relation;
+  readonly clause: Clause;
+  /** The index of the aggregate column in the head. */
+  readonly column: number;
+  readonly fold: 'count' | 'sum' | 'min' | 'max';
+  /** The only body atom over partitioned facts. */
+  readonly over: Atom;
+}
+
+/** The channels and clauses of a component, split into replicated and partitioned ones. */
+export interface Split {
+  readonly role: string;
+  readonly replicatedInputs: readonly Channel[];
+  /** The keyed inputs: channels whose messages are partitioned. */
+  readonly inputs: readonly Channel[];
+  /** The clauses that derive replicated state. */
+  readonly replicated: readonly Clause[];
+  /** The sending clauses that depend only on replicated state. The coordinator runs them. */
+  readonly replicatedSends: readonly Clause[];
+  readonly partitioned: readonly Clause[];
+  readonly sums: readonly Sum[];
+  /** The sending clauses that read a sum. */
+  readonly sumSends: readonly Clause[];
+}
+
+/**
+ * Splits a component, given its keyed channels. Returns null if every channel is keyed, or if a
+ * clause reads a sum together with other partitioned facts.
+ */
+export function splitByKeyedChannels(
+  view: ComponentView,
+  keyed: ReadonlySet<string>,
+  withSums: boolean,
+): Split | null {
+  const component = asComponent(view);
+  const readOf = (clause: Clause): readonly string[] => referencesOf(component, clause);
+  const channels = readChannels(view);
+  const replicatedInputs = channels.filter(({ name }) => !keyed.has(name));
+  if (replicatedInputs.length === 0) return null;
+  const partitionedNames = downstreamOf(keyed, component);
+  const isPartitioned = (clause: Clause): boolean =>
+    readOf(clause).some((name) => partitionedNames.has(name)) ||
+    partitionedNames.has(clause.head.relation);
+  const own = component.clauses.filter((clause) => !isPartitioned(clause));
+  const rest = component.clauses.filter(isPartitioned);
+  const sums = withSums ? sumsOf(component, rest, partitionedNames) : [];
+  const sumNames = new Set(sums.map(({ relation }) => relation.name));
+  const readsSum = (clause: Clause): boolean => readOf(clause).some((name) => sumNames.has(name));
+  const sumSends = rest.filter(readsSum);
+  const mixed = sumSends.some((clause) =>
+    readOf(clause).some((name) => partitionedNames.has(name) && !sumNames.has(name)),
+  );
+  if (mixed) return null;
+  return {
+    role: view.component.role,
+    replicatedInputs,
+    inputs: channels.filter(({ name }) => keyed.has(name)),
+    replicated: own.filter(({ kind }) => kind !== 'send'),
+    replicatedSends: own.filter(({ kind }) => kind === 'send'),
+    partitioned: rest.filter((each) => !readsSum(each) && !sumNames.has(each.head.relation)),
+    sums,
+    sumSends,
+  };
+}
+
+/** Returns the channels that the component reads, in declaration order. */
+export function readChannels(view: ComponentView): readonly Channel[] {
+  const read = channelsReadBy(asComponent(view));
+  return view.program.channels.filter(({ name }) => read.has(name));
+}
+
+/** Returns the channels and all relations that depend on them. Outputs are not followed. */
+export function downstreamOf(
+  keyed: ReadonlySet<string>,
+  component: Component,
+): ReadonlySet<string> {
+  const readers = readersOf(component);
+  const reached = new Set(keyed);
+  // The loop also visits the names that it adds.
+  for (const name of reached) {
+    for (const { kind, head } of readers.get(name) ?? []) {
+      if (kind !== 'send') reached.add(head.relation);
+    }
+  }
+  return reached;
+}
+
+/** Finds the aggregates over a single partitioned atom that only sending clauses read. */
+function sumsOf(
+  component: Component,
+  rest: readonly Clause[],
+  partitionedNames: ReadonlySet<string>,
+): readonly Sum[] {
+  const deriversOf = derivations(component);
+  const isPartitioned = (each: Atom | null): boolean =>
+    each !== null && partitionedNames.has(each.relation);
+  const isRest = new Set(rest);
+  return rest.flatMap((clause): readonly Sum[] => {
+    const { head } = clause;
+    const summable = summableAggregate(clause);
+    if (summable === null || isPartitioned(summable.groups)) return [];
+    const [only, ...more] = clause.body.filter((literal) => isPartitioned(atomOf(literal)));
+    if (more.length > 0 || only?.kind !== 'atom') return [];
+    const derivers = (deriversOf.get(head.relation) ?? []).filter((each) => isRest.has(each));
+    const readers = readersOf(component).get(head.relation) ?? [];
+    if (derivers.length !== 1 || readers.some((each) => each.kind !== 'send')) return [];
+    const relation = component.role.relations.find(({ name }) => name === head.relation);
+    if (relation === undefined || readers.length === 0) return [];
+    const { column, fold } = summable;
+    return [{ relation, clause, column, fold, over: only.atom }];
+  });
+}
+
+interface SummableAggregate extends Pick<Sum, 'column' | 'fold'> {
+  /** The atom that supplies the groups of the aggregate's default, if it has one. */
+  readonly groups: Atom | null;
+}
+
+/**
+ * Returns the clause's only aggregate if it can be computed from shares, or else null. A count or
+ * sum may default only to 0, because every empty partition contributes the default.
+ */
+function summableAggregate({ kind, head }: Clause): SummableAggregate | null {
+  const column = head.args.findIndex((arg) => arg.kind === 'aggregate');
+  const folded = head.args[column];
+  if (kind !== 'now' || folded?.kind !== 'aggregate') return null;
+  const { aggregate: fold, fallback, of } = folded;
+  if (head.args.some((arg, at) => at !== column && arg.kind !== 'plain')) return null;
+  const groups = fallback?.over ?? null;
+  switch (fold) {
+    case 'count':
+    case 'sum': {
+      const defaultsToZero = fallback === null || isZero(fallback.value);
+      return defaultsToZero ? { column, fold, groups } : null;
+    }
+    case 'min':
+    case 'max':
+      return fallback === null && of.length === 1 ? { column, fold, groups } : null;
+    default:
+      return null;
+  }
+}
+
+function isZero(value: Expression): boolean {
+  return value.kind === 'int' && value.value === 0;
+}
+
+/**
+ * Returns the replicated clauses that partitions need: those that partitioned clauses or `stable`
+ * literals depend on, transitively.
+ */
+export function neededCopies(split: Split, component: Component): readonly Clause[] {
+  const users = [...split.partitioned, ...split.sums.map(({ clause }) => clause)];
+  const onDisk = readOnDisk([
+    ...split.replicated,
+    ...split.replicatedSends,
+    ...users,
+    ...split.sumSends,
+  ]);
+  const needed = new Set([
+    ...users.flatMap((clause) => referencesOf(component, clause)),
+    ...onDisk,
+  ]);
+  for (let before = -1; before < needed.size; ) {
+    before = needed.size;
+    for (const clause of split.replicated) {
+      if (!needed.has(clause.head.relation)) continue;
+      for (const name of referencesOf(component, clause)) needed.add(name);
+    }
+  }
+  return split.replicated.filter((clause) => needed.has(clause.head.relation));
+}
+
+/** Returns the relations that the clauses read through `stable`. */
+export function readOnDisk(clauses: readonly Clause[]): ReadonlySet<string> {
+  return new Set(
+    clauses.flatMap(({ body }) =>
+      body.flatMap((literal) => (literal.kind === 'stable' ? [literal.atom.relation] : [])),
+    ),
+  );
+}
+
+/** Returns the copied relations that can hold facts in the first tick, initial or recovered. */
+export function seeds(view: ComponentView, copies: readonly Clause[]): readonly Relation[] {
+  const heads = new Set(copies.map((clause) => clause.head.relation));
+  const initial = new Set(view.role.initial.map((fact) => fact.relation));
+  return view.role.relations.filter(
+    ({ name, durable }) => heads.has(name) && (durable || initial.has(name)),
+  );
+}
+
+/**
+ * Checks whether the clause only persists a relation. Such a clause may run before a partition's
+ * first round.
+ */
+export function onlyPersists(clause: Clause): boolean {
+  return persistenceOf(clause) !== null;
+}
+
+export function relationNamed(view: ComponentView, name: string): Relation {
+  const found = view.role.relations.find((each) => each.name === name);
+  return defined(found, 'names are taken from clauses of the role');
+}
+
+/**
+ * Views the partitioned clauses as a standalone component. Replicated relations and inputs become
+ * static tables, and each sum becomes a clause that collects the partition's share.
+ */
+export function partitionedView(view: ComponentView, split: Split): ComponentView {
+  const replicated = new Set(split.replicated.map((clause) => clause.head.relation));
+  const table = (name: string, columns: readonly Column[]): StaticRelation => {
+    // Drop the dependencies: they hold within one tick, but on a table they would hold across
+    // ticks.
+    return { name, columns, dependencies: [], facts: [] };
+  };
+  const statics = [
+    ...view.role.statics,
+    ...view.role.relations
+      .filter(({ name }) => replicated.has(name))
+      .map(({ name, columns }) => table(name, columns)),
+    ...split.replicatedInputs.map(({ name, columns }) => table(name, columns)),
+  ];
+  const asTable = (literal: Literal): Literal =>
+    literal.kind === 'stable' && replicated.has(literal.atom.relation)
+      ? { kind: 'atom', atom: literal.atom }
+      : literal;
+  const clauses = [
+    ...split.partitioned.map((clause) =>
+      clause.body.some((literal) => asTable(literal) !== literal)
+        ? { ...clause, body: clause.body.map(asTable) }
+        : clause,
+    ),
+    ...split.sums.map(shareClause),
+  ];
+  const read = new Set(
+    clauses.flatMap(({ body }) =>
+      body.flatMap((literal) =>
+        literal.kind === 'condition' || literal.kind === 'bind' ? [] : [literal.atom.relation],
+      ),
+    ),
+  );
+  const heads = new Set(clauses.map((clause) => clause.head.relation));
+  const role: Role = {
+    ...view.role,
+    relations: [
+      ...view.role.relations.filter(({ name }) => !replicated.has(name)),
+      ...split.sums.map((sum) => ({
+        name: shareOf(sum.relation.name),
+        columns: sum.over.args.map((_, at) => ({
+          name: `c${at + 1}`,
+          type: columnsOf(view, sum.over.relation)[at]?.type ?? { kind: 'int' as const },
+        })),
+        dependencies: [],
+        durable: false,
+      })),
+    ],
+    statics,
+    timers: view.role.timers.filter((timer) => read.has(timer.name)),
+    initial: view.role.initial.filter(
+      ({ relation }) => !replicated.has(relation) && (read.has(relation) || heads.has(relation)),
+    ),
+    clauses,
+  };
+  const program: Program = {
+    ...view.program,
+    roles: view.program.roles.map((each) => (each.name === role.name ? role : each)),
+  };
+  return { component: { ...view.component, clauses }, role, program };
+}
+
+/** Builds the clause that collects a partition's input facts for a sum. */
+function shareClause({ relation, clause, over }: Split['sums'][number]): Clause {
+  const args = over.args.map((_, at) => variable(`c${at + 1}`));
+  return {
+    id: `${clause.id} share`,
+    kind: 'now',
+    head: {
+      relation: shareOf(relation.name),
+      args: args.map((value) => ({ kind: 'plain', value })),
+      destination: null,
+    },
+    body: [{ kind: 'atom', atom: { ...over, args } }],
+    written: 'clause',
+  };
+}
+
+function shareOf(sum: string): string {
+  return `share of ${sum}`;
+}
+
+function columnsOf(view: ComponentView, name: string): readonly Column[] {
+  const relation = view.role.relations.find((each) => each.name === name);
+  const channel = view.program.channels.find((each) => each.name === name);
+  return relation?.columns ?? channel?.columns ?? [];
+}

@@ -1,0 +1,182 @@
+/**
+ * The matcher and the side conditions shared by `alias` and `decouple/functional`, which move the
+ * functional tail of a clause behind a forward.
+ */
+
+import { duplicateInsensitive, headDeterminesFact } from '../../src/analysis/delivery.ts';
+import { finding, type Question } from '../../src/analysis/finding.ts';
+import { functional } from '../../src/analysis/functional.ts';
+import { readsOf } from '../../src/ir/clause.ts';
+import { channelNamed } from '../../src/ir/schema.ts';
+import { encodeClause } from '../../src/prove/encode/clause.ts';
+import { functional as functionalObligation } from '../../src/prove/lemmas/non-interference.ts';
+import { fromFinding } from '../../src/prove/questions.ts';
+import type { ComponentView } from '../../src/rewrite/component-view.ts';
+import type { Forward, ScanPayload } from '../../src/rewrite/language.ts';
+import {
+  type Condition,
+  type DraftClause,
+  type Proposal,
+  RATE_MIN,
+  type Site,
+  type Tail,
+} from '../../src/rewrite/rule.ts';
+import { no, noDependencies, sendersOf, wholeProgram, yes } from './conditions.ts';
+import {
+  asComponent,
+  draftOf,
+  forwardClause,
+  isForwarding,
+  type KnownClause,
+  limitPieces,
+  readersIn,
+} from './cut.ts';
+
+/** Proposes to move the accepted tails of all clauses together, and then each tail by itself. */
+export function* tailCuts(
+  site: Site,
+  accepts: (clause: KnownClause, tail: Tail) => boolean,
+): Iterable<Proposal> {
+  const movable = site.clauses.flatMap((clause) => {
+    if (site.rate(clause.clause.id) < RATE_MIN || isForwarding(site, clause)) return [];
+    const tails = site.tails(clause).filter((tail) => accepts(clause, tail));
+    return tails.length === 0 ? [] : [{ clause, tails }];
+  });
+  if (movable.length > 1) {
+    yield moveTails(
+      site,
+      movable.flatMap(({ clause, tails: [tail] }) =>
+        tail === undefined ? [] : [{ clause, tail }],
+      ),
+    );
+  }
+  for (const { clause, tails } of limitPieces(site, movable)) {
+    for (const tail of tails) yield moveTails(site, [{ clause, tail }]);
+  }
+}
+
+/** Checks whether the tail starts directly at a channel that another clause also reads. */
+export function startsAtSharedChannel(site: Site, moved: KnownClause, { below }: Tail): boolean {
+  if (below.op !== 'scan') return false;
+  const { relation } = below.payload as ScanPayload;
+  if (channelNamed(site.view.program, relation) === undefined) return false;
+  const readers = readersIn(site).get(relation) ?? [];
+  return readers.some(({ id, clause }) => id !== moved.id && readsOf(clause).includes(relation));
+}
+
+function moveTails(
+  site: Site,
+  moved: readonly { readonly clause: KnownClause; readonly tail: Tail }[],
+): Proposal {
+  const gone = new Set(moved.map(({ clause }) => clause.id));
+  const forwards: Forward[] = [];
+  const stay: DraftClause[] = site.clauses.filter((clause) => !gone.has(clause.id));
+  const move: DraftClause[] = [];
+  for (const { clause, tail } of moved) {
+    const forward = site.forwardOf({
+      body: tail.below,
+      columns: tail.columns,
+      relays: null,
+      hint: `${clause.clause.head.relation}Forward`,
+      role: site.view.component.role,
+    });
+    if (!forwards.some((each) => each.name === forward.name)) {
+      forwards.push(forward);
+      stay.push(forwardClause(forward, tail));
+    }
+    const rest = tail.rest(forward);
+    move.push(draftOf(rest));
+  }
+  const names = moved.map(({ clause }) => `\`${clause.clause.head.relation}\``).join(', ');
+  return {
+    kind: 'decouple',
+    stay,
+    move,
+    relayed: [],
+    forwards,
+    summary: `sends ${names} from a process of its own`,
+  };
+}
+
+/**
+ * Each channel is read by only one side. With two independent deliveries, a client could see the
+ * effect of a message on one process and its absence on the other (docs/theory.md#decoupling).
+ */
+export const oneDelivery: Condition = {
+  name: 'one-delivery',
+  holds: ({ stay, move }) => {
+    const read = new Set(stay.component.clauses.flatMap(readsOf));
+    const channels = move.program.channels.map((channel) => channel.name);
+    const twice = channels.find((name) => read.has(name) && readsName(move, name));
+    if (twice === undefined) return yes('every channel is delivered to only one component');
+    return no(`\`${twice}\` would be delivered to both components`);
+  },
+};
+
+function readsName(view: ComponentView, name: string): boolean {
+  return view.component.clauses.some((clause) => readsOf(clause).includes(name));
+}
+
+/**
+ * Each output fact of the moved component comes from one input fact (docs/theory.md#decoupling).
+ */
+export const moveFunctional: Condition = {
+  name: 'functional(move)',
+  holds: (match) =>
+    fromFinding(
+      functional(asComponent(match.move)),
+      'each fact that is sent comes from one fact that is received',
+    ),
+};
+
+/**
+ * Forwarding facts one by one may duplicate a message: `v@d(x) :~ r(x, _)` sends one message for
+ * `r(1, a)` and `r(1, b)` in one tick, but two for separate forwards. This is harmless if the
+ * channel may duplicate anyway, if the receiver is insensitive to duplicates, or if the message
+ * determines the forwarded fact (docs/theory.md#duplicates).
+ */
+export const repeatsHarmless: Condition = {
+  name: 'repeats-harmless',
+  holds: ({ base, declared, move }) => {
+    const questions: Question[] = [];
+    for (const clause of move.component.clauses) {
+      if (clause.kind !== 'send') continue;
+      const channel = move.program.channels.find((each) => each.name === clause.head.relation);
+      if (channel === undefined || channel.flags.duplicating) continue;
+      const absorbed = duplicateInsensitive(wholeProgram(base, channel, move), channel);
+      if (absorbed.kind === 'holds') continue;
+      const others = sendersOf(base, move.component.role, channel.name).filter(
+        (id) => id !== clause.id,
+      );
+      if (others.length > 0 && absorbed.kind === 'fails') {
+        return no(
+          `\`${clause.id}\` and \`${others.join('`, `')}\` may send one \`${channel.name}\` in one tick, which its reader would get twice`,
+        );
+      }
+      const determined = headDeterminesFact(asComponent(move), clause);
+      if (others.length === 0 && determined.kind === 'holds') continue;
+      if (absorbed.kind === 'open') {
+        questions.push(...absorbed.questions);
+        continue;
+      }
+      return no(
+        `\`${channel.name}\` is not declared \`duplicating\`, its reader is sensitive to duplicates, and several forwarded facts may send the same message`,
+      );
+    }
+    const claim =
+      'each message determines its forwarded fact, or its reader is insensitive to duplicates';
+    return fromFinding(finding([], questions), claim, { program: base, declared });
+  },
+};
+
+/** The solver confirms that a forwarded fact yields the same messages in any tick and any state. */
+export const functionalLemma: Condition = {
+  name: 'functional',
+  holds: ({ move }) => ({
+    kind: 'ask',
+    claim: 'the same forwarded fact gives the same messages in any two ticks',
+    obligations: move.component.clauses.map((clause) =>
+      functionalObligation('decouple/functional', encodeClause(move, clause, noDependencies)),
+    ),
+  }),
+};

@@ -1,0 +1,165 @@
+/**
+ * The side conditions and helpers shared by the rules that partition a component. A policy gives
+ * the key of each relation; the key analysis proposes it and the solver proves it
+ * (docs/theory.md#partitioning).
+ */
+
+import { interfaceOf, namesOf } from '../../src/analysis/component.ts';
+import { duplicateInsensitive } from '../../src/analysis/delivery.ts';
+import { inferDependencies } from '../../src/analysis/dependencies/inference.ts';
+import type { Finding } from '../../src/analysis/finding.ts';
+import { messagesFollowKey } from '../../src/analysis/partitioning/duplicate-sends.ts';
+import { type Clause, readsOf } from '../../src/ir/clause.ts';
+import { printKeys } from '../../src/ir/partition-key.ts';
+import type { Channel } from '../../src/ir/program.ts';
+import { visibleIn } from '../../src/ir/schema.ts';
+import {
+  type DependenciesOf,
+  encodeClauses,
+  encodeColumnFunction,
+} from '../../src/prove/encode/clause.ts';
+import { dependenciesIn } from '../../src/prove/encode/dependencies.ts';
+import type * as smt from '../../src/prove/encode/relational.ts';
+import {
+  columnVariable,
+  coPartition,
+  type PartitionKey,
+} from '../../src/prove/lemmas/co-partition.ts';
+import { fromFinding } from '../../src/prove/questions.ts';
+import { type ComponentView, externalInputs } from '../../src/rewrite/component-view.ts';
+import type { Policy } from '../../src/rewrite/language.ts';
+import type { Condition } from '../../src/rewrite/rule.ts';
+import { cachedLemmas, no, wholeProgram, yes } from './conditions.ts';
+import { asComponent } from './cut.ts';
+
+/** Maximum number of partitioning policies proposed per component. */
+export const POLICIES_MAX = 4;
+
+/** Guesses a policy: the first integer column of each referenced name, or else its first column. */
+export function plausiblePolicy(view: ComponentView): Policy {
+  const component = asComponent(view);
+  const names = namesOf(component);
+  return Object.fromEntries(
+    interfaceOf(component).references.flatMap((name) => {
+      const columns = names.get(name)?.columns ?? [];
+      if (columns.length === 0) return [];
+      const integer = columns.findIndex((column) => column.type.kind === 'int');
+      return [[name, [Math.max(0, integer)]]];
+    }),
+  );
+}
+
+/** Prints a policy with column names, such as `cell(k), put(hash(x))`. */
+export function printPolicy(site: ComponentView, policy: Policy): string {
+  const visible = visibleIn(site.program, site.role);
+  return printKeys(policy, (name) => (visible.get(name)?.columns ?? []).map((each) => each.name));
+}
+
+/** Every input of a partitioned component has a key, and its sender can route by that key. */
+export const keyedInputs: Condition = {
+  name: 'keyed-inputs',
+  holds: ({ site, proposal }) => {
+    const [external] = externalInputs(site);
+    if (external !== undefined) return no(`clients send \`${external}\` and cannot be redirected`);
+    const [timer] = site.role.timers;
+    if (timer !== undefined)
+      return no(
+        `a firing of the timer \`${timer.name}\` has no key: every partition would need it`,
+      );
+    const [fact] = site.role.initial;
+    if (fact !== undefined) return no(`the initial fact of \`${fact.relation}\` has no key`);
+    if (site.role.parts !== null) return no(`\`${site.role.name}\` is partitioned already`);
+    const policy = proposal.kind === 'partition' ? proposal.policy : {};
+    const missing = interfaceOf(asComponent(site)).references.find(
+      (name) => policy[name] === undefined,
+    );
+    if (missing !== undefined) return no(`\`${missing}\` has no key`);
+    return yes('every fact that the component reads has a key');
+  },
+};
+
+/**
+ * Two partitions never both send a message that the original sends once. With a persistent `r`,
+ * `out@c(x) :~ r(x, y)` sends `out(1)` only for the first of `r(1, a)` and `r(1, b)`. Partitioned
+ * by `y`, it sends it for both.
+ */
+export const messagesCarryKey: Condition = {
+  name: 'messages-carry-key',
+  holds: ({ base, declared, site, proposal }) => {
+    const policy = proposal.kind === 'partition' ? proposal.policy : {};
+    const absorbed = (channel: Channel): Finding =>
+      duplicateInsensitive(wholeProgram(base, channel, site), channel);
+    const component = asComponent(site);
+    const dependencies = inferDependencies(component.program);
+    const found = messagesFollowKey(component, policy, dependencies, absorbed);
+    return fromFinding(
+      found,
+      'two partitions never send the same message, unless duplicates are harmless',
+      {
+        program: base,
+        declared,
+      },
+    );
+  },
+};
+
+/** Facts that meet in a clause, including its head if local, are on the same partition. */
+export const coHashLemma: Condition = {
+  name: 'co-hashing',
+  holds: (match) => {
+    const { site, proposal, declared } = match;
+    const policy = proposal.kind === 'partition' ? proposal.policy : {};
+    const dependencies = dependenciesIn(asComponent(site), declared);
+    return {
+      kind: 'ask',
+      claim: `facts that meet have the same key: ${printPolicy(site, policy)}`,
+      obligations: site.component.clauses.flatMap((clause) =>
+        cachedLemmas(clause, `co-hashed ${lemmaCacheKey(clause, policy, dependencies)}`, () =>
+          encodeClauses(site, clause, dependencies).map((each) =>
+            coPartition({
+              rule: 'partition/co-hashing',
+              clause: each,
+              keys: keysOf(site, each, policy),
+            }),
+          ),
+        ),
+      ),
+    };
+  },
+};
+
+/**
+ * Encodes the key of each relation in a clause. Static relations are on every partition and outputs
+ * are not in the policy, so neither gets a key.
+ */
+export function keysOf(
+  site: ComponentView,
+  clause: smt.Clause,
+  policy: Policy,
+): ReadonlyMap<string, PartitionKey> {
+  const keys = new Map<string, PartitionKey>();
+  for (const { relation } of [...clause.body, ...clause.negated, clause.head]) {
+    const key = policy[relation.name];
+    if (key === undefined || relation.constant) continue;
+    const terms = key.map((keyTerm) =>
+      typeof keyTerm === 'number'
+        ? columnVariable(relation, keyTerm)
+        : encodeColumnFunction(site, relation.name, keyTerm),
+    );
+    keys.set(relation.name, terms);
+  }
+  return keys;
+}
+
+/**
+ * Returns a cache key for a clause's lemma: the keys and dependencies of the relations in the
+ * clause.
+ */
+export function lemmaCacheKey(
+  clause: Clause,
+  policy: Policy,
+  dependencies: DependenciesOf,
+): string {
+  const names = [...readsOf(clause), clause.head.relation];
+  return JSON.stringify(names.map((name) => [name, policy[name] ?? null, dependencies(name)]));
+}

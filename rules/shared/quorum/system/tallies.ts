@@ -1,0 +1,158 @@
+/**
+ * Finds where a program counts the members of a role, and where it waits for a majority of them.
+ */
+
+import {
+  type Atom,
+  atomOf,
+  type Clause,
+  type Literal,
+  presentAtoms,
+  variablesIn,
+} from '../../../../src/ir/clause.ts';
+import { evaluateInteger, parameterValues } from '../../../../src/ir/constant.ts';
+import { type Expression, variablesOf } from '../../../../src/ir/expression.ts';
+import type { Program, Role } from '../../../../src/ir/program.ts';
+import { channelNamed } from '../../../../src/ir/schema.ts';
+import type { Type } from '../../../../src/ir/type.ts';
+import { typeOf, variableTypes } from '../../../../src/ir/typing.ts';
+import type { LocatedClause } from '../../channel/channel-use.ts';
+
+/** A clause that counts members, such as `tally(count<a>, ..) :- ..`. */
+export interface Tally extends LocatedClause {
+  /** The position of the count in the head. */
+  readonly column: number;
+  readonly member: Expression;
+}
+
+export function talliesOf(program: Program, counted: string): readonly Tally[] {
+  return program.roles.flatMap((role) =>
+    role.clauses.flatMap((clause) =>
+      clause.head.args.flatMap((arg, column) => {
+        if (arg.kind !== 'aggregate' || arg.aggregate !== 'count') return [];
+        const [member, ...more] = arg.of;
+        if (member === undefined || more.length > 0) return [];
+        const type = typeOf(member, {
+          program,
+          role,
+          types: variableTypes(program, role, clause.body),
+        });
+        return type?.kind === 'id' && type.role === counted
+          ? [{ role, clause, column, member }]
+          : [];
+      }),
+    ),
+  );
+}
+
+/**
+ * Finds a clause, other than a tally, whose result grows with the number of members. Examples are
+ * `count<a, x>`, `count<ordinal(a)>` and `sum<w, a>`.
+ */
+export function findOtherCount(program: Program, counted: string): Clause | undefined {
+  const tallies = new Set(talliesOf(program, counted).map(({ clause }) => clause));
+  const names = (type: Type | undefined): boolean =>
+    type?.kind === 'tuple' ? type.items.some(names) : type?.kind === 'id' && type.role === counted;
+  const counts = (role: Role, { head, body }: Clause): boolean =>
+    head.args
+      .flatMap((arg) =>
+        arg.kind === 'aggregate' && ['count', 'sum'].includes(arg.aggregate) ? arg.of : [],
+      )
+      .flatMap(variablesOf)
+      .some((name) => names(variableTypes(program, role, body).get(name)));
+  return program.roles
+    .flatMap((role) => role.clauses.filter((clause) => counts(role, clause)))
+    .find((clause) => !tallies.has(clause));
+}
+
+/** Returns the channels from which the counted member ids originate. */
+export function countedChannels(
+  program: Program,
+  { role, clause, member }: Tally,
+): ReadonlySet<string> {
+  const channels = new Set<string>();
+  const seen = new Set<Clause>();
+  const follow = (reader: Clause, value: Expression): void => {
+    if (seen.has(reader) || value.kind !== 'variable') return;
+    seen.add(reader);
+    for (const literal of reader.body) {
+      if (literal.kind !== 'atom') continue;
+      const { relation, args } = literal.atom;
+      const column = args.findIndex((arg) => isVariable(arg, value.name));
+      if (column >= 0 && channelNamed(program, relation) !== undefined) channels.add(relation);
+      for (const source of definingClauses(role, relation)) {
+        const arg = source.head.args[column];
+        if (arg?.kind === 'plain') follow(source, arg.value);
+      }
+    }
+  };
+  follow(clause, member);
+  return channels;
+}
+
+/** Returns the channels sent by the clauses that read this channel. */
+export function repliesTo({ roles }: Program, channel: string): readonly string[] {
+  return roles
+    .flatMap(({ clauses }) => clauses)
+    .filter((clause) => clause.kind === 'send' && presentAtoms(clause, channel).length > 0)
+    .map(({ head }) => head.relation);
+}
+
+export function definingClauses({ clauses }: Role, relation: string): readonly Clause[] {
+  return clauses.filter(({ kind, head }) => kind !== 'send' && head.relation === relation);
+}
+
+/** A wait for a majority: the literals `tally(k, ..), k > f`. */
+export interface Wait {
+  readonly atom: Atom;
+  readonly count: string;
+  readonly test: Literal;
+}
+
+/** Finds the waits for a count above `faults` among the literals. */
+export function waitsIn(
+  program: Program,
+  literals: readonly Literal[],
+  tally: Tally,
+  faults: number,
+): readonly Wait[] {
+  return literals.flatMap((literal) => {
+    if (literal.kind !== 'atom' || literal.atom.relation !== tally.clause.head.relation) return [];
+    const count = literal.atom.args[tally.column];
+    if (count?.kind !== 'variable') return [];
+    const test = literals.find((each) => lowerBoundOf(program, each, count.name) === faults + 1);
+    return test === undefined ? [] : [{ atom: literal.atom, count: count.name, test }];
+  });
+}
+
+/** Returns the lower bound that a literal puts on `count`: 2 for `k > 1` or `k >= 2`, else null. */
+export function lowerBoundOf(program: Program, literal: Literal, count: string): number | null {
+  if (literal.kind !== 'condition' || literal.expression.kind !== 'binary') return null;
+  const { operator, left, right } = literal.expression;
+  if (!isVariable(left, count) || (operator !== '>' && operator !== '>=')) return null;
+  const bound = evaluateInteger(right, parameterValues(program));
+  return bound.kind === 'ok' ? bound.value + (operator === '>' ? 1 : 0) : null;
+}
+
+/**
+ * Whether the literals use the tally only in `waits`. No count may occur among `others`, the
+ * variables used outside the literals.
+ */
+export function onlyWaits(
+  waits: readonly Wait[],
+  literals: readonly Literal[],
+  tally: Tally,
+  others: readonly string[],
+): boolean {
+  const readings = literals.filter((each) => atomOf(each)?.relation === tally.clause.head.relation);
+  const isOwn = ({ atom, count, test }: Wait): boolean => {
+    const rest = literals.filter((each) => each !== test && atomOf(each) !== atom);
+    const group = atom.args.toSpliced(tally.column, 1).flatMap(variablesOf);
+    return ![...variablesIn(rest), ...group, ...others].includes(count);
+  };
+  return readings.length === waits.length && waits.every(isOwn);
+}
+
+function isVariable(expression: Expression, name: string): boolean {
+  return expression.kind === 'variable' && expression.name === name;
+}

@@ -1,0 +1,75 @@
+/** Loads programs and plans for the jobs that optimize, simulate or verify them. */
+
+import type { Diagnostic } from '../base/diagnostic.ts';
+import { defaultLimits } from '../base/limits.ts';
+import { err, ok, type Result } from '../base/result.ts';
+import type { Source } from '../base/source.ts';
+import type { Program } from '../ir/program.ts';
+import { machinesOf } from '../ir/size.ts';
+import { checkDocument, type PlanUse } from '../plan/check-document.ts';
+import type { PlanDocument } from '../plan/document.ts';
+import { type Checked, loadProgram } from '../syntax/load.ts';
+import { apiMessages } from './messages.ts';
+
+export interface LoadError {
+  readonly diagnostics: readonly Diagnostic[];
+  /** The text that the spans of the diagnostics refer to, if any. */
+  readonly source: Source | null;
+}
+
+/** Loads a program and checks that it has few enough machines to simulate. */
+export function loadBounded(
+  source: Source,
+  set: Readonly<Record<string, number>>,
+): Result<Checked, LoadError> {
+  const loaded = loadProgram(source, { set });
+  if (loaded.kind === 'err') return err({ diagnostics: loaded.error, source });
+  const machines = machinesOf(loaded.value.program);
+  const max = defaultLimits.machinesMax;
+  if (machines <= max) return loaded;
+  const tooLarge = apiMessages.report('CF0013', undefined, { machines, max });
+  return err({ diagnostics: [tooLarge], source: null });
+}
+
+export interface LoadedPlan {
+  readonly document: PlanDocument;
+  readonly file: string;
+  /** The original program. Both programs are loaded and checked again from their text. */
+  readonly original: Program;
+  /** The rewritten program. */
+  readonly program: Program;
+}
+
+/**
+ * Loads the two programs of a plan and checks that the rest of the document agrees with them.
+ * `file` names the plan in diagnostics.
+ */
+export function loadPlan(
+  document: PlanDocument,
+  file: string,
+  use: PlanUse = 'trusted',
+): Result<LoadedPlan, LoadError> {
+  const { text, parameters } = document.program;
+  const original = loadField(file, 'program.text', text, document, parameters);
+  if (original.kind === 'err') return original;
+  const plan = loadField(file, 'ir', document.ir, document, {});
+  if (plan.kind === 'err') return plan;
+  const programs = { original: original.value, plan: plan.value };
+  const problems = checkDocument(document, programs, file, use);
+  if (problems.length > 0) return err({ diagnostics: problems, source: null });
+  return ok({ document, file, original: original.value, program: plan.value });
+}
+
+/** Loads a program embedded in a plan. Errors are located at `plan.json#ir:LINE:COLUMN`. */
+function loadField(
+  file: string,
+  field: 'program.text' | 'ir',
+  text: string,
+  { program }: PlanDocument,
+  set: Readonly<Record<string, number>>,
+): Result<Program, LoadError> {
+  const loaded = loadBounded({ name: `${file}#${field}`, text }, set);
+  if (loaded.kind === 'err') return loaded;
+  const name = field === 'ir' ? `${program.name}.plan` : program.name;
+  return ok({ ...loaded.value.program, name });
+}

@@ -1,0 +1,95 @@
+/**
+ * The `sim` job: one deterministic simulated run, checked against the declarations of the program.
+ */
+
+import { runTimeSliced } from '../base/time-slice.ts';
+import type { Program } from '../ir/program.ts';
+import {
+  defaultSimulationLimits,
+  defaultSimulationOptions,
+  type SimulationLimits,
+  type SimulationOptions,
+  type SimulationResult,
+  simulateTimeSliced,
+} from '../sim/simulate.ts';
+import { withFewerKeys } from '../sim/workload.ts';
+import {
+  checkLinearizable,
+  defaultLinearizabilityLimits,
+  type LinearizabilityVerdict,
+} from '../verify/history/linearizability.ts';
+import { observedOperations } from '../verify/random/observed-history.ts';
+
+/**
+ * - `ok`: every command was answered and nothing was violated.
+ * - `unanswered`: commands are pending after injected faults, which is not a violation.
+ * - `unfinished`: the tick limit or a signal ended the run while commands were pending.
+ * - `stalls`: commands are pending although no fault was injected, a liveness violation.
+ * - `violated`: an invariant, a declared dependency or linearizability does not hold.
+ * - `failed`: evaluating the program raised an error.
+ */
+export type SimulationVerdict =
+  | 'ok'
+  | 'unanswered'
+  | 'unfinished'
+  | 'stalls'
+  | 'violated'
+  | 'failed';
+
+export interface Simulation extends SimulationResult {
+  readonly verdict: SimulationVerdict;
+  /** Null if the program has no `history` declaration. */
+  readonly linearizable: LinearizabilityVerdict | null;
+}
+
+export interface SimulateOptions extends Partial<Omit<SimulationOptions, 'limits'>> {
+  readonly limits?: Partial<SimulationLimits>;
+  /** The maximum number of distinct keys in the workload. By default, as many as it declares. */
+  readonly keys?: number | null;
+  /** Ends the run early. The result then describes the run so far. */
+  readonly signal?: AbortSignal;
+}
+
+/** The default tick budget per command, far above what any shipped protocol needs. */
+const ticksPerCommand = 50;
+
+/** Simulates a program. All its `extern` functions must be in `options.functions`. */
+export async function simulateAndCheck(
+  program: Program,
+  { limits, keys = null, signal, ...overrides }: SimulateOptions,
+): Promise<Simulation> {
+  const options = { ...defaultSimulationOptions, ...overrides };
+  const ticksMax = Math.max(defaultSimulationLimits.ticksMax, ticksPerCommand * options.commands);
+  const run = simulateTimeSliced(keys === null ? program : withFewerKeys(program, keys), {
+    ...options,
+    limits: { ...defaultSimulationLimits, ticksMax, ...limits },
+  });
+  const result = await runTimeSliced(run, signal);
+  const linearizable = linearizability(program, result);
+  return { ...result, verdict: verdictOf(result, options.faults, linearizable), linearizable };
+}
+
+/** Under faults a protocol may block indefinitely, so unanswered commands are no violation. */
+function verdictOf(
+  result: SimulationResult,
+  faults: readonly string[],
+  linearizable: LinearizabilityVerdict | null,
+): SimulationVerdict {
+  if (result.fault !== null) return 'failed';
+  const breaksInvariant = result.invariants.some((each) => each.verdict === 'violated');
+  const breaksDependency = result.brokenDependencies.length > 0;
+  if (breaksInvariant || breaksDependency || linearizable?.kind === 'violated') return 'violated';
+  if (result.unanswered.length === 0) return 'ok';
+  // A run that was cut off shows nothing about the commands still pending.
+  if (result.stop === 'ticks' || result.stop === 'interrupted') return 'unfinished';
+  return faults.length === 0 ? 'stalls' : 'unanswered';
+}
+
+function linearizability(
+  program: Program,
+  { history }: SimulationResult,
+): LinearizabilityVerdict | null {
+  if (program.history === null) return null;
+  const operations = observedOperations(history, program.history);
+  return checkLinearizable(operations, defaultLinearizabilityLimits);
+}

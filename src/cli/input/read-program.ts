@@ -1,0 +1,50 @@
+/** Reads a command's input as a program. A plan is read as its rewritten program. */
+
+import { missingFunctions } from '../../api/external-functions.ts';
+import { loadBounded } from '../../api/load.ts';
+import { err, ok, type Result } from '../../base/result.ts';
+import type { ExternalFunctions } from '../../exec/functions.ts';
+import type { Program } from '../../ir/program.ts';
+import type { Context } from '../context.ts';
+import { type Failure, inputError, loadFailure, showDiagnostics } from '../failure.ts';
+import { noteShipped } from './files.ts';
+import { rejectPlanFlags } from './obtain-plan.ts';
+import { readPlanOrProgram } from './read-plan.ts';
+
+export interface RunnableOptions {
+  readonly set: Readonly<Record<string, number>>;
+  readonly functions: ExternalFunctions;
+}
+
+/** Like `readAsProgram`, and also checks that every `extern` function is implemented. */
+export async function readRunnable(
+  context: Context,
+  file: string,
+  { set, functions }: RunnableOptions,
+): Promise<Result<Program, Failure>> {
+  const program = await readAsProgram(context, file, set);
+  if (program.kind === 'err') return program;
+  const missing = missingFunctions(program.value, functions);
+  return missing === null ? program : err(inputError(missing));
+}
+
+/** Reads a program or a plan. Prints warnings, and the path of a shipped protocol, on stderr. */
+export async function readAsProgram(
+  { terminal }: Context,
+  file: string,
+  set: Readonly<Record<string, number>>,
+): Promise<Result<Program, Failure>> {
+  const read = await readPlanOrProgram(file);
+  if (read.kind === 'err') return read;
+  if (read.value.kind === 'plan') {
+    const settings = Object.entries(set).map(([name, value]) => `${name}=${value}`);
+    const fixed = rejectPlanFlags(file, settings);
+    return fixed === null ? ok(read.value.plan.program) : err(fixed);
+  }
+  const { source, isShipped } = read.value;
+  if (isShipped) noteShipped(terminal, file);
+  const loaded = loadBounded(source, set);
+  if (loaded.kind === 'err') return err(loadFailure(loaded.error));
+  showDiagnostics(terminal.err, loaded.value.warnings, source);
+  return ok(loaded.value.program);
+}

@@ -1,0 +1,160 @@
+/**
+ * Saves optimizer runs under `.compart/runs/<time>-<plan>/` and finds the latest one. A run is
+ * written to a temporary folder and then renamed, so it is never seen half written.
+ */
+
+import { readdirSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { planObligations } from '../../api/plan-obligations.ts';
+import { compareNumbers, compareStrings, inOrder, sorted } from '../../base/order.ts';
+import { err, ok, type Result } from '../../base/result.ts';
+import { printSerialized, serialize } from '../../egraph/serialize.ts';
+import type { Optimized } from '../../optimize.ts';
+import { writePlan } from '../../plan/codec.ts';
+import type { PlanDocument } from '../../plan/document.ts';
+import { makeFolder } from '../../runtime/make-folder.ts';
+import { smtFile, smtFileName } from '../../smt/recheck.ts';
+import { engineName } from '../../smt/z3-thread.ts';
+import { describeSystemError } from '../system-error.ts';
+import { exists } from './files.ts';
+
+export const runsFolder: string = join('.compart', 'runs');
+
+/** The maximum number of runs of one plan that can be saved within one second. */
+const namesMax = 1000;
+
+export interface RunRecord {
+  readonly document: PlanDocument;
+  readonly optimized: Optimized;
+  /** The plan's six-digit hash. */
+  readonly name: string;
+  readonly argv: readonly string[];
+  readonly exitStatus: number;
+}
+
+/** Returns the run's folder, or the reason why it could not be written. */
+export function saveRun(record: RunRecord): Result<string, string> {
+  const started = new Date();
+  const time = started.toISOString().replace(/[-:]|\.\d+/g, '');
+  const temporary = join(runsFolder, `.${time}-${record.name}.${process.pid}`);
+  try {
+    makeFolder(join(temporary, 'proofs'));
+    for (const [file, text] of filesOf(record, started)) writeFileSync(join(temporary, file), text);
+    const folder = publish(temporary, join(runsFolder, `${time}-${record.name}`));
+    return ok(folder);
+  } catch (thrown) {
+    try {
+      rmSync(temporary, { recursive: true, force: true });
+    } catch {
+      // The original error is the one to report.
+    }
+    return err(describeSystemError(thrown));
+  }
+}
+
+/** Renames the folder into place, adding a suffix if another run has taken the name. */
+function publish(temporary: string, folder: string): string {
+  for (let number = 1; ; number++) {
+    const name = number === 1 ? folder : `${folder}-${number}`;
+    try {
+      renameSync(temporary, name);
+      return name;
+    } catch (thrown) {
+      if (!exists(name) || number === namesMax) throw thrown;
+    }
+  }
+}
+
+/** Returns the plan file of the newest saved run, or null. Incomplete runs are skipped. */
+export function latestPlan(folder: string = runsFolder): string | null {
+  const runs = savedRuns(folder).flatMap((run) => {
+    const plan = join(folder, run, 'plan.json');
+    const saved = modified(plan);
+    return saved === null ? [] : [{ plan, time: run.slice(0, timeDigits), saved }];
+  });
+  const order = inOrder<(typeof runs)[number]>(
+    (a, b) => compareStrings(a.time, b.time),
+    (a, b) => compareNumbers(a.saved, b.saved),
+    (a, b) => compareStrings(a.plan, b.plan),
+  );
+  return sorted(runs, order).at(-1)?.plan ?? null;
+}
+
+const timeDigits = '20261122T182234Z'.length;
+
+function savedRuns(folder: string): readonly string[] {
+  try {
+    return readdirSync(folder).filter((name) => /^\d{8}T\d{6}Z-/.test(name));
+  } catch {
+    return [];
+  }
+}
+
+function modified(path: string): number | null {
+  try {
+    return statSync(path).mtimeMs;
+  } catch {
+    return null;
+  }
+}
+
+function filesOf(record: RunRecord, started: Date): readonly (readonly [string, string])[] {
+  const { document, optimized } = record;
+  return [
+    ['plan.json', writePlan(document)],
+    ['plan.ir', document.ir],
+    ['source.ir', document.program.text],
+    ['trace.jsonl', traceLines(document)],
+    ['egraph.json', egraphText(optimized)],
+    ['run.json', runText(record, started)],
+    ...proofFiles(document, optimized),
+  ];
+}
+
+function traceLines({ trace, declined }: PlanDocument): string {
+  const events = [
+    ...trace.map((step, at) => ({ event: 'step', step: at + 1, ...step })),
+    ...declined.map((each) => ({ event: 'declined', ...each })),
+  ];
+  return events.map((event) => `${JSON.stringify(event)}\n`).join('');
+}
+
+function egraphText({ saturated }: Optimized): string {
+  const { egraph } = saturated.space;
+  return printSerialized(serialize(egraph, { roots: [...saturated.roots.values()] }));
+}
+
+/** Returns one SMT-LIB file per obligation. Steps may share an obligation. */
+function proofFiles(
+  document: PlanDocument,
+  { saturated }: Optimized,
+): readonly (readonly [string, string])[] {
+  const files = new Map<string, string>();
+  for (const { step, obligations } of planObligations(document, saturated)) {
+    const proved = new Set(
+      step.obligations.filter((each) => each.verdict === 'proved').map((each) => each.id),
+    );
+    for (const obligation of obligations) {
+      const verdict = proved.has(obligation.id)
+        ? ({ kind: 'proved', core: [], rlimit: 0 } as const)
+        : ({ kind: 'unknown', reason: 'not proved' } as const);
+      files.set(join('proofs', smtFileName(obligation)), smtFile({ obligation, verdict }));
+    }
+  }
+  return [...files];
+}
+
+function runText({ document, argv, exitStatus }: RunRecord, started: Date): string {
+  const { elapsedMs } = document.search;
+  const run = {
+    schema: 'compart/run@1',
+    argv,
+    started: started.toISOString(),
+    ...(elapsedMs === undefined ? {} : { elapsedMs }),
+    exitStatus,
+    seed: document.seed,
+    stop: document.search.stop,
+    versions: { compart: document.version, node: process.versions.node, solver: engineName() },
+  };
+  return `${JSON.stringify(run, null, 2)}\n`;
+}

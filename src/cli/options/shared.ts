@@ -1,0 +1,33 @@
+/** Definitions of the flags that several commands share. */
+
+import { Option } from 'commander';
+
+/** Collects the values of a flag that may be repeated. */
+export const repeatable = (value: string, before: readonly string[]): readonly string[] => [
+  ...before,
+  value,
+];
+
+export function setOption(): Option {
+  const text = 'override a parameter of the program; may be repeated';
+  return new Option('--set <name=value>', text).argParser(repeatable).default([]);
+}
+
+export function functionsOption(): Option {
+  const text = 'a module that implements the extern functions of the program';
+  return new Option('--functions <file.mjs>', text);
+}
+
+export function modelOption(defaultName: string, description = 'cost model'): Option {
+  const text = `${description}: a shipped name or a JSON file`;
+  return new Option('--model <name>', text).default(defaultName);
+}
+
+export function machinesOption(): Option {
+  const text = 'machine limit (default: 3 times the machines of the original)';
+  return new Option('--machines <n>', text);
+}
+
+export function verboseOption(details: string): Option {
+  return new Option('-v, --verbose', `also print ${details}`).default(false);
+}

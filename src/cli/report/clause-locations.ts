@@ -1,0 +1,47 @@
+/** Replaces clause ids in reports with source locations. */
+
+import { basename } from 'node:path';
+import { lineIndex, positionAt, type Source } from '../../base/source.ts';
+import type { PlanDocument } from '../../plan/document.ts';
+import { loadProgram, type ProgramSpans } from '../../syntax/load.ts';
+
+/** Rewrites ids such as `leader.5` to `voting.ir:31`. Ids without a source location are kept. */
+export type ClauseLocator = (text: string) => string;
+
+export function clauseLocator(source: Source, spans: ProgramSpans): ClauseLocator {
+  const lines = lineIndex(source.text);
+  const name = basename(source.name);
+  return (text) =>
+    text.replace(/\b[A-Za-z_]\w*\.\d+\b/g, (id) => {
+      const span = spans.clause(id);
+      return span === undefined ? id : `${name}:${positionAt(lines, span.start).line}`;
+    });
+}
+
+/** Rewrites the clause ids in a plan's proof claims and rejection reasons. */
+export function withClauseLocations(document: PlanDocument): PlanDocument {
+  const locate = planClauseLocator(document);
+  return {
+    ...document,
+    trace: document.trace.map((step) => ({
+      ...step,
+      obligations: step.obligations.map((proof) => ({
+        ...proof,
+        claim: locate(proof.claim),
+        hypotheses: proof.hypotheses.map(locate),
+      })),
+    })),
+    declined: document.declined.map((each) => ({
+      ...each,
+      reason: locate(each.reason),
+      counterexample: each.counterexample.map(locate),
+    })),
+  };
+}
+
+/** Locates clauses in the original program of a plan. */
+export function planClauseLocator({ program }: PlanDocument): ClauseLocator {
+  const source = { name: `${program.name}.ir`, text: program.text };
+  const loaded = loadProgram(source, { set: program.parameters });
+  return loaded.kind === 'err' ? (text) => text : clauseLocator(source, loaded.value.spans);
+}

@@ -1,0 +1,95 @@
+/**
+ * The building blocks of all reports.
+ *
+ * A report begins with its verdict in one sentence and continues with labelled fields. By default
+ * it fits one screen: 40 lines of 100 columns. Lists that grow with the program are cut off, and
+ * `--verbose` prints them in full.
+ */
+
+import { counted } from '../../base/counted.ts';
+import type { BrokenDependencyText } from '../../plan/document.ts';
+import { labelled, wrap } from '../terminal/layout.ts';
+import type { Stream } from '../terminal/terminal.ts';
+
+export const screenLines = 40;
+const columnsMax = 100;
+
+/** The width of the label column, including its indentation. */
+export const labelWidth = 15;
+
+/** Narrows a stream to the width of a report. */
+export function reportStream(stream: Stream): Stream {
+  return { ...stream, columns: Math.min(stream.columns, columnsMax) };
+}
+
+export function textOf(lines: readonly string[]): string {
+  return `${lines.join('\n')}\n`;
+}
+
+export type Tone = 'good' | 'undecided' | 'bad';
+
+/** Formats `[tag] Sentence.` with the tag coloured by its tone. */
+export function verdictLines(
+  tag: string,
+  tone: Tone,
+  sentence: string,
+  { style, columns }: Stream,
+): readonly string[] {
+  const paint = { good: style.added, undecided: style.changed, bad: style.removed }[tone];
+  return wrap(`${paint(style.strong(`[${tag}]`))} ${sentence}`, columns, 2);
+}
+
+/** Formats a label beside one or more paragraphs. Without paragraphs the field is left out. */
+export function field(label: string, texts: readonly string[], columns: number): readonly string[] {
+  return texts.flatMap((text, at) =>
+    labelled(at === 0 ? `  ${label}` : '', text, columns, labelWidth),
+  );
+}
+
+/** Cuts `lines` to at most `max`, the last of which then counts the omitted ones. */
+export function limitLines(
+  lines: readonly string[],
+  max: number,
+  indent: number = labelWidth,
+): readonly string[] {
+  if (lines.length <= max) return lines;
+  const omitted = counted(lines.length - max + 1, 'more line');
+  return [...lines.slice(0, max - 1), `${' '.repeat(indent)}... ${omitted} with --verbose`];
+}
+
+/** Joins the first `max` names and counts the rest, as in `a, b and 3 more`. */
+export function nameList(names: readonly string[], max: number): string {
+  if (names.length <= max) return names.join(', ');
+  return `${names.slice(0, max).join(', ')} and ${names.length - max} more`;
+}
+
+/** Counts the values, as in `2 refuted, 1 unknown`, in order of first occurrence. */
+export function tally(values: readonly string[]): string {
+  const count = (value: string): number => values.filter((each) => each === value).length;
+  return [...new Set(values)].map((value) => `${count(value)} ${value}`).join(', ');
+}
+
+/** Describes a declared key or dependency that a run violated, with the two conflicting facts. */
+export function violatedDependencyText({
+  relation,
+  dependency,
+  node,
+  facts,
+}: BrokenDependencyText): string {
+  return `the declared \`${dependency}\` of ${relation} does not hold: ${node} has ${facts.join(' and ')} in one tick`;
+}
+
+/** Summarizes the invariants checked in a run, naming at most `namesMax` of each outcome. */
+export function invariantTexts(
+  invariants: readonly { readonly name: string; readonly verdict: string }[],
+  namesMax: number,
+): readonly string[] {
+  const named = (verdict: string): readonly string[] =>
+    invariants.filter((each) => each.verdict === verdict).map(({ name }) => name);
+  const [held, violated] = [named('held'), named('violated')];
+  const share = (names: readonly string[], verb: string): readonly string[] =>
+    names.length === 0
+      ? []
+      : [`${names.length} of ${invariants.length} ${verb}: ${nameList(names, namesMax)}`];
+  return [...share(violated, 'violated'), ...share(held, 'held')];
+}

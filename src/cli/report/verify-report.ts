@@ -1,0 +1,220 @@
+/**
+ * The text report of `verify`: the verdict, its bounds, what was explored, and any counterexample.
+ */
+
+import stringWidth from 'string-width';
+import { counted, grouped } from '../../base/counted.ts';
+import type { Counterexample } from '../../verify/counterexample.ts';
+import { defaultScope } from '../../verify/model/scope.ts';
+import type { VerificationResult } from '../../verify/verify.ts';
+import { labelled, truncate } from '../terminal/layout.ts';
+import type { Stream } from '../terminal/terminal.ts';
+import {
+  field,
+  invariantTexts,
+  labelWidth,
+  limitLines,
+  reportStream,
+  screenLines,
+  type Tone,
+  textOf,
+  verdictLines,
+  violatedDependencyText,
+} from './common.ts';
+
+export interface VerifyView {
+  /** The plan as it was named on the command line. */
+  readonly file: string;
+  /** The name of the original program. */
+  readonly original: string;
+  readonly verbose: boolean;
+}
+
+type ModelCheck = NonNullable<VerificationResult['exhaustive']>;
+
+export function verifyReport(result: VerificationResult, view: VerifyView, output: Stream): string {
+  const stream = reportStream(output);
+  const { columns } = stream;
+  const { exhaustive, random, invariants, counterexample, verdict } = result;
+  const { verbose } = view;
+  const declared = field(
+    'Declared',
+    (random?.brokenDependencies ?? []).map(violatedDependencyText),
+    columns,
+  );
+  const summary = [
+    ...verdictLines(...conclusion(result, view.original), stream),
+    ...field('Verdict', verbose ? [verdict] : [], columns),
+    ...field('Bounds', exhaustive === null ? [] : [boundsText(exhaustive)], columns),
+    ...field(
+      'Model check',
+      exhaustive === null ? [] : modelCheckTexts(exhaustive, verbose),
+      columns,
+    ),
+    ...field(
+      'Simulation',
+      random === null ? [] : simulationTexts(random, counterexample === null),
+      columns,
+    ),
+    ...field('Invariants', invariantTexts(invariants, verbose ? invariants.length : 6), columns),
+    ...(verbose ? declared : limitLines(declared, 3)),
+  ];
+  if (counterexample === null) return textOf(summary);
+  const room = verbose ? Number.POSITIVE_INFINITY : screenLines - summary.length - 1;
+  return textOf([
+    ...summary,
+    '',
+    ...counterexampleLines(counterexample, view, room, verbose ? output : stream),
+  ]);
+}
+
+function conclusion(
+  { verdict, exhaustive }: VerificationResult,
+  original: string,
+): [tag: string, tone: Tone, sentence: string] {
+  switch (verdict) {
+    case 'refines':
+      return ['ok', 'good', `The plan refines ${original} within these bounds.`];
+    case 'no-violation-found': {
+      const gap =
+        exhaustive?.complete === true && exhaustive.openCompletions > 0
+          ? 'liveness is undecided in some terminal states'
+          : 'the model check is incomplete';
+      return ['incomplete', 'undecided', `No violation was found, but ${gap}.`];
+    }
+    case 'unknown':
+      return [
+        verdict,
+        'undecided',
+        `A run of the plan was not found in ${original}, but may exist beyond these bounds.`,
+      ];
+    case 'stalls':
+      return [
+        verdict,
+        'bad',
+        `The plan violates liveness: it stops where ${original} makes progress.`,
+      ];
+    case 'violated':
+      return [
+        verdict,
+        'bad',
+        `A run is impossible in ${original} or violates one of its declarations.`,
+      ];
+  }
+}
+
+/** Describes the bounds, as in `9 processes, 2 commands, 1 retry, 1 fault (loss or crash)`. */
+function boundsText({ nodes, commands, scope }: ModelCheck): string {
+  const kinds = [
+    ...(scope.losses > 0 ? ['loss'] : []),
+    ...(scope.duplicates > 0 ? ['duplication'] : []),
+    ...(scope.crashes > 0 ? ['crash'] : []),
+  ];
+  const named = scope.sends?.map(({ channel, member }) =>
+    member === null ? channel : `${channel}@${member}`,
+  );
+  return [
+    counted(nodes, 'process', 'processes'),
+    `${counted(commands, 'command')}${named === undefined ? '' : ` (${named.join(', ')})`}`,
+    scope.retries === 0 ? 'no retries' : counted(scope.retries, 'retry', 'retries'),
+    kinds.length === 0
+      ? 'no faults'
+      : `1 fault (${kinds.join(', ').replace(/, (\w+)$/, ' or $1')})`,
+    ...(scope.batchMax === defaultScope.batchMax
+      ? []
+      : [`${counted(scope.batchMax, 'input')} per tick`]),
+  ].join(', ');
+}
+
+/** Also states what was inferred instead of explored, because the verdict depends on it. */
+function modelCheckTexts(report: ModelCheck, verbose: boolean): readonly string[] {
+  const { states, histories, complete, searches, searchesPlanned, composed } = report;
+  const { quietCompletions, openCompletions, scope, near } = report;
+  const delays = complete ? null : (near?.delays ?? null);
+  const explain = (text: string): string => (verbose ? ` (${text})` : '');
+  const configurations = `${complete ? '' : `${grouped(searches)} of `}${counted(searchesPlanned, 'configuration')}`;
+  const derived = `, ${grouped(composed)} of them derived from independent commands${explain('commands that never interact were explored separately, and their runs interleave freely')}`;
+  return [
+    `${complete ? 'complete' : 'incomplete'}: ${counted(states, 'state')}, ${counted(histories, 'client history', 'client histories')}`,
+    `${configurations}${composed === 0 ? '' : derived}`,
+    delays === null
+      ? null
+      : `invariants checked in all runs with up to ${counted(delays, 'delay')}${explain('a delay makes an input arrive late, early or in one tick with another')}`,
+    quietCompletions === 0
+      ? null
+      : `${counted(quietCompletions, 'state')} assumed quiescent after ${scope.quietRounds} timer rounds without output`,
+    openCompletions === 0
+      ? null
+      : `${counted(openCompletions, 'terminal state')} undecided${explain('it is not known whether the original may stop there')}`,
+  ].filter((text) => text !== null);
+}
+
+function simulationTexts(
+  report: NonNullable<VerificationResult['random']>,
+  isClean: boolean,
+): readonly string[] {
+  const { seeds, commands, answered, linearizable, compared, comparedUnknown } = report;
+  const histories = [
+    `${counted(compared, 'short history', 'short histories')} matched against the original`,
+    ...(comparedUnknown === 0 ? [] : [`${comparedUnknown} too large to match`]),
+    ...(linearizable === 0
+      ? []
+      : [`${counted(linearizable, 'history', 'histories')} linearizable`]),
+  ];
+  return [
+    `${isClean ? 'no violation in ' : ''}${counted(seeds, 'run')} with faults; ${grouped(answered)} of ${counted(commands, 'command')} answered`,
+    histories.join('; '),
+  ];
+}
+
+/** The widest space-time diagram that `--verbose` writes to a file or pipe. */
+const diagramColumnsMax = 200;
+
+/** Formats a counterexample in `room` lines. A list that does not fit loses its beginning. */
+function counterexampleLines(
+  { claim, history, events, diagram, replay }: Counterexample,
+  { file, verbose }: VerifyView,
+  room: number,
+  { columns, isTerminal }: Stream,
+): readonly string[] {
+  const { commands, faults, seed, flags, of } = replay;
+  const setup = `${commands.join(', ')}; faults: ${faults}${seed === undefined ? '' : `; seed ${seed}`}`;
+  const brief = (lines: readonly string[], max: number, indent?: number): readonly string[] =>
+    verbose ? lines : limitLines(lines, max, indent);
+  const opening = brief(labelled('', claim, columns, 2), 4, 2);
+  const closing = [
+    ...brief(field('Found with', [setup], columns), 2),
+    // Not wrapped, so that it can be copied.
+    ...(flags === undefined
+      ? []
+      : [
+          `${'  Replay'.padEnd(labelWidth)}optimize sim ${of === 'original' ? 'PROGRAM.ir' : file} ${flags.join(' ')}`,
+        ]),
+  ];
+  const headings = 5;
+  const listRoom = Math.max(4, room - opening.length - closing.length - headings);
+  const historyLines = lastLines(history, Math.ceil(listRoom / 2));
+  const eventRoom = verbose ? listRoom : listRoom - historyLines.length;
+  // A diagram is unreadable if it wraps or loses its heading, so it is shown whole or not at all.
+  const width = verbose && !isTerminal ? diagramColumnsMax : columns - 4;
+  const fits = diagram.length <= eventRoom && diagram.every((line) => stringWidth(line) <= width);
+  const run = diagram.length > 0 && fits ? diagram : lastLines(events, eventRoom);
+  const indent = (line: string): string => `    ${verbose ? line : truncate(line, columns - 4)}`;
+  return [
+    ...opening,
+    '',
+    '  Client history',
+    ...historyLines.map(indent),
+    '',
+    '  Events',
+    ...run.map(indent),
+    '',
+    ...closing,
+  ];
+}
+
+function lastLines(lines: readonly string[], max: number): readonly string[] {
+  if (lines.length <= max) return lines;
+  const omitted = lines.length - max + 1;
+  return [`... ${counted(omitted, 'earlier line')} with --verbose`, ...lines.slice(omitted)];
+}

@@ -1,0 +1,10 @@
+/**
+ * Locates the protocols that ship with compart.
+ *
+ * This module must stay two folders below the package root, at the same depth as the bundled chunks
+ * in `dist/src/shared`, so that the relative path is valid in both layouts.
+ */
+
+import { fileURLToPath } from 'node:url';
+
+export const shippedFolder: string = fileURLToPath(new URL('../../protocols', import.meta.url));

@@ -1,0 +1,254 @@
+/**
+ * Congruence closure over integer ids: a hashcons, a union-find and a worklist of parents to
+ * repair. Repair is deferred until `rebuild`, as in egg (Willsey et al., POPL 2021, section 3).
+ *
+ * `EGraph` adds operators, payloads and analyses on top. The rule runner uses this class directly,
+ * and generated search code refers to `store`, `reserveArguments` and `probe` by name.
+ */
+
+import { type ClassId, classId, type NodeId, nodeId } from '../ids.ts';
+import type { Restore } from '../scope.ts';
+import { grown, IntVector } from '../typed-arrays.ts';
+import { firstWord, Hashcons, secondWord } from './hashcons.ts';
+import { NodeStore } from './node-store.ts';
+
+/** The value of `CongruenceClosure.application` while no rule is being applied. */
+export const noApplication = -1;
+/** The union log's reason code for a union by congruence. */
+const congruence = -1;
+
+/** Receives each change synchronously. */
+export type ClosureListener = {
+  readonly nodeAdded: (node: NodeId) => void;
+  readonly classesUnited: (winner: ClassId, loser: ClassId) => void;
+  /** Called after a node's children were replaced by their new leaders. */
+  readonly nodeRepaired: (node: NodeId) => void;
+};
+
+/** Records the reason of each union. There is none when explanations are off. */
+export type UnionRecorder = {
+  readonly recordUnion: (left: number, right: number, reason: number) => void;
+};
+
+export class CongruenceClosure {
+  readonly store: NodeStore;
+  /** Scratch buffer with the children for the next call of `intern` or `probe`. */
+  arguments: Int32Array = new Int32Array(16);
+  /**
+   * The rule application in progress. It becomes the origin of new nodes and the default reason of
+   * unions.
+   */
+  application: number = noApplication;
+  /** Increases on every change, including the restoration of a snapshot. */
+  version = 0;
+  /** While true, `expand` must be called before any lookup, addition or union. */
+  isCompact = false;
+  /** The number of nodes removed as duplicates of a congruent node. */
+  deadCount = 0;
+  readonly #recorder: UnionRecorder | undefined;
+  readonly #listener: ClosureListener;
+  readonly #hashcons: Hashcons;
+  readonly #origins: IntVector = new IntVector();
+  /**
+   * The repair worklist. For each e-class that lost a union, it holds the first and the last slot
+   * of that e-class's parent list.
+   */
+  readonly #pending: IntVector = new IntVector();
+  #canonical: Int32Array = new Int32Array(16);
+
+  constructor(recorder: UnionRecorder | undefined, listener: ClosureListener) {
+    this.store = new NodeStore(recorder !== undefined);
+    this.#recorder = recorder;
+    this.#listener = listener;
+    this.#hashcons = new Hashcons(this.store);
+  }
+
+  get isClosed(): boolean {
+    return this.#pending.length === 0;
+  }
+
+  /** The rule application that added the node, or `noApplication`. */
+  originOf(node: number): number {
+    return this.#recorder === undefined ? noApplication : this.#origins.get(node);
+  }
+
+  /** The size of live data in 32-bit integers, excluding the spare capacity of arrays. */
+  get integerCount(): number {
+    const { nodeCount, slotCount, keepsOriginals } = this.store;
+    const explained = keepsOriginals ? nodeCount + slotCount : 0;
+    const ofParents = this.isCompact ? 0 : 2 * nodeCount + 2 * slotCount;
+    return 4 * nodeCount + slotCount + ofParents + explained + this.#hashcons.length;
+  }
+
+  /** Frees spare capacity, the hashcons and the parent lists. `expand` recreates the last two. */
+  compact(): void {
+    this.isCompact = true;
+    this.store.compact();
+    this.#hashcons.compact();
+    this.#origins.trim();
+    this.#pending.trim();
+  }
+
+  /** Undoes `compact`. */
+  expand(): void {
+    this.isCompact = false;
+    this.store.expand();
+    this.#hashcons.expand();
+  }
+
+  /** Returns `arguments`, grown to hold `arity` children. It is valid until the next call. */
+  reserveArguments(arity: number): Int32Array {
+    if (arity > this.arguments.length) this.arguments = grown(this.arguments, arity);
+    return this.arguments;
+  }
+
+  /** Looks up the node with this symbol and the first `arity` `arguments`. Returns -1 if absent. */
+  probe(symbol: number, arity: number): number {
+    this.#canonicalize(arity);
+    return this.#hashcons.lookupList(symbol, this.#canonical, arity);
+  }
+
+  /** Like `probe`, but adds the node if it is absent. */
+  intern(symbol: number, arity: number): number {
+    const found = this.probe(symbol, arity);
+    return found >= 0 ? found : this.#add(symbol, arity);
+  }
+
+  /** Fast path of `probe` for two children. */
+  probePair(symbol: number, left: number, right: number): number {
+    return this.#hashcons.lookup(symbol, this.store.find(left), this.store.find(right));
+  }
+
+  /** Fast path of `intern` for two children, the most common arity. */
+  internPair(symbol: number, left: number, right: number): number {
+    const first = this.store.find(left);
+    const second = this.store.find(right);
+    const found = this.#hashcons.lookup(symbol, first, second);
+    if (found >= 0) return found;
+    this.arguments[0] = left;
+    this.arguments[1] = right;
+    this.#canonical[0] = first;
+    this.#canonical[1] = second;
+    return this.#add(symbol, 2);
+  }
+
+  /**
+   * Merges the e-classes of two ids, and returns false if they were already equal. The leader with
+   * more parents stays leader; on a tie, the older one does.
+   */
+  unite(left: number, right: number, reason: number): boolean {
+    const store = this.store;
+    const first = store.find(left);
+    const second = store.find(right);
+    if (first === second) return false;
+    const order =
+      (store.parentCounts[first] ?? 0) - (store.parentCounts[second] ?? 0) || second - first;
+    const winner = order > 0 ? first : second;
+    const loser = order > 0 ? second : first;
+    this.#recorder?.recordUnion(left, right, reason);
+    const tail = store.parentTails[loser] ?? 0;
+    if (tail >= 0) {
+      this.#pending.push(store.nextParents[tail] ?? 0);
+      this.#pending.push(tail);
+    }
+    store.unite(winner, loser);
+    this.version++;
+    this.#listener.classesUnited(classId(winner), classId(loser));
+    return true;
+  }
+
+  /** Hides a node from e-matching and extraction. See `NodeStore.hide`. */
+  hide(node: number, reason: 'subsumed' | 'redundant'): void {
+    const isHidden =
+      reason === 'subsumed' ? this.store.isSubsumed(node) : !this.store.isVisible(node);
+    if (isHidden || !this.store.isLive(node)) return;
+    this.store.hide(node, reason);
+    this.version++;
+  }
+
+  /** Removes a live node. Adding it again creates a new node. */
+  remove(node: number): void {
+    this.#hashcons.remove(node);
+    this.store.kill(node);
+    this.store.removedAt = this.store.epoch;
+    this.version++;
+  }
+
+  /** Takes a snapshot. The repair worklist must be empty. */
+  save(): Restore {
+    const { deadCount } = this;
+    const restores = [this.store.save(), this.#hashcons.save(), this.#origins.save()];
+    return () => {
+      for (const restore of restores) restore();
+      this.#pending.truncate(0);
+      this.deadCount = deadCount;
+      this.version++;
+    };
+  }
+
+  /** Takes one e-class off the repair worklist and repairs its parents. */
+  restore(): void {
+    const tail = this.#pending.pop();
+    let slot = this.#pending.pop();
+    for (;;) {
+      // Read the link first: a union during the repair may splice the list after this slot.
+      const next = this.store.nextParents[slot] ?? 0;
+      this.#repair(this.store.owners[slot] ?? 0);
+      if (slot === tail) return;
+      slot = next;
+    }
+  }
+
+  /** Adds a node for the symbol and `arguments`. `#canonical` must hold the arguments' leaders. */
+  #add(symbol: number, arity: number): number {
+    const canonical = this.#canonical;
+    const node = this.store.append(symbol, arity, canonical, this.arguments);
+    const first = firstWord(canonical, 0, arity);
+    this.#hashcons.insert(node, symbol, first, secondWord(canonical, 0, arity));
+    this.version++;
+    if (this.#recorder !== undefined) this.#origins.push(this.application);
+    this.#listener.nodeAdded(nodeId(node));
+    return node;
+  }
+
+  #canonicalize(arity: number): void {
+    if (arity > this.#canonical.length) this.#canonical = grown(this.#canonical, arity);
+    for (let position = 0; position < arity; position++) {
+      this.#canonical[position] = this.store.find(this.arguments[position] ?? 0);
+    }
+  }
+
+  /**
+   * Canonicalizes a node's children and reinserts it into the hashcons. If a congruent node is
+   * already there, their e-classes are merged and the newer node is removed.
+   *
+   * Keeping the older node preserves an invariant: each child of an e-class's oldest node has a
+   * node that is older still. Choosing the oldest node everywhere therefore gives a finite term.
+   */
+  #repair(node: number): void {
+    const store = this.store;
+    if (!store.isLive(node)) return;
+    const start = store.starts[node] ?? 0;
+    const end = store.starts[node + 1] ?? 0;
+    let moved = false;
+    for (let slot = start; slot < end; slot++) {
+      const child = store.children[slot] ?? 0;
+      const leader = store.find(child);
+      if (leader === child) continue;
+      store.children[slot] = leader;
+      moved = true;
+    }
+    if (!moved) return;
+    store.stamp(node);
+    const duplicate = this.#hashcons.reinsert(node);
+    if (duplicate >= 0) {
+      this.unite(duplicate, node, congruence);
+      const [older, newer] = duplicate < node ? [duplicate, node] : [node, duplicate];
+      store.inheritVisibility(older, newer);
+      store.kill(newer);
+      this.deadCount++;
+      if (older === duplicate) return;
+    }
+    this.#listener.nodeRepaired(nodeId(node));
+  }
+}

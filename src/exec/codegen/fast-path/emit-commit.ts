@@ -1,0 +1,141 @@
+/**
+ * Emits the commit phase of a fast-path function: the last checks that may bail out, and then the
+ * insertions and deletions, which cannot be undone.
+ */
+
+import { pendingInsertionsOf } from '../emit-clause.ts';
+import type { LocalFact } from '../join-writer.ts';
+import { block, type Lines } from '../js-source.ts';
+import type { ModuleContext } from '../module-context.ts';
+import { carriersOf, countGoalsOn } from '../plan/idle-tick.ts';
+import type { DeltaPropagator } from './delta-propagator.ts';
+import { emitDropRows } from './emit-log.ts';
+import { emitRetraction, type Retraction } from './emit-retraction.ts';
+import { bailOut } from './locals.ts';
+import { emitSweep, type Sweep, sweepBlockers } from './sweep.ts';
+
+/** A fact that is carried into the second tick. */
+export interface Insertion extends LocalFact {
+  readonly slot: number;
+}
+
+export interface Changes {
+  readonly insertions: readonly Insertion[];
+  /** Facts that are no longer carried. */
+  readonly retractions: readonly Retraction[];
+}
+
+/** Emits the end of the first tick and the propagation of its changes. */
+export function emitCommit(
+  context: ModuleContext,
+  propagator: DeltaPropagator,
+  all: Changes,
+  sweeps: readonly Sweep[],
+): Lines {
+  const blocked = all.insertions.flatMap(({ slot, when }) => {
+    const reasons = propagator.blockers(slot, pendingInsertionsOf(all.insertions));
+    return reasons.map((reason) => `if (${when} && ${reason}) ${bailOut}`);
+  });
+  const unswept = sweeps
+    .flatMap((sweep) => sweepBlockers(context, sweep))
+    .map((reason) => `if (${reason}) ${bailOut}`);
+  const { slots, conflicts } = orderChanges(context, all);
+  for (const slot of [...slots, ...sweeps.map(({ keeps }) => keeps.slot)])
+    propagator.propagate(slot);
+  const changes = slots.flatMap((slot) => {
+    const { id, tail } = context.join.tableOf(slot);
+    const its = {
+      insertions: all.insertions.filter((change) => change.slot === slot),
+      retractions: all.retractions.filter(({ plan }) => plan.slot === slot),
+    };
+    if (tail !== null && its.retractions.length === 0) {
+      return its.insertions.map(
+        ({ when, values }) => `if (${when}) append_${id}(${values.join(', ')});`,
+      );
+    }
+    return block(`of_${id}:`, [
+      ...(propagator.canReplace(slot) ? emitReplaceInPlace(context, id, its) : []),
+      ...emitInsertThenRetract(context, id, its),
+    ]);
+  });
+  const swept = sweeps.flatMap((sweep) => emitSweep(context, sweep));
+  return [...blocked, ...unswept, ...conflicts, 'commitTick();', ...swept, ...changes];
+}
+
+/**
+ * Orders the changed slots. The changes are logically simultaneous but applied in sequence. What a
+ * relation carries depends on the old state, so it is changed before the relations that its clauses
+ * read. `conflicts` bails out if two relations that read each other both change.
+ */
+function orderChanges(
+  { plan }: ModuleContext,
+  { insertions, retractions }: Changes,
+): { readonly slots: readonly number[]; readonly conflicts: Lines } {
+  const changes = [
+    ...retractions.map((retraction) => ({
+      slot: retraction.plan.slot,
+      when: retraction.local.when,
+    })),
+    ...insertions,
+  ];
+  const whenOf = pendingInsertionsOf(changes);
+  const waiting = new Set(changes.map(({ slot }) => slot));
+  const carriers = [...waiting].flatMap((slot) => carriersOf(plan, slot));
+  const readers = new Map(
+    Array.from(waiting, (slot) => {
+      const its = carriers.filter(
+        (each) => each.slot !== slot && countGoalsOn(plan, each, slot) > 0,
+      );
+      return [slot, [...new Set(its.map((each) => each.slot))]];
+    }),
+  );
+  const readersOf = (slot: number): readonly number[] =>
+    (readers.get(slot) ?? []).filter((other) => waiting.has(other));
+  const slots: number[] = [];
+  const conflicts: string[] = [];
+  while (waiting.size > 0) {
+    const next = [...waiting].reduce((a, b) => (readersOf(b).length < readersOf(a).length ? b : a));
+    for (const other of readersOf(next))
+      conflicts.push(`if ((${whenOf(next)}) && (${whenOf(other)})) ${bailOut}`);
+    slots.push(next);
+    waiting.delete(next);
+  }
+  return { slots, conflicts };
+}
+
+/** Emits the case in which the only fact of a table is replaced: its record is overwritten. */
+function emitReplaceInPlace(
+  context: ModuleContext,
+  id: string,
+  { insertions, retractions }: Changes,
+): Lines {
+  const [insertion, ...others] = insertions;
+  if (insertion === undefined || others.length > 0) return [];
+  const replace = (record: string): string =>
+    `if (${record}.l !== T) { ${context.join.tableOf(insertion.slot).replace}(${[record, ...insertion.values].join(', ')}); break of_${id}; }`;
+  return retractions.flatMap((retraction) =>
+    block(`if (${insertion.when} && N_${id} === 1)`, emitRetraction(context, retraction, replace)),
+  );
+}
+
+function emitInsertThenRetract(
+  context: ModuleContext,
+  id: string,
+  { insertions, retractions }: Changes,
+): Lines {
+  const retract = (record: string): string =>
+    [
+      ...insertions.map((_, at) => `if (${record} !== inserted${at})`),
+      `retract_${id}(${record});`,
+    ].join(' ');
+  return [
+    ...insertions.map(
+      ({ when, values }, at) =>
+        `const inserted${at} = ${when} ? carry_${id}(${values.join(', ')}) : null;`,
+    ),
+    ...retractions.flatMap((retraction) => [
+      ...emitDropRows(context, retraction),
+      ...emitRetraction(context, retraction, retract),
+    ]),
+  ];
+}

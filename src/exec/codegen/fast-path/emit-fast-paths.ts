@@ -1,0 +1,167 @@
+/**
+ * Emits `runFastPath(inputs, from)`, the loop that dispatches consecutive inputs to their fast-path
+ * functions (fast-path-writer.ts), and the bookkeeping that those functions share.
+ */
+
+import { emitIdleJoin } from '../emit-clause.ts';
+import { emitOutboxSort } from '../emit-send.ts';
+import { emitJoinFunction, JoinWriter } from '../join-writer.ts';
+import { block, type Lines, literal, range } from '../js-source.ts';
+import type { ModuleContext } from '../module-context.ts';
+import type { ClausePlan } from '../plan/clause-plan.ts';
+import { idleClauses, idleRegisters, registerConditions } from '../plan/idle-tick.ts';
+import { wordCount } from '../storage/dirty-bits.ts';
+import type { Table } from '../storage/table.ts';
+import { DeltaPropagator, emitDrainTouched, emitMaskedWords } from './delta-propagator.ts';
+import { FastPathWriter } from './fast-path-writer.ts';
+
+export interface FastPathCode {
+  /** Emits the fast-path functions. Call it after all other code except the tables. */
+  readonly declared: () => Lines;
+  /**
+   * Emits `runFastPath`, `endFastPath`, and `resume`, which prepares a full tick that follows them.
+   */
+  readonly dispatcher: (tables: readonly Table[]) => Lines;
+}
+
+/** The fast-path function of one channel or timer, and the call of it. */
+interface InputHandler {
+  /** The name of the channel or timer. */
+  readonly name: string;
+  readonly text: Lines;
+  readonly call: string;
+}
+
+const noFastPaths: FastPathCode = {
+  declared: () => [],
+  dispatcher: () => [
+    'function runFastPath() {}',
+    'function endFastPath() { return 0; }',
+    'function resume() {}',
+  ],
+};
+
+const endFunction: Lines = block('function endFastPath()', [
+  'if (TAKEN === 0) return 0;',
+  // Discard the messages of an input that bailed out.
+  'if (OUT.length > DONE) OUT.length = DONE;',
+  'if (DUPLICATES.length !== 0) DUPLICATES = [];',
+  'sentLastTick(); SENT = OUT; OUT = SINCE === SENT.length ? [] : SENT.splice(SINCE); SINCE = 0;',
+  'if (CUT === -1) CUT = SENT.length;',
+  'OLDER = written();',
+  'return TAKEN;',
+]);
+
+/**
+ * Emits the fast paths of a role. They are stubs if the code measures, or if an idle tick may carry
+ * more than registers.
+ */
+export function emitFastPaths(context: ModuleContext): FastPathCode {
+  const { layout } = context.plan;
+  const kept = idleRegisters(context.plan);
+  if (context.measure || kept === null) return noFastPaths;
+  const propagator = new DeltaPropagator(context, kept);
+  const handlerOf = ([name, slot]: readonly [string, number]): InputHandler => {
+    const writer = new FastPathWriter(context, propagator, slot);
+    const columns = range(layout.columns[slot]?.length ?? 0).map((column) => `f[${column}]`);
+    return { name, text: writer.emit(), call: `${writer.name}(${columns.join(', ')})` };
+  };
+  const messages = Array.from(layout.channels, handlerOf);
+  const timers = Array.from(layout.timers, ([name, { slot }]) => handlerOf([name, slot]));
+  const idleTest = emitDerivesWhenIdle(context);
+  const registers = [...kept].map((slot) => {
+    const table = context.join.tableOf(slot);
+    return { table, all: table.probe('r', [], []).head };
+  });
+  // If a register may no longer be carried, a full tick must decide.
+  const conditions = registerConditions(context.plan).map(
+    (slot) => `F_${context.join.tableOf(slot).id} === T`,
+  );
+  return {
+    declared: () => [
+      ...idleTest,
+      ...[...messages, ...timers].flatMap(({ text }) => text),
+      ...propagator.emitFunctions(),
+    ],
+    dispatcher: (tables) => {
+      const words = range(wordCount(tables));
+      const isTouched = `(${words.map((at) => `D${at}`).join(' | ')}) !== 0`;
+      const reasons = [...conditions, ...(idleTest.length > 0 ? ['derivesWhenIdle()'] : [])];
+      // Registers are carried again by every tick, which does not count as pending work.
+      const left = emitMaskedWords(
+        'A',
+        words,
+        registers.map(({ table }) => table),
+      );
+      return [
+        ...registers.flatMap(({ table }) =>
+          block(`function untouch_${table.id}()`, emitDrainTouched(table, [])),
+        ),
+        ...block('function resume()', [
+          ...registers.map(({ table, all }) => `${all} if (r.q === 1) touch_${table.id}(r);`),
+        ]),
+        ...block('function commitTick()', [
+          ...emitOutboxSort(context),
+          'T += 1; CHANGED = false; COMMITTED = true;',
+          'LAST_SENT = null; BEFORE = SINCE; SINCE = OUT.length;',
+          'if (DUPLICATES.length !== 0) { LAST_SENT = sentLastTick().concat(DUPLICATES); DUPLICATES = []; }',
+        ]),
+        ...block('function finishPropagation()', propagator.emitFinish(words, reasons)),
+        ...emitDispatch(messages, timers),
+        // V8 does not know that the flags are booleans, and `=== true` is cheaper than a truthiness
+        // test.
+        ...block('function runFastPath(inputs, from)', [
+          'TAKEN = 0;',
+          `if (FIRST || (${left.join(' | ')}) !== 0) return;`,
+          ...block('if (RAN)', [
+            'begin(); RAN = false;',
+            ...registers.map(({ table }) => `untouch_${table.id}();`),
+            ...(idleTest.length > 0 ? ['if (derivesWhenIdle()) return;'] : []),
+          ]),
+          'else { T += 1; OUT = []; SINCE = 0; }',
+          'CUT = -1;',
+          ...block('for (let at = from, end = inputs.length; take(inputs[at]) === true; )', [
+            'TAKEN = ++at - from;',
+            ...(layout.stable.size > 0 ? ['if (WROTE === true && CUT === -1) CUT = SINCE;'] : []),
+            reasons.length > 0 ? 'finishPropagation();' : `if (${isTouched}) finishPropagation();`,
+            ...emitOutboxSort(context),
+            'COMMITTED = false; DONE = OUT.length;',
+            'if (TICK_OPEN === true || at === end) return;',
+            'T += 1; SINCE = DONE;',
+          ]),
+        ]),
+        ...endFunction,
+      ];
+    },
+  };
+}
+
+/** Emits `take(input)`, which dispatches one input and returns whether the fast path handled it. */
+function emitDispatch(messages: readonly InputHandler[], timers: readonly InputHandler[]): Lines {
+  const cases = (texts: readonly InputHandler[]): Lines => [
+    ...texts.map(({ name, call }) => `case ${literal(name)}: return ${call};`),
+    'default: return false;',
+  ];
+  return block('function take(input)', [
+    ...block("if (input.kind === 'message')", [
+      'const f = input.fact;',
+      ...block('switch (input.channel)', cases(messages)),
+    ]),
+    ...block('switch (input.timer)', cases(timers)),
+  ]);
+}
+
+/**
+ * Emits `derivesWhenIdle()`, which tests whether a transient clause fires on the stored state
+ * alone.
+ */
+function emitDerivesWhenIdle(context: ModuleContext): Lines {
+  const found = ({ goals }: ClausePlan): Lines =>
+    emitIdleJoin(context, new JoinWriter(context.join), goals, ['return true;']);
+  const clauses = idleClauses(context.plan, 'now');
+  if (clauses.length === 0) return [];
+  return emitJoinFunction('derivesWhenIdle', '', context.join, [
+    ...clauses.flatMap(found),
+    'return false;',
+  ]);
+}

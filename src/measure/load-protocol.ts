@@ -1,0 +1,118 @@
+/**
+ * The IPC messages between the benchmark harness and its load generator process, and the readings
+ * that they carry.
+ */
+import type { Program } from '../ir/program.ts';
+import type { Address } from '../wire/stream.ts';
+
+export type Load =
+  /**
+   * Closed loop: each client sends its next command when the previous one is answered. The load
+   * ends after `commands` commands in total, or never if that is null.
+   */
+  | { readonly kind: 'closed'; readonly clients: number; readonly commands: number | null }
+  /**
+   * Open loop: Poisson arrivals, scheduled in advance. An arrival waits if all clients are busy.
+   */
+  | {
+      readonly kind: 'open';
+      readonly clients: number;
+      readonly perSecond: number;
+      readonly seconds: number;
+    }
+  /** Reads every key of the store once. */
+  | { readonly kind: 'audit' };
+
+export interface StartLoad {
+  readonly kind: 'start';
+  readonly program: Program;
+  readonly functionsFile: string | null;
+  readonly plan: string;
+  /** The number of logical clients that the deployment was configured for. */
+  readonly clientsMax: number;
+  /** The number of clients that this generator runs, starting at client 0. */
+  readonly clients: number;
+  readonly addresses: readonly (Address | null)[];
+  readonly seed: number;
+  /** Identifies the generator to the nodes, which reject another generator for the same clients. */
+  readonly token: string;
+  /** Disables batching: each request gets its own socket write. */
+  readonly single: boolean;
+  readonly retryPolicy: RetryPolicy;
+  /** The file that receives the history as JSON lines, or null to record nothing. */
+  readonly historyFile: string | null;
+}
+
+export interface RetryPolicy {
+  /**
+   * The time after which an unanswered request is resent to the next member. Null disables retries.
+   */
+  readonly retryMs: number | null;
+  /** The time after which a request is abandoned, with an unknown outcome. */
+  readonly timeoutMs: number;
+}
+
+export type ToLoad = StartLoad | LoadControl | { readonly kind: 'stop' };
+
+/** A control message for a generator that has already started. */
+export type LoadControl =
+  | { readonly kind: 'addresses'; readonly addresses: readonly (Address | null)[] }
+  | { readonly kind: 'retryPolicy'; readonly retryPolicy: RetryPolicy }
+  /** Selects the member of the target role that requests go to first. */
+  | { readonly kind: 'target'; readonly member: number }
+  | { readonly kind: 'load'; readonly load: Load }
+  /** Requests a reading and starts the next interval. */
+  | { readonly kind: 'read' }
+  /** Stops an endless load. The generator replies `drained` once no command is outstanding. */
+  | { readonly kind: 'drain' };
+
+export type FromLoad =
+  /** The generator is connected to every node that exchanges messages with clients. */
+  | { readonly kind: 'ready' }
+  | { readonly kind: 'reading'; readonly reading: LoadReading }
+  /** Sent a few times per second, for progress displays. */
+  | { readonly kind: 'progress'; readonly answered: number; readonly retried: number }
+  /** No command is outstanding, and the history has been written. */
+  | { readonly kind: 'drained' }
+  | { readonly kind: 'failed'; readonly message: string };
+
+/** Latencies in milliseconds, measured from the intended start of each command. */
+export interface LatencyStats {
+  readonly p50: number;
+  readonly p90: number;
+  readonly p99: number;
+  readonly p999: number;
+  readonly max: number;
+  readonly mean: number;
+}
+
+/** A snapshot of a load generator's statistics. */
+export interface LoadReading {
+  /** The time of the reading in milliseconds, on a clock shared by all processes of the machine. */
+  readonly atMs: number;
+  /** Latencies since the previous reading, or null if no command was answered. */
+  readonly latency: LatencyStats | null;
+  readonly totals: LoadTotals;
+  /** The number of outstanding commands. */
+  readonly open: number;
+  /** The number of overdue arrivals that are waiting for a free client. */
+  readonly waiting: number;
+  /** The generator's user and system CPU time so far, in microseconds. */
+  readonly cpuUs: number;
+}
+
+/** Counters since the load generator started. */
+export interface LoadTotals {
+  readonly issued: number;
+  readonly answered: number;
+  readonly retried: number;
+  readonly timedOut: number;
+  /** Requests that could not be sent, because the node was unreachable or not reading. */
+  readonly unsent: number;
+  /** Replies from one member to one request, beyond one per attempt. */
+  readonly duplicated: number;
+  /** Replies that differ from the first reply to the same request. */
+  readonly contradictory: number;
+  /** Replies that match no outstanding or recent request. */
+  readonly stray: number;
+}

@@ -1,0 +1,192 @@
+/**
+ * The induction step for proofs by induction on derivations (ADR 11). Every fact is derived by some
+ * clause from earlier facts, so a claim has one case for each choice of clauses for its premises.
+ *
+ * A case may assume any claim for earlier facts, meaning that at least one premise is replaced by
+ * facts from which it was derived. This order is well-founded (Dershowitz and Manna, "Proving
+ * Termination with Multiset Orderings", CACM 1979).
+ */
+
+import { and, implies, or, truth } from '../../smt/build.ts';
+import type { Formula } from '../../smt/formula.ts';
+import { type Obligation, obligation } from '../../smt/obligation.ts';
+import { orderAxioms } from '../encode/order-axioms.ts';
+import {
+  type Atom,
+  conjoinByName,
+  fdInstances,
+  pairs,
+  type Relation,
+  showAtoms,
+} from '../encode/relational.ts';
+import {
+  type Claim,
+  type Conclusion,
+  type Derivation,
+  instantiate,
+  Matcher,
+  renameClaim,
+} from './claim.ts';
+import { unstableName } from './history.ts';
+
+export interface Case {
+  readonly claim: Claim;
+  /** The derivation of each premise. */
+  readonly derivations: readonly Derivation[];
+  /** The conditions of the claim and of the derivations. */
+  readonly given: readonly Formula[];
+  readonly conclusion: Conclusion;
+}
+
+/** Returns one case for each combination of derivations of the claim's premises. */
+export function casesOf(
+  claim: Claim,
+  derivationsOf: (relation: Relation, copy: string) => readonly Derivation[],
+): readonly Case[] {
+  let all: readonly (readonly Derivation[])[] = [[]];
+  for (const [at, { relation }] of claim.premises.entries()) {
+    const derivations = derivationsOf(relation, `${at}`);
+    all = all.flatMap((before) => derivations.map((derivation) => [...before, derivation]));
+  }
+  return all.map((derivations) => {
+    const here = instantiate(
+      claim,
+      derivations.map((derivation) => derivation.head),
+    );
+    const given = [...here.given, ...derivations.flatMap((derivation) => derivation.given)];
+    return { claim, derivations, given, conclusion: here.conclusion };
+  });
+}
+
+/**
+ * A fact of the history. `of` is the index of the premise that it is, or that was derived from it.
+ */
+interface Fact {
+  readonly atom: Atom;
+  readonly of: number;
+  readonly isEarlier: boolean;
+}
+
+/** A fact that is in the history if the formula holds. */
+interface ConditionalFact {
+  readonly atom: Atom;
+  readonly if: Formula;
+}
+
+/** The claims that a case may assume. */
+export interface Assumptions {
+  /** Claims that hold of every history. */
+  readonly proved: readonly Claim[];
+  /** Induction hypotheses, which apply only to earlier facts. */
+  readonly assumed: readonly Claim[];
+}
+
+/** Builds the obligation of a case. Returns null if its goal simplifies to true. */
+export function obligationOf(found: Case, { proved, assumed }: Assumptions): Obligation | null {
+  const { claim, derivations, given, conclusion } = found;
+  const facts = derivations
+    .flatMap(({ head, body }, of): readonly Fact[] => [
+      { atom: head, of, isEarlier: false },
+      ...body.map((atom) => ({ atom, of, isEarlier: true })),
+    ])
+    .flatMap(withFlushedSource);
+  const possible: ConditionalFact[] = facts.map(({ atom }) => ({ atom, if: truth }));
+  const known: Named[] = [];
+  const use = (each: Claim, chosen: readonly Fact[]): void => {
+    const copy = renameClaim(each, `by${known.length}`);
+    const used = instantiate(
+      copy,
+      chosen.map(({ atom }) => atom),
+    );
+    const holds = and(used.given);
+    const { atoms, formula } = used.conclusion;
+    known.push({ name: each.name, formula: implies(holds, formula) });
+    possible.push(...atoms.map((atom) => ({ atom, if: holds })));
+  };
+  for (const each of proved) for (const chosen of choices(each.premises, facts)) use(each, chosen);
+  for (const each of assumed) {
+    for (const chosen of choices(each.premises, facts)) {
+      if (areEarlier(chosen, derivations.length)) use(each, chosen);
+    }
+  }
+  const goal = implies(and(given), or(matches(conclusion, claim, possible)));
+  if (goal.kind === 'boolean' && goal.value) return null;
+  return obligation({
+    rule: 'invariant',
+    lemma: claim.name,
+    kind: 'instance',
+    title: `${claim.name}, by ${derivations.map((derivation) => derivation.clause).join(' and ')}`,
+    hypotheses: [
+      ...conjoinByName([...known, ...clientKeyInstances(possible)]),
+      ...orderAxioms([goal]),
+    ],
+    goal,
+    show: showAtoms(
+      facts.map(({ atom }) => atom),
+      '',
+    ),
+  });
+}
+
+interface Named {
+  readonly name: string;
+  readonly formula: Formula;
+}
+
+/** Adds, for a `stable` fact, the earlier fact that was flushed. */
+function withFlushedSource(fact: Fact): readonly Fact[] {
+  const { relation, args } = fact.atom;
+  const name = unstableName(relation.name);
+  if (name === null) return [fact];
+  return [fact, { ...fact, isEarlier: true, atom: { relation: { ...relation, name }, args } }];
+}
+
+/** Instantiates the declared keys of client channels for each pair of messages. */
+function clientKeyInstances(possible: readonly ConditionalFact[]): readonly Named[] {
+  const sent = possible.filter(({ atom }) => atom.relation.dependencies.length > 0);
+  return pairs(sent).flatMap(([one, other]) =>
+    fdInstances([one.atom, other.atom]).map(({ name, formula }) => ({
+      name,
+      formula: implies(and([one.if, other.if]), formula),
+    })),
+  );
+}
+
+/** Returns all ways to choose one fact for each premise. */
+function choices(premises: readonly Atom[], facts: readonly Fact[]): readonly (readonly Fact[])[] {
+  let all: readonly (readonly Fact[])[] = [[]];
+  for (const { relation } of premises) {
+    const matching = facts.filter(({ atom }) => atom.relation.name === relation.name);
+    all = all.flatMap((before) => matching.map((fact) => [...before, fact]));
+  }
+  return all;
+}
+
+/**
+ * Checks the multiset order: at least one premise is replaced by earlier facts, and each other
+ * premise is used at most once.
+ */
+function areEarlier(chosen: readonly Fact[], width: number): boolean {
+  const kept = chosen.filter((fact) => !fact.isEarlier).map(({ of }) => of);
+  const replaced = chosen.filter((fact) => fact.isEarlier).map(({ of }) => of);
+  const isOnce = new Set(kept).size === kept.length;
+  return isOnce && kept.length < width && replaced.every((of) => !kept.includes(of));
+}
+
+/** Returns one formula for each way to match the conclusion against the possible facts. */
+function matches(
+  { atoms, formula }: Conclusion,
+  { existentials: some }: Claim,
+  possible: readonly ConditionalFact[],
+): readonly Formula[] {
+  let all: readonly { readonly facts: readonly ConditionalFact[] }[] = [{ facts: [] }];
+  for (const { relation } of atoms) {
+    const matching = possible.filter(({ atom }) => atom.relation.name === relation.name);
+    all = all.flatMap(({ facts }) => matching.map((fact) => ({ facts: [...facts, fact] })));
+  }
+  return all.map(({ facts }) => {
+    const match = new Matcher(some);
+    for (const [at, { args }] of atoms.entries()) match.add(args, facts[at]?.atom.args ?? []);
+    return and([...facts.map((fact) => fact.if), ...match.equations, match.of(formula)]);
+  });
+}

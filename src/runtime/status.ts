@@ -1,0 +1,78 @@
+/**
+ * The counters and status that a node reports to the supervisor. Both are plain data, and their
+ * field names appear in `run --json`.
+ */
+
+import type { Refusal } from '../wire/handshake.ts';
+
+/** Totals since the process started. */
+export interface Counters {
+  /** Messages received from other nodes. */
+  received: number;
+  /** Messages sent to other nodes. */
+  sent: number;
+  fromClients: number;
+  toClients: number;
+  /** Messages on lossy channels that were dropped because the peer was disconnected or too slow. */
+  dropped: number;
+  /** Messages on reliable channels that a peer process had not acknowledged when it died. */
+  lostWithPeer: number;
+  /** Messages on reliable channels that were retransmitted after a reconnection. */
+  resent: number;
+  /** Replies dropped because their client was not connected. */
+  unknownClient: number;
+  ticks: number;
+  /** Timer and expiry events. */
+  timers: number;
+  reconnects: number;
+  /** Connections closed because the peer violated the wire protocol. */
+  malformed: number;
+  /** Connections closed because a handshake or a frame took too long. */
+  timedOut: number;
+  /** Connections closed because the peer stopped reading. */
+  cutOff: number;
+  /** Connections refused, by reason. */
+  refused: Partial<Record<Refusal, number>>;
+}
+
+export function newCounters(): Counters {
+  return {
+    received: 0,
+    sent: 0,
+    fromClients: 0,
+    toClients: 0,
+    dropped: 0,
+    lostWithPeer: 0,
+    resent: 0,
+    unknownClient: 0,
+    ticks: 0,
+    timers: 0,
+    reconnects: 0,
+    malformed: 0,
+    timedOut: 0,
+    cutOff: 0,
+    refused: {},
+  };
+}
+
+/** A snapshot of the counters and queues of a node. */
+export interface NodeStatus {
+  readonly counters: Counters;
+  /** Inputs that wait for a tick. */
+  readonly inbox: number;
+  /** Bytes queued for peers and clients. */
+  readonly queued: number;
+  /** Outgoing messages held back until the log is flushed. */
+  readonly held: number;
+  /** Completed log flushes. */
+  readonly flushes: number;
+  /** Open inbound connections. */
+  readonly connections: number;
+  /** True if all outbound links are open. */
+  readonly connected: boolean;
+  /**
+   * Virtual time that a paced process lost while work was waiting, because the machine was too
+   * slow.
+   */
+  readonly pacedLostMs: number;
+}

@@ -1,0 +1,73 @@
+/** The supervisor's handle on one node process, with its IPC channel. */
+import { type ChildProcess, fork } from 'node:child_process';
+import { closeSync, openSync } from 'node:fs';
+import type { FromNode, ToNode } from '../control.ts';
+import { NODE_ENTRY, NODE_FLAG } from '../node-process.ts';
+
+export interface ChildEvents {
+  readonly onMessage: (message: FromNode) => void;
+  /**
+   * Called exactly once. `how` is the exit status, the signal name, or the error that prevented the
+   * start.
+   */
+  readonly onExit: (how: string) => void;
+}
+
+export interface ChildOptions {
+  /** Path of the entry module, or null for `node-process.ts`. */
+  readonly entry: string | null;
+  /** Receives the standard output and standard error of the process. */
+  readonly logFile: string;
+  /** Node.js flags for the process, or null to inherit those of this process. */
+  readonly execArgv: readonly string[] | null;
+}
+
+/**
+ * Pins V8's young generation at its maximum size, in MiB. By default it shrinks whenever the
+ * process is idle and regrows only as fast as objects survive. A leader then collects seven times
+ * as often, and objects that wait for a watermark are copied twice.
+ */
+const youngGenerationFlag = '--min-semi-space-size=16';
+
+export class NodeChild {
+  readonly #process: ChildProcess;
+
+  /** Forks the process. Throws the system error if that fails. */
+  constructor(options: ChildOptions, events: ChildEvents) {
+    const log = openSync(options.logFile, 'a');
+    try {
+      this.#process = fork(options.entry ?? NODE_ENTRY, [NODE_FLAG], {
+        stdio: ['ignore', log, log, 'ipc'],
+        serialization: 'advanced',
+        execArgv: [youngGenerationFlag, ...(options.execArgv ?? process.execArgv)],
+      });
+    } finally {
+      closeSync(log);
+    }
+    let hasExited = false;
+    const reportExit = (how: string): void => {
+      if (hasExited) return;
+      hasExited = true;
+      events.onExit(how);
+    };
+    this.#process.on('message', (message) => events.onMessage(message as FromNode));
+    this.#process.on('error', (error) => {
+      if (this.#process.pid === undefined) reportExit(error.message);
+    });
+    this.#process.on('exit', (code, signal) => reportExit(signal ?? `status ${code}`));
+  }
+
+  get pid(): number | null {
+    return this.#process.pid ?? null;
+  }
+
+  send(message: ToNode): void {
+    if (!this.#process.connected) return;
+    // The process may die during the send. The exit event reports that.
+    this.#process.send(message, () => undefined);
+  }
+
+  kill(): void {
+    this.#process.kill('SIGKILL');
+  }
+}

@@ -1,0 +1,87 @@
+/** Options for running a program as processes on this machine. */
+import type { ExternalFunctions } from '../../exec/functions.ts';
+import type { Address } from '../../wire/stream.ts';
+import type { RuntimeLimits } from '../limits.ts';
+import { defaultRuntimeLimits } from '../limits.ts';
+import type { Durability } from '../log/durable-log.ts';
+import type { Batching } from '../node/dispatcher.ts';
+import { defaultRestartOptions, type RestartOptions } from './restart-policy.ts';
+
+export interface DeploymentOptions {
+  /** The number of logical clients that may connect, unless the program declares it. */
+  readonly clients: number;
+  readonly batching: Batching;
+  readonly durability: Durability;
+  readonly transport: 'tcp' | 'unix';
+  /** The port of the first node; the others use consecutive ports. Null selects free ports. */
+  readonly portBase: number | null;
+  readonly limits: RuntimeLimits;
+  readonly restart: RestartOptions;
+  readonly seed: number;
+  /** The deployment folder; see `deployment-folder.ts`. */
+  readonly folder: string;
+  readonly functions: ExternalFunctions;
+  /** Path of the module that `functions` was loaded from. Each process loads it again. */
+  readonly functionsFile: string | null;
+  /**
+   * Returns true if a process of the role may restart while the rest of its member keeps running.
+   */
+  readonly restartsAlone: (role: string) => boolean;
+  /** Deadline for all processes to start and connect. */
+  readonly startMs: number;
+  /**
+   * A process is killed if it does not listen this long after a restart, or if it belongs to a
+   * member with several processes and reports nothing for this long.
+   */
+  readonly leaseMs: number;
+  /** Time between the request to stop and SIGKILL. */
+  readonly graceMs: number;
+  /** Interval between the status reports of each process. */
+  readonly statusMs: number;
+  /** Virtual time per message in microseconds (see `pace.ts`), or null to run at full speed. */
+  readonly paceUs: number | null;
+  /** Path of the entry module of the processes, or null for `node-process.ts`. */
+  readonly entry: string | null;
+  /** Node.js flags for the processes, or null to inherit those of this process. */
+  readonly execArgv: readonly string[] | null;
+  readonly onEvent: (event: DeploymentEvent) => void;
+  /**
+   * Maps the real addresses to those that the node at `index` receives. Tests use it to insert
+   * relays.
+   */
+  readonly seenBy: (
+    index: number,
+    addresses: readonly (Address | null)[],
+  ) => readonly (Address | null)[];
+}
+
+/** A change in the state of a process. The field names appear in `run --json`. */
+export interface DeploymentEvent {
+  readonly kind: 'exited' | 'restarting' | 'up' | 'failed';
+  readonly node: string;
+  /** A phrase for the user, without a final full stop. */
+  readonly text: string;
+}
+
+export const defaultDeploymentOptions: Omit<DeploymentOptions, 'folder'> = {
+  clients: 4096,
+  batching: 'tick',
+  durability: 'group',
+  transport: 'tcp',
+  portBase: null,
+  limits: defaultRuntimeLimits,
+  restart: defaultRestartOptions,
+  seed: 0,
+  functions: {},
+  functionsFile: null,
+  restartsAlone: () => false,
+  startMs: 60_000,
+  leaseMs: 15_000,
+  graceMs: 5_000,
+  statusMs: 500,
+  paceUs: null,
+  entry: null,
+  execArgv: null,
+  onEvent: () => undefined,
+  seenBy: (_, addresses) => addresses,
+};

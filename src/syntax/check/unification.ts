@@ -1,0 +1,184 @@
+/**
+ * Type terms and first-order unification with an occurs check (Robinson, 1965).
+ *
+ * A lattice type is represented by the type of its elements: `max<int>` is `int`, `or` is `bool`,
+ * and `lex<T, L>` is a pair.
+ */
+
+import type { Program } from '../../ir/program.ts';
+import { baseRole } from '../../ir/schema.ts';
+import type { Lattice, Type } from '../../ir/type.ts';
+
+export type Term = Hole | Constructed;
+
+/**
+ * A unification variable. One with `isCollection`, the type of `{}`, unifies only with sets and
+ * maps.
+ */
+export interface Hole {
+  readonly kind: 'hole';
+  readonly isCollection: boolean;
+  bound: Term | null;
+}
+
+export interface Constructed {
+  readonly kind: 'constructed';
+  /** `int`, `bool`, `string`, `tuple`, `list`, `set`, `map`, `id ROLE` or `type NAME`. */
+  readonly name: string;
+  readonly args: readonly Term[];
+}
+
+export const INT_TERM: Term = constructed('int');
+export const BOOL_TERM: Term = constructed('bool');
+export const STRING_TERM: Term = constructed('string');
+
+export function constructed(name: string, args: readonly Term[] = []): Constructed {
+  return { kind: 'constructed', name, args };
+}
+
+export function hole(isCollection: 'collection' | 'any' = 'any'): Hole {
+  return { kind: 'hole', isCollection: isCollection === 'collection', bound: null };
+}
+
+/** Returns the type of a role's ids. A component has the id type of its base role. */
+export function idTerm(program: Program, role: string): Term {
+  return constructed(`id ${baseRole(program, role)}`);
+}
+
+/** Converts a type to a term. Names in `unknown` were already reported and become holes. */
+export function termOf(type: Type, program: Program, unknown: ReadonlySet<string>): Term {
+  switch (type.kind) {
+    case 'int':
+    case 'bool':
+    case 'string':
+      return constructed(type.kind);
+    case 'id':
+      return idTerm(program, type.role);
+    case 'opaque':
+      return unknown.has(type.name) ? hole() : constructed(`type ${type.name}`);
+    case 'tuple':
+      return constructed(
+        'tuple',
+        type.items.map((item) => termOf(item, program, unknown)),
+      );
+    case 'list':
+      return constructed('list', [termOf(type.item, program, unknown)]);
+    case 'lattice':
+      return carrier(type.lattice, program, unknown);
+  }
+}
+
+function carrier(lattice: Lattice, program: Program, unknown: ReadonlySet<string>): Term {
+  switch (lattice.kind) {
+    case 'max':
+    case 'min':
+      return termOf(lattice.of, program, unknown);
+    case 'or':
+      return BOOL_TERM;
+    case 'set':
+      return constructed('set', [termOf(lattice.of, program, unknown)]);
+    case 'map':
+      return constructed('map', [
+        termOf(lattice.key, program, unknown),
+        carrier(lattice.value, program, unknown),
+      ]);
+    case 'lex':
+      return constructed('tuple', [
+        termOf(lattice.version, program, unknown),
+        carrier(lattice.value, program, unknown),
+      ]);
+    case 'declared': {
+      const declared = program.lattices.find((each) => each.name === lattice.name);
+      // A lattice built from declared lattices may be cyclic. It is reported at its declaration.
+      const isPlain = declared !== undefined && !mentionsDeclared(declared.element);
+      return isPlain ? termOf(declared.element, program, unknown) : hole();
+    }
+  }
+}
+
+/** Returns true if the type contains a declared lattice. */
+export function mentionsDeclared(type: Type): boolean {
+  switch (type.kind) {
+    case 'tuple':
+      return type.items.some(mentionsDeclared);
+    case 'list':
+      return mentionsDeclared(type.item);
+    case 'lattice':
+      return latticeMentionsDeclared(type.lattice);
+    default:
+      return false;
+  }
+}
+
+function latticeMentionsDeclared(lattice: Lattice): boolean {
+  switch (lattice.kind) {
+    case 'max':
+    case 'min':
+    case 'set':
+      return mentionsDeclared(lattice.of);
+    case 'or':
+      return false;
+    case 'map':
+      return mentionsDeclared(lattice.key) || latticeMentionsDeclared(lattice.value);
+    case 'lex':
+      return mentionsDeclared(lattice.version) || latticeMentionsDeclared(lattice.value);
+    case 'declared':
+      return true;
+  }
+}
+
+/** Follows bound holes to the term that they stand for. */
+export function resolved(term: Term): Term {
+  let at = term;
+  while (at.kind === 'hole' && at.bound !== null) at = at.bound;
+  return at;
+}
+
+/**
+ * Unifies two terms by binding holes. Returns false on a mismatch, and does not undo its bindings.
+ */
+export function unify(a: Term, b: Term): boolean {
+  const left = resolved(a);
+  const right = resolved(b);
+  if (left === right) return true;
+  if (left.kind === 'hole') return bind(left, right);
+  if (right.kind === 'hole') return bind(right, left);
+  if (left.name !== right.name || left.args.length !== right.args.length) return false;
+  return left.args.every((arg, index) => unify(arg, right.args[index] ?? arg));
+}
+
+function bind(from: Hole, to: Term): boolean {
+  if (from.isCollection && to.kind === 'constructed' && to.name !== 'set' && to.name !== 'map') {
+    return false;
+  }
+  if (from.isCollection && to.kind === 'hole' && !to.isCollection) {
+    to.bound = from;
+    return true;
+  }
+  if (occurs(from, to)) return false;
+  from.bound = to;
+  return true;
+}
+
+function occurs(needle: Hole, term: Term): boolean {
+  const at = resolved(term);
+  return at === needle || (at.kind === 'constructed' && at.args.some((arg) => occurs(needle, arg)));
+}
+
+/** Prints a term in the syntax of types. */
+function printTerm(term: Term): string {
+  const at = resolved(term);
+  if (at.kind === 'hole') return at.isCollection ? 'a set or map' : '_';
+  const args = at.args.map(printTerm).join(', ');
+  if (at.name === 'tuple') return `(${args})`;
+  if (at.args.length > 0) return `${at.name}<${args}>`;
+  return at.name.replace(/^(id|type) /, '');
+}
+
+/** Describes a term as a noun phrase for messages, such as "an `int`" or "an id of `leader`". */
+export function describeTerm(term: Term): string {
+  const at = resolved(term);
+  if (at.kind === 'hole') return at.isCollection ? 'a set or a map' : 'a value of unknown type';
+  if (at.name.startsWith('id ')) return `an id of \`${at.name.slice(3)}\``;
+  return at.name === 'int' ? 'an `int`' : `a \`${printTerm(at)}\``;
+}

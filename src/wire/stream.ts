@@ -1,0 +1,48 @@
+/**
+ * Interfaces to the network and the clock. The runtime implements them with sockets, and tests
+ * implement them in memory.
+ */
+
+/** A reliable, ordered byte stream to a peer. */
+export interface Stream {
+  /**
+   * Returns true if the bytes have already left this process, so that the caller may reuse the
+   * buffer.
+   */
+  readonly write: (bytes: Buffer) => boolean;
+  /** Returns the number of written bytes that have not left yet. */
+  readonly queued: () => number;
+  readonly pause: () => void;
+  readonly resume: () => void;
+  /** Sends the remaining bytes, then closes. */
+  readonly end: () => void;
+  /** Closes immediately. `onClosed` follows. */
+  readonly close: () => void;
+}
+
+export interface StreamEvents {
+  readonly onBytes: (chunk: Buffer) => void;
+  /** Called exactly once, however the stream ended. */
+  readonly onClosed: () => void;
+}
+
+export type Address =
+  | { readonly kind: 'tcp'; readonly host: string; readonly port: number }
+  | { readonly kind: 'unix'; readonly path: string };
+
+/** Starts to connect. Either `onOpen` or `onClosed` follows. */
+export type Dial = (
+  address: Address,
+  events: StreamEvents & { readonly onOpen: () => void },
+) => Stream;
+
+export interface Clock {
+  /** Returns monotonic time in milliseconds. */
+  readonly now: () => number;
+  /** Schedules one call, and returns a function that cancels it. */
+  readonly after: (delayMs: number, call: () => void) => () => void;
+}
+
+export function printAddress(address: Address): string {
+  return address.kind === 'tcp' ? `${address.host}:${address.port}` : address.path;
+}

@@ -1,0 +1,65 @@
+/**
+ * Shows why the clause for `arrived` in paxos.ir needs the guard `leading()`.
+ *
+ * Suppose that a leader is rejected by a higher ballot, starts a new election and receives a
+ * command, all in one tick. Without the guard it would carry its next slot into the new ballot and
+ * lead before any acceptor has promised. Random runs almost never put these three events into one
+ * batch.
+ */
+import { expect, test } from 'vitest';
+import { defined } from '../../src/base/assert.ts';
+import type { NodeInput } from '../../src/exec/node-state.ts';
+import type { Fact } from '../../src/exec/value.ts';
+import { makeEngine } from '../../src/verify/model/engine.ts';
+import { programOf, shippedSource } from '../support/protocols.ts';
+
+const message = (channel: string, fact: Fact): NodeInput => ({ kind: 'message', channel, fact });
+const check: NodeInput = { kind: 'timer', timer: 'check' };
+const put = (id: number): NodeInput => message('put', [0, id, 0, `x${id}`]);
+
+/**
+ * The inputs of proposer 0. It is elected with ballot 1, is rejected in favour of the other
+ * proposer's ballot 5, and then receives one more command.
+ */
+const batches: readonly (readonly NodeInput[])[] = [
+  ...[[], [check], [check], [check]],
+  ...[0, 1].map((acceptor) => [message('p1b', [acceptor, 0, 0, 0, 1, 0, 1])]),
+  ...[[put(1)], [check], [check]],
+  [message('p2b', [0, [0, 1, 0, 'x1'], 0, 0, 1, 1, 5]), check, put(2)],
+  [put(3)],
+];
+
+/**
+ * Replaces `from` with `to` in paxos.ir, and returns the channels on which the proposer sends in
+ * response to the last batch.
+ */
+function lastSent(from: string, to: string): ReadonlySet<string> {
+  const { name, text } = shippedSource('paxos');
+  expect(text).toContain(from);
+  const program = programOf({ name, text: text.replace(from, to) });
+  const engine = makeEngine(program, { functions: {}, clients: 1 });
+  let state = engine.initial(0);
+  let sent = new Set<string>();
+  for (const batch of batches) {
+    sent = new Set();
+    let inbox = batch;
+    do {
+      const result = engine.step(0, state, inbox);
+      if (result.kind === 'fault') throw new Error(result.fault.kind);
+      state = result.state;
+      for (const each of result.outbox) sent.add(each.channel);
+      inbox = [];
+    } while (!defined(state, 'a state').settled);
+  }
+  return sent;
+}
+
+const clause = 'arrived(count<x>) :- command(x), leading()';
+
+test('a proposer that starts a new election forwards commands until it has a quorum of promises', () => {
+  expect(lastSent(clause, clause)).toEqual(new Set(['relayed']));
+});
+
+test('a deposed proposer that counted commands would propose without a promise', () => {
+  expect(lastSent(clause, 'arrived(count<x>) :- command(x)')).toEqual(new Set(['p2a']));
+});

@@ -1,0 +1,264 @@
+/** Plan mutants for the whole-program passes: at least two for each, on its first example. */
+import { passes } from '../../../rules/index.ts';
+import { defined } from '../../../src/base/assert.ts';
+import type { Scope } from '../../../src/verify/model/scope.ts';
+import { applyChanges, type BrokenPlan, type Change } from './plan.ts';
+import type { PlanMutants } from './refinements.ts';
+
+const broken: Readonly<Record<string, readonly BrokenPlan[]>> = {
+  'normalize/grid-quorums': [
+    [
+      'one column is enough to cancel',
+      [['nColumns >= 2', 'nColumns >= 1']],
+      ['put(1)', 'cancel(1)'],
+      'violated',
+    ],
+    [
+      'votes are counted by member',
+      [['x, ordinal(s) % 2) :- heard', 'x, ordinal(s)) :- heard']],
+      ['put(1)'],
+      'stalls',
+    ],
+  ],
+  'normalize/flexible-quorums': [
+    [
+      'the rare phase keeps its old quorum size',
+      [['n >= 3', 'n >= 2']],
+      ['put(1)', 'cancel(1)'],
+      'violated',
+    ],
+    [
+      'the role gets one member too many',
+      [['store[4]', 'store[5]']],
+      ['put(1)', 'cancel(1)'],
+      'violated',
+    ],
+  ],
+  'normalize/fuse-roles': [
+    [
+      'the state of the fused component is not persisted',
+      [['persist held', '']],
+      ['put(0, 1)', 'put(0, 2)'],
+      'violated',
+    ],
+    ['the fused component no longer answers', [[/done@b.*/, '']], ['put(0, 1)'], 'stalls'],
+  ],
+  'normalize/share-definitions': [
+    [
+      'the shared relation is not persisted',
+      [['seen(x) :+ seen(x)', '']],
+      ['put(0, 1)', 'get(0, 1)', 'get(0, 2)'],
+      'stalls',
+    ],
+    [
+      'the count is replaced by another aggregate',
+      [['count<x>', 'max<x>']],
+      ['put(0, 2)', 'get(0, 2)'],
+      'violated',
+    ],
+  ],
+  'normalize/split-message': [
+    ['a sender keeps the old channel', [['entryPaid@b', 'entry@b']], ['put(0, 1)'], 'stalls'],
+    ['a reader keeps the old channel', [[':- entryPaid', ':- entry']], ['put(0, 1)'], 'stalls'],
+  ],
+  'normalize/take-once': [
+    [
+      'only facts that were already seen count as new',
+      [['!seenTold', 'seenTold']],
+      ['put(1)', 'ask(0)'],
+      'stalls',
+    ],
+    [
+      'the received facts are not persisted',
+      [[/persist seen\(.*/, '']],
+      ['put(1)', 'ask(0)'],
+      'stalls',
+    ],
+  ],
+  'normalize/push-selection': [
+    [
+      'the filter of the sender is too strict',
+      [['store(n), x > 1', 'store(n), x > 2']],
+      ['put(0, 2)'],
+      'stalls',
+    ],
+    ['neither side applies the filter', [[/, x > 1/g, '']], ['put(0, 1)'], 'violated'],
+  ],
+  'normalize/push-semi-join': [
+    [
+      'the filter of the sender is too strict',
+      [['x >= least', 'x > least']],
+      ['put(0, 1)'],
+      'stalls',
+    ],
+    ['the table of the sender lacks a row', [['(1, 1),', '']], ['put(0, 1)'], 'stalls'],
+  ],
+  'normalize/push-projection': [
+    [
+      'messages that differ in a remaining column are merged',
+      [['copy@n(c, x)', 'copy@n(c, max<x>)']],
+      ['put(0, 1)', 'put(0, 2)'],
+      'stalls',
+    ],
+    [
+      'equal messages are sent only once',
+      [[':~ put(c, x), store', ':~ seen(c, x), store']],
+      ['put(0, 1)', 'put(0, 1)'],
+      'stalls',
+    ],
+  ],
+  'normalize/send-once': [
+    [
+      'only messages that were already sent are sent',
+      [['!copySent', 'copySent']],
+      ['put(0, 1)', 'get(0, 1)'],
+      'stalls',
+    ],
+    [
+      'one sent message suppresses all others',
+      [['!copySent(x)', '!copySent(_)']],
+      ['put(0, 1)', 'get(0, 1)', 'put(0, 2)', 'get(0, 2)'],
+      'stalls',
+    ],
+  ],
+  'normalize/push-aggregation': [
+    [
+      'the minimum is sent instead of the maximum',
+      [['copyFolded(k, max', 'copyFolded(k, min']],
+      ['get(0, 1)'],
+      'stalls',
+    ],
+    [
+      'the sum is sent instead of the maximum',
+      [['copyFolded(k, max', 'copyFolded(k, sum']],
+      ['get(0, 1)'],
+      'violated',
+    ],
+  ],
+  'normalize/push-total': [
+    [
+      'values are counted instead of summed',
+      [['sum<x, part>', 'count<x, part>']],
+      ['put(0, 1)'],
+      'violated',
+    ],
+    [
+      'all groups are added up',
+      [['parts(k, part, x)', 'parts(_, part, x)']],
+      ['put(0, 1)'],
+      'violated',
+    ],
+  ],
+  'normalize/batch-messages': [
+    ['the last item is left out', [['at + 1 <', 'at + 2 <']], ['put(1)'], 'stalls'],
+    [
+      'items are read from the wrong index',
+      [[/get\(items, at,/g, 'get(items, 0,']],
+      ['put(1)'],
+      'stalls',
+    ],
+  ],
+  'normalize/broadcast-tree': [
+    ['a branch gets no message', [[/,\s+\(1\)/, '']], ['put(1)'], 'stalls'],
+    ['ticks are not numbered', [['turn + 1', 'turn']], ['put(1)', 'put(2)'], 'violated'],
+    [
+      'the channel to the branches is unordered',
+      [['reliable ordered by', 'reliable by']],
+      ['put(1)', 'put(2)'],
+      'violated',
+    ],
+    [
+      'buffered messages are not persisted',
+      [[/copyWaits\(.*\) :\+.*/, '']],
+      ['put(1)', 'put(2)'],
+      'stalls',
+    ],
+  ],
+  'normalize/share-proxies': [
+    ['a member never uses its own proxy', [[/copyVia@me.*/, '']], ['put(1)'], 'stalls'],
+    [
+      'a member falls back to its own proxy only when that is selected anyway',
+      [['>= 1', '< 1']],
+      ['put(1)'],
+      'stalls',
+    ],
+  ],
+  'normalize/ask-quorum': [
+    [
+      'the members outside the quorum are never contacted',
+      [[/ {2}copy@s\(x\) :~ copyWary.*\n/, '']],
+      ['put(1)'],
+      'stalls',
+    ],
+    [
+      'retransmissions are not detected',
+      [['copyWary() :- tick(), open(x)\n', '\n']],
+      ['put(1)'],
+      'stalls',
+    ],
+    ['one member outside the quorum is left out', [['>= 2', '> 2']], ['put(1)'], 'stalls'],
+    ['fewer members than a quorum are contacted', [['< 2', '< 1']], ['put(1)'], 'stalls'],
+  ],
+  'normalize/quorum-first': [
+    [
+      'deferred messages are never processed',
+      [[/ {2}copyTaken\(x\) :- after.*\n/, '']],
+      ['put(1)'],
+      'stalls',
+    ],
+    [
+      'deferred messages are not persisted',
+      [[/ {2}copyHeld\(x\) :\+.*\n/, '']],
+      ['put(1)'],
+      'stalls',
+    ],
+    [
+      'every second message is neither deferred nor processed',
+      [[/(copyHeld\(x\) :- .*)>= 1/, '$1> 1']],
+      ['put(1)'],
+      'stalls',
+    ],
+  ],
+};
+
+/** Additions to an example that make the mutants visible to clients. */
+const extraOutputs: Readonly<Record<string, readonly Change[]>> = {
+  'normalize/share-definitions': [
+    ['old@c', 'ok@c(x) :~ put(c, x)  old@c'],
+    ['channel', 'channel ok(x: int): server -> client\nchannel'],
+  ],
+  'normalize/send-once': [
+    ['persist', 'ok@c(x) :~ put(c, x)  asked@c(x) :~ get(c, x)  persist'],
+    ['ask(c), held(x)', 'client(c), held(x)'],
+    [
+      'channel',
+      'channel ok(x: int): server -> client\nchannel asked(x: int): server -> client\nchannel',
+    ],
+  ],
+  'normalize/share-proxies': [['front -> client', 'front -> client reliable']],
+  'normalize/quorum-first': [
+    ['got@f(me, x)', 'each@c(me, x) :~ copy(x), client(c)  got@f(me, x)'],
+    ['channel ok', 'channel each(s: store, x: int): store -> client\nchannel ok'],
+  ],
+};
+
+const wide = { statesMax: 400_000, statesPerSearchMax: 200_000 };
+
+const scopes: Readonly<Record<string, Partial<Scope>>> = {
+  'normalize/grid-quorums': wide,
+  'normalize/flexible-quorums': wide,
+  'normalize/share-proxies': { ...wide, crashes: 1, crashing: 'front 1' },
+  // With three firings and two duplicates, showing that the original is live takes minutes.
+  'normalize/ask-quorum': { ...wide, crashes: 1, levels: 2 },
+  'normalize/quorum-first': { statesMax: 50_000, statesPerSearchMax: 50_000 },
+};
+
+export const passPlanMutants: readonly PlanMutants[] = passes.map(({ name, examples }) => ({
+  rule: name,
+  program: applyChanges(
+    defined(examples.fires[0], 'a rule has an example').program,
+    extraOutputs[name] ?? [],
+  ),
+  scope: scopes[name] ?? {},
+  broken: defined(broken[name], `${name} has plan mutants`),
+}));

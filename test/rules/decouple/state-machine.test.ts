@@ -1,0 +1,47 @@
+/**
+ * The batch protocol of `decouple/state-machine`: the refinement checker accepts the generated plan
+ * and rejects every mutant of it.
+ */
+import { afterAll, expect, test } from 'vitest';
+import { rules } from '../../../rules/index.ts';
+import { defined } from '../../../src/base/assert.ts';
+import { createSolver } from '../../../src/smt/solver.ts';
+import { checkPlan, commandSet } from '../../verify/support.ts';
+import { applyChanges, planBy } from '../broken-plans/plan.ts';
+import { asks, broken, program, votes } from '../broken-plans/state-machine.ts';
+
+const solver = createSolver({ workersMax: 1 });
+const table: string[] = [];
+afterAll(async () => {
+  await solver.dispose();
+  process.stdout.write(`mutant | verdict\n${table.join('\n')}\n`);
+});
+
+const scope = { retries: 0, losses: 0, duplicates: 0, crashes: 0 };
+
+const rule = defined(
+  rules.find((each) => each.name === 'decouple/state-machine'),
+  'the rule is in the index',
+);
+const plan = planBy(rule, program, solver);
+
+test('the plan refines the original, with and without a crash', async () => {
+  const text = await plan();
+  for (const commands of [votes, asks]) {
+    expect(checkPlan(program, text, [commandSet(...commands)], scope).verdict).toBe('refines');
+    expect(
+      checkPlan(program, text, [commandSet(...commands)], { ...scope, crashes: 1 }).verdict,
+    ).toBe('refines');
+  }
+});
+
+test.each(broken)('the mutant is caught: %s', async (what, changes, commands, verdict) => {
+  const found = checkPlan(
+    program,
+    applyChanges(await plan(), changes),
+    [commandSet(...commands)],
+    scope,
+  ).verdict;
+  table.push(`${what} | ${found}`);
+  expect(found).toBe(verdict);
+});

@@ -1,0 +1,62 @@
+/** Pass mutants that run on the pass's own counterexample for the removed condition. */
+import { rules } from '../../../../rules/index.ts';
+import { defined } from '../../../../src/base/assert.ts';
+import type { Scope } from '../../../../src/verify/model/scope.ts';
+import type { PassMutant } from './mutant.ts';
+
+type Case = readonly [
+  without: string,
+  commands: readonly string[],
+  outcome: PassMutant['outcome'],
+  scope?: Partial<Scope>,
+];
+
+const ofQuorumSystems: readonly Case[] = [
+  ['hidden-members', ['put(1001)'], 'violated'],
+  ['only-majorities', ['cancel(1)'], 'violated'],
+  ['invariants-kept', ['put(1001)', 'put(1003)'], 'violated'],
+];
+
+const cases: Readonly<Record<string, readonly Case[]>> = {
+  'normalize/grid-quorums': ofQuorumSystems,
+  'normalize/flexible-quorums': ofQuorumSystems,
+  'normalize/fuse-roles': [
+    ['one-process', ['put(0, 1)', 'put(0, 2)'], 'violated'],
+    ['redirectable', [], 'no program'],
+    ['owns-its-state', ['put(0, 1)'], 'violated'],
+    ['said-in-one-place', ['put(0, 1)'], 'stalls'],
+  ],
+  'normalize/batch-messages': [
+    ['unwatched', ['put(1)'], 'violated'],
+    ['sent-together', [], 'as it was'],
+    ['repeats-harmless', ['put(1)', 'put(1)', 'put(2)'], 'stalls'],
+    ['nothing-lost', ['put(1)'], 'stalls', { losses: 1 }],
+  ],
+  'normalize/broadcast-tree': [
+    ['unwatched', ['put(1)'], 'violated'],
+    ['sent-together', ['put(1)'], 'violated', { statesMax: 5_000, statesPerSearchMax: 5_000 }],
+    ['may-be-lost', ['put(1)', 'put(2)'], 'stalls', { crashes: 1, crashing: 'feed 0' }],
+    ['said-in-one-place', ['put(2)'], 'violated'],
+  ],
+  'normalize/share-proxies': [
+    ['unwatched', ['put(1001)'], 'violated'],
+    ['keeps-order', ['put(1000)'], 'violated', { firings: 0, levels: 2 }],
+    ['may-be-lost', ['put(1001)'], 'stalls', { crashes: 1 }],
+    ['told-again', ['put(1)'], 'as it was'],
+  ],
+};
+
+export const counterexampleMutants: readonly PassMutant[] = rules.flatMap(
+  ({ name: rule, examples }) =>
+    (cases[rule] ?? []).map(([without, commands, outcome, scope = {}]) => {
+      const example = examples.rejects.find(({ condition }) => condition === without);
+      return {
+        rule,
+        without,
+        program: defined(example, 'cases name examples').program,
+        commands,
+        outcome,
+        scope,
+      };
+    }),
+);

@@ -1,0 +1,74 @@
+/** When `normalize/ask-quorum` applies, and how its unproved condition is reported. */
+import { afterAll, expect, test } from 'vitest';
+import { provedRules, rules } from '../../../rules/index.ts';
+import { askQuorum } from '../../../rules/normalize/ask-quorum/rule.ts';
+import { defined } from '../../../src/base/assert.ts';
+import { readRules } from '../../../src/cli/options/optimizer.ts';
+import { factsOf } from '../../../src/extract/measured-facts.ts';
+import { printProgram } from '../../../src/ir/print/program.ts';
+import type { Program } from '../../../src/ir/program.ts';
+import { type Normalized, normalize } from '../../../src/rewrite/normalize.ts';
+import type { ProgramFacts } from '../../../src/rewrite/program-facts.ts';
+import { defaultLoadOptions, measureLoad } from '../../../src/sim/profile/profiler.ts';
+import { createSolver } from '../../../src/smt/solver.ts';
+import { shipped } from '../../support/protocols.ts';
+import { load } from '../../verify/support.ts';
+import { runFacts } from '../support/apply-rules.ts';
+
+const solver = createSolver({ workersMax: 1 });
+afterAll(() => solver.dispose());
+
+function rewritten(program: Program, facts: ProgramFacts): Promise<Normalized> {
+  return normalize(program, { rules: [askQuorum], solver, ruleVerdicts: new Map(), facts });
+}
+
+const [example] = askQuorum.examples.fires;
+const { program } = defined(example, 'the rule has an example');
+
+test('Paxos sends to f + 1 acceptors, round-robin by slot, unless the objective is latency', async () => {
+  const paxos = shipped('paxos');
+  const load = measureLoad(paxos, defaultLoadOptions);
+  if (load.kind === 'err') throw new Error('Paxos is measured');
+  const facts = { ...runFacts, ...factsOf(load.value) };
+  const { steps, program: after } = await rewritten(paxos, facts);
+  expect(steps.map((each) => each.summary)).toEqual([
+    'sends `p2a` to 2 of 3 members, round-robin by `s`, and to all after a retransmission',
+  ]);
+  expect(printProgram(after)).toContain(
+    'p2a@a(me, x, s, n) :~ propose(x, s, n), acceptor(a), (ordinal(a) + (s + s / 3)) % 3 < 2\n',
+  );
+  const forLatency = await rewritten(paxos, { ...facts, optimizesLatency: true });
+  expect(forLatency.steps).toEqual([]);
+  const reasons = forLatency.declined.map(({ condition, reason }) => `${condition}: ${reason}`);
+  expect(reasons).toContain(
+    'may-take-longer: a command would wait for the slowest member of the quorum',
+  );
+  expect(reasons).toContain(
+    'takes-turns: `n` has the same value in too many messages to balance load',
+  );
+});
+
+test('a condition tested by simulation is not reported as proved, and its rule is opt-in', async () => {
+  const { steps } = await rewritten(load(program), runFacts);
+  const proofs = steps.flatMap((step) => step.proofs);
+  const simulated = proofs.filter(({ kind }) => kind === 'run');
+  expect(simulated.map(({ lemma, verdict }) => [lemma, verdict])).toEqual([
+    ['answers-alike', 'unknown'],
+  ]);
+  const isUsed = (flag: string): boolean => {
+    const read = readRules(flag);
+    return read.kind === 'ok' && read.value.includes(askQuorum);
+  };
+  expect(rules.filter((rule) => !provedRules.includes(rule)).map(({ name }) => name)).toEqual([
+    'normalize/grid-quorums',
+    'normalize/flexible-quorums',
+    'normalize/batch-messages',
+    'normalize/share-proxies',
+    'normalize/ask-quorum',
+    'normalize/quorum-first',
+  ]);
+  expect(['all', 'normalize', 'published', 'all,normalize/ask-quorum'].map(isUsed)).toEqual([
+    ...[false, false, false],
+    true,
+  ]);
+});

@@ -1,0 +1,240 @@
+/** The contract that every whole-program pass must meet, checked on its own examples. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, expect, test } from 'vitest';
+import { passes } from '../../rules/index.ts';
+import { printProgram } from '../../src/ir/print/program.ts';
+import type { Program } from '../../src/ir/program.ts';
+import { planProblems } from '../../src/plan/check.ts';
+import { type Normalized, normalize } from '../../src/rewrite/normalize.ts';
+import type { PassRule } from '../../src/rewrite/rule.ts';
+import { createSolver } from '../../src/smt/solver.ts';
+import type { ClientCommand, CommandSet } from '../../src/verify/model/command-set.ts';
+import { root } from '../support/files.ts';
+import { load } from '../verify/support.ts';
+import { commandsOf, pairsOf, runFacts, verifyTiny } from './support/apply-rules.ts';
+
+const solver = createSolver({ workersMax: 1 });
+afterAll(() => solver.dispose());
+
+function rewritten(program: Program, rule: PassRule): Promise<Normalized> {
+  return normalize(program, { rules: [rule], solver, ruleVerdicts: new Map(), facts: runFacts });
+}
+
+function alone(command: ClientCommand): CommandSet {
+  return { commands: [command], retries: 0 };
+}
+
+/** The summaries of the steps that each pass takes on its examples, in order. */
+const summaries: Readonly<Record<string, readonly string[]>> = {
+  'normalize/grid-quorums': [
+    'uses 2 columns of 2 `store` members instead of 3: `copy` goes to one column, round-robin by `x`, and waits for 2 of one column; other quorums wait for 2 of one column and one member in each of 2 columns',
+  ],
+  'normalize/flexible-quorums': [
+    'uses 2 columns of 2 `store` members instead of 3: `copy` goes to one column, round-robin by `x`, and waits for any 2; other quorums wait for any 3',
+  ],
+  'normalize/fuse-roles': ['runs `back` in `front`, and derives `passed` without a message'],
+  'normalize/batch-messages': [
+    'batches the `line` messages of a tick into one `lineBatch` per receiver',
+  ],
+  'normalize/broadcast-tree': ['feed.4 sends `copy` to its 4 receivers through 2 branches'],
+  'normalize/share-proxies': [
+    'sends `copy` through the proxies of all 2 `front` members, round-robin by `x`, and through its own proxy after a retransmission',
+  ],
+  'normalize/share-definitions': [
+    'reads `seen` instead of `known`, which has the same definition',
+    'reads `size` instead of `much`, which has the same definition',
+  ],
+  'normalize/split-message': [
+    'moves `entry` messages with `kind == 0` to the new channel `entryPaid`',
+    'moves `entry` messages with `kind == 0` to the new channel `entryPaid`',
+  ],
+  'normalize/take-once': [
+    'derives each `seen` fact from `kept` only once',
+    'derives each `seen` fact from `kept` only once',
+  ],
+  'normalize/push-selection': ['sends `copy` only if `x > 1`, as its readers require'],
+  'normalize/push-semi-join': [
+    'sends `copy` only if it joins `wanted(x, least), x >= least`, as its readers require',
+  ],
+  'normalize/push-projection': ['sends `copy` without `y`, which no clause reads'],
+  'normalize/push-aggregation': [
+    'server.3 sends only the `max<x>` of each group of `copy` messages',
+    'server.3 sends only the `max<x>` of each group of `copy` messages',
+    'server.3 sends only the `max<x>` of each group of `copy` messages',
+  ],
+  'normalize/push-total': [
+    'server.3 computes the `sum<x, part>` of `line` before sending, instead of store.1',
+  ],
+  'normalize/send-once': ['sends each `copy` of server.4 once'],
+  'normalize/ask-quorum': [
+    'sends `copy` to 2 of 3 members, round-robin by `x`, and to all after a retransmission',
+  ],
+  'normalize/quorum-first': [
+    '`store` processes `copy` immediately at 1 of 2 members, round-robin by `x`, and a second later at the others',
+  ],
+};
+
+const ofQuorumSystems = {
+  'hidden-members': 'clients see the members of `store` through `named`',
+  'only-majorities': '`front.18` uses `refusals` for more than waiting for a majority of `store`',
+  'invariants-kept':
+    '`onePlaced` is proved for majorities, but not when only quorums of different phases intersect',
+};
+
+/** The reason that each condition gives for rejecting its counterexample. */
+const reasons: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+  'normalize/grid-quorums': ofQuorumSystems,
+  'normalize/flexible-quorums': ofQuorumSystems,
+  'normalize/fuse-roles': {
+    'one-process': '`back` is partitioned, and fusing would combine the facts of its partitions',
+    redirectable: 'clients send `ask` to `back`',
+    'owns-its-state': '`front` and `back` each declare their own `held`',
+    'said-in-one-place': 'both send `size`, and equal messages of one tick would merge',
+  },
+  'normalize/batch-messages': {
+    unwatched: 'the invariant `told` refers to `line`',
+    'sent-together': '`shop.4` has no triggering event, so it sends only newly derived facts',
+    'nothing-lost': '`line` may lose the one message that replaces several',
+    'repeats-harmless': 'clients count duplicates of `packed`, because it is a `bag`',
+  },
+  'normalize/broadcast-tree': {
+    unwatched: 'the invariant `told` refers to `copy`',
+    'sent-together': '`feed.4` has no triggering event, so it sends only newly derived facts',
+    'may-be-lost': '`copy` is reliable, but a crash loses the messages in transit to a branch',
+    'said-in-one-place': '`feed.5` also sends `copy`, bypassing the tree',
+  },
+  'normalize/share-proxies': {
+    unwatched: 'the invariant `told` refers to `copy`',
+    'keeps-order': '`copy` is `ordered`, and the rewrite could reorder its messages',
+    'may-be-lost': '`copy` is not both lossy and duplicating',
+    'told-again': 'no timer retransmits `copy` if a member of the quorum has stopped',
+  },
+  'normalize/push-aggregation': {
+    unwatched: 'the invariant `told` refers to `copy`',
+    'read-as-present': '`store.3` depends on more than the presence of a message',
+    'sent-together': '`server.3` has no triggering event, so it sends only newly derived facts',
+    'nothing-lost': '`copy` may lose the one message that replaces several',
+    'not-routed': '`copy` is routed by `x`',
+    'keeps-order': '`copy` is `ordered`, and the rewrite could reorder its messages',
+    'repeats-harmless':
+      '`copy` is read together with facts that may change before a duplicate arrives',
+    'best-is-enough':
+      'store.5 gets the same result from only the best `copy` messages: refuted; ask(client0); got(2, -1); client(client0)',
+  },
+  'normalize/push-total': {
+    unwatched: 'the invariant `heavy` refers to `line`',
+    'nothing-lost': '`line` may lose the one message that replaces several',
+    'not-routed': '`line` is routed by `part`',
+    'keeps-order': '`line` is `ordered`, and the rewrite could reorder its messages',
+    'group-says-all': 'two `seen` facts may make `server.3` send different facts for one group',
+  },
+  'normalize/ask-quorum': {
+    unwatched: 'the invariant `everywhere` refers to `copy`',
+    'may-be-lost': '`copy` is not both lossy and duplicating',
+    'told-again': 'no timer retransmits `copy` if a member of the quorum has stopped',
+    'answers-alike': 'a client receives each(0, 11) from only one of the two programs',
+  },
+  'normalize/quorum-first': {
+    unwatched: 'the invariant `kept` refers to `copy`',
+    'keeps-order': '`copy` is `ordered`, and the rewrite could reorder its messages',
+    'may-be-lost': '`copy` is not both lossy and duplicating',
+    'stutter-insensitive':
+      '`ticks` derives new facts from itself in every tick, so it counts ticks',
+    'told-again': 'no timer retransmits `copy` if a member of the quorum has stopped',
+  },
+  'normalize/send-once': {
+    'nothing-lost': '`copy` is lossy, so the repeated messages act as retransmissions',
+    'restarts-together':
+      '`store` may restart and lose the `copy` messages it received, and `server` would not send it again',
+    'plain-columns': '`copy` merges its facts in a lattice column',
+    'repeats-harmless':
+      '`copy` is read together with facts that may change before a duplicate arrives',
+  },
+  'normalize/share-definitions': {
+    unwatched: 'the invariant `got` refers to `known`',
+    'kept-alike': '`known` and `seen` differ in schema, durability or initial facts',
+  },
+  'normalize/split-message': {
+    unwatched: 'the invariant `told` refers to `entry` messages of both kinds',
+    'read-as-present': '`books.7` tests for the absence of `entry`',
+    'keeps-order': '`entry` is `ordered`, and the rewrite could reorder its messages',
+    'sender-decides': '`front.1` aggregates its facts, so it cannot filter them first',
+    'takes-one-kind':
+      'books.4 reads only one kind of `entry` message: refuted; entry(client0, 0, 2)',
+  },
+  'normalize/take-once': {
+    unwatched: 'the invariant `heard` refers to `seen`',
+    'plain-columns': '`seen` merges its facts in a lattice column',
+    'repeats-harmless': '`seen` deletes the fact, and then treats a duplicate as a new fact',
+  },
+  'normalize/push-selection': {
+    unwatched: 'the invariant `told` refers to `copy`',
+    'read-as-present': '`store.2` tests for the absence of `copy`',
+    'sender-decides': '`server.1` aggregates its facts, so it cannot filter them first',
+    'stutter-insensitive': '`many` derives new facts from itself in every tick, so it counts ticks',
+    'every-reader-asks':
+      'store.2 uses only the `copy` messages that are still sent: refuted; copy(client0, 0)',
+  },
+  'normalize/push-semi-join': {
+    unwatched: 'the invariant `told` refers to `copy`',
+    'read-as-present': '`store.2` tests for the absence of `copy`',
+    'sender-decides': '`server.1` aggregates its facts, so it cannot filter them first',
+    'stutter-insensitive': '`many` derives new facts from itself in every tick, so it counts ticks',
+    'every-reader-asks':
+      'store.2 uses only the `copy` messages that are still sent: refuted; copy(client0, 0)',
+  },
+  'normalize/push-projection': {
+    unwatched: 'the invariant `hashed` refers to `copy`',
+    'not-routed': '`copy` is routed by `y`',
+    'keeps-groups': '`server.3` groups its facts by the column',
+    'keeps-order': '`copy` is `ordered`, and the rewrite could reorder its messages',
+    'one-message-each':
+      '`server.3` would send messages that differ only in `y` once, and the reader can observe that',
+  },
+};
+
+for (const rule of passes) {
+  test(`${rule.name} applies to its examples, and each result refines the original`, async () => {
+    const found: string[] = [];
+    for (const { program, role } of rule.examples.fires) {
+      const base = load(program);
+      const normalized = await rewritten(base, rule);
+      found.push(...normalized.steps.map((each) => each.summary));
+      expect(new Set(normalized.steps.map((each) => each.at))).toEqual(new Set([role]));
+      const plan = load(printProgram(normalized.program));
+      expect(planProblems(base, plan)).toEqual([]);
+      // With timers, two commands and a fault give too many states for a test.
+      const hasTimers = base.roles.some(({ timers }) => timers.length > 0);
+      const pools = hasTimers ? commandsOf(base).map(alone) : pairsOf(base);
+      const scope = hasTimers ? { statesMax: 400_000, statesPerSearchMax: 200_000 } : {};
+      expect(verifyTiny(base, plan, pairsOf(base), scope).verdict).toBe('refines');
+      for (const fault of [{ crashes: 1 }, { losses: 1 }, { duplicates: 1 }]) {
+        expect(verifyTiny(base, plan, pools, { ...scope, ...fault }).verdict).toBe('refines');
+      }
+    }
+    expect(found).toEqual(summaries[rule.name]);
+  });
+
+  test(`${rule.name} rejects each counterexample by the named condition`, async () => {
+    const given: Record<string, string> = {};
+    for (const { program, role, condition } of rule.examples.rejects) {
+      expect(rule.where.map((each) => each.name)).toContain(condition);
+      const { steps, declined } = await rewritten(load(program), rule);
+      expect(steps.map((each) => each.summary)).toEqual([]);
+      const own = declined.filter((each) => each.at === role);
+      expect(own.map((each) => each.condition)).toContain(condition);
+      const shown = own.find((each) => each.condition === condition);
+      given[condition] = [shown?.reason, ...(shown?.counterexample ?? [])].join('; ');
+    }
+    expect(given).toEqual(reasons[rule.name]);
+  });
+
+  test(`${rule.name} has a counterexample for each condition, or a comment that explains why not`, () => {
+    const shown = new Set(rule.examples.rejects.map((each) => each.condition));
+    const text = readFileSync(join(root, 'rules', rule.name, 'rule.ts'), 'utf8');
+    const missing = rule.where.map((each) => each.name).filter((name) => !shown.has(name));
+    const comment = text.slice(text.indexOf('  theorem:'), text.lastIndexOf('  examples'));
+    expect(missing.filter((name) => !comment.includes(`\`${name}\``))).toEqual([]);
+  });
+}

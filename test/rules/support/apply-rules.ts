@@ -1,0 +1,80 @@
+/** Helpers that apply rules to small programs and verify the resulting plans. */
+import type { Program, Relation } from '../../../src/ir/program.ts';
+import { NO_FACTS, type ProgramFacts } from '../../../src/rewrite/program-facts.ts';
+import type { Rule } from '../../../src/rewrite/rule.ts';
+import { type Saturated, saturate, searchLimits } from '../../../src/rewrite/saturate.ts';
+import { findAnswerDifference } from '../../../src/sim/compare-answers.ts';
+import type { Solver } from '../../../src/smt/solver.ts';
+import type { ClientCommand, CommandSet } from '../../../src/verify/model/command-set.ts';
+import { defaultScope, type Scope } from '../../../src/verify/model/scope.ts';
+import { type ModelCheckResult, modelCheck } from '../../../src/verify/search/model-check.ts';
+
+/** Saturates the program with the rules, assuming that every clause fires once per command. */
+export function search(
+  program: Program,
+  rules: readonly Rule[],
+  solver: Solver,
+): Promise<Saturated> {
+  return saturate(program, { rules, solver, limits: searchLimits, rate: () => 1, facts: runFacts });
+}
+
+/** Program facts without cost information. Conditions that are tested by simulation do run. */
+export const runFacts: ProgramFacts = {
+  ...NO_FACTS,
+  difference: (before, after) => findAnswerDifference(before, after, { seed: 0, functions: {} }),
+};
+
+/** Bounds under which a refinement check takes well under a second. */
+export const tinyScope: Scope = {
+  ...defaultScope,
+  retries: 0,
+  duplicates: 0,
+  losses: 0,
+  crashes: 0,
+  statesMax: 20_000,
+  statesPerSearchMax: 20_000,
+};
+
+export function verifyTiny(
+  base: Program,
+  plan: Program,
+  pools: readonly CommandSet[],
+  scope: Partial<Scope> = {},
+): ModelCheckResult {
+  return modelCheck(base, plan, {
+    scope: { ...tinyScope, ...scope },
+    functions: {},
+    commandSets: pools,
+  });
+}
+
+/** Returns every pair of the commands of `commandsOf`. */
+export function pairsOf(program: Program): readonly CommandSet[] {
+  const commands = commandsOf(program);
+  return commands.flatMap((first, at) =>
+    commands.slice(at + 1).map((second) => ({ commands: [first, second], retries: 0 })),
+  );
+}
+
+/**
+ * Returns up to two commands of client 0 per client channel: one with all values 1, and one with
+ * all values 2.
+ */
+export function commandsOf(program: Program): readonly ClientCommand[] {
+  const external = new Set(program.roles.filter((role) => role.external).map((role) => role.name));
+  return program.channels
+    .filter((channel) => external.has(channel.from))
+    .flatMap((channel) =>
+      [1, 2].map((value) => ({
+        client: 0,
+        channel: channel.name,
+        fact: fact(channel.columns, value),
+        member: null,
+      })),
+    )
+    .filter((each, at, all) => at === 0 || JSON.stringify(all[at - 1]) !== JSON.stringify(each));
+}
+
+function fact(columns: Relation['columns'], value: number): readonly number[] {
+  return columns.map(({ type }) => (type.kind === 'id' ? 0 : value));
+}

@@ -1,0 +1,141 @@
+/** Broadcasts are encoded once, and each member receives the same as with individual sends. */
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { defined } from '../../src/base/assert.ts';
+import { Prng } from '../../src/base/prng.ts';
+import type { Outgoing } from '../../src/exec/node-state.ts';
+import type { Fact } from '../../src/exec/value.ts';
+import { Dispatcher } from '../../src/runtime/node/dispatcher.ts';
+import { newCounters } from '../../src/runtime/status.ts';
+import { programCodecs } from '../../src/wire/program-codecs.ts';
+import { MemoryNetwork, TestClock } from './support/memory-network.ts';
+import { limits, linkOn, Receiver, topologyWith } from './support/receiver.ts';
+
+const members = [0, 1, 2];
+const topology = topologyWith('sink[3]');
+
+/** A dispatcher with a link to each of three sinks. `self` is the node that it runs on. */
+class Source {
+  readonly clock = new TestClock();
+  readonly counters = newCounters();
+  readonly own: string[] = [];
+  readonly sinks = members.map((member) => {
+    const network = new MemoryNetwork(Prng.fromSeed(member));
+    const receiver = new Receiver(network, this.clock);
+    return { network, receiver, link: linkOn(network, this.clock, { counters: this.counters }) };
+  });
+  readonly dispatcher: Dispatcher;
+  /** The number of facts encoded. */
+  encoded = 0;
+
+  constructor(self = 'source:1') {
+    const identity = topology.nodes.find(({ name }) => name === self);
+    this.dispatcher = new Dispatcher({
+      topology,
+      identity: defined(identity, 'a node'),
+      codecs: programCodecs(topology).map((each) => ({
+        ...each,
+        codec: {
+          ...each.codec,
+          encode: (fact, to) => {
+            this.encoded += 1;
+            each.codec.encode(fact, to);
+          },
+        },
+      })),
+      batching: 'tick',
+      limits,
+      links: topology.nodes.map(({ name, role, member }) =>
+        role === 'sink' && name !== self ? (this.sinks[member]?.link ?? null) : null,
+      ),
+      clients: { sendToClient: () => undefined, flush: () => undefined },
+      toSelf: (channel, fact) => this.own.push(`${channel} ${fact}`),
+    });
+    this.settle();
+  }
+
+  get received(): readonly (readonly string[])[] {
+    return this.sinks.map(({ receiver }) => receiver.received);
+  }
+
+  settle(): void {
+    for (const { network, link } of this.sinks) {
+      link.flush();
+      network.settle();
+    }
+  }
+}
+
+function sent(channel: string, fact: Fact, to: readonly number[] = members): readonly Outgoing[] {
+  return to.map((destination) => ({ channel, destination, fact, clause: `source.${fact}` }));
+}
+
+function expected(outbox: readonly Outgoing[]): readonly (readonly string[])[] {
+  return members.map((member) =>
+    outbox.flatMap(({ channel, destination, fact }) =>
+      destination === member ? [`${channel} ${fact}`] : [],
+    ),
+  );
+}
+
+test('each member receives its messages in order, even if they only resemble a broadcast', () => {
+  const facts = [[1], [2], [3]];
+  const group = fc.tuple(
+    fc.constantFrom('sure', 'maybe'),
+    fc.constantFrom(...facts),
+    fc.constantFrom(members, members, [0], [1], [2], [0, 1], [1, 2], [0, 2, 1], [0, 0, 0]),
+  );
+  const outboxes = fc.array(fc.array(group, { maxLength: 12 }), { maxLength: 4 });
+  fc.assert(
+    fc.property(outboxes, (groups) => {
+      const source = new Source();
+      const all = groups.map((each) => each.flatMap((args) => sent(...args)));
+      for (const outbox of all) expect(source.dispatcher.send(outbox)).toBeNull();
+      source.settle();
+      expect(source.received).toEqual(expected(all.flat()));
+      expect(source.counters.sent).toBe(all.flat().length);
+    }),
+    { seed: 5, numRuns: 500 },
+  );
+});
+
+test('a broadcast is encoded once', () => {
+  const source = new Source();
+  source.dispatcher.send([...sent('maybe', [1]), ...sent('maybe', [2]), ...sent('sure', [3])]);
+  expect(source.encoded).toBe(3);
+});
+
+test('a disconnected member misses lossy broadcasts and receives each reliable one once', () => {
+  const source = new Source();
+  const outbox = [1, 2, 3, 4].flatMap((at) => sent(at < 3 ? 'maybe' : 'sure', [at]));
+  for (const _ of [1, 2]) {
+    source.sinks[1]?.network.breakAll();
+    source.dispatcher.send(outbox);
+    source.clock.advance(1000);
+    source.settle();
+  }
+  const [all = []] = expected([...outbox, ...outbox]);
+  expect(source.received).toEqual([all, all.filter((text) => text.startsWith('sure')), all]);
+  expect(source.counters).toMatchObject({ dropped: 4, sent: 20 });
+});
+
+test('a node that is one of the members receives its own copy', () => {
+  const source = new Source('sink:2');
+  source.dispatcher.send(sent('maybe', [7]));
+  source.settle();
+  expect([...source.received, source.own]).toEqual([['maybe 7'], ['maybe 7'], [], ['maybe 7']]);
+});
+
+test('a message that cannot be sent is reported with its clause', () => {
+  const problemOf = (...outbox: readonly Outgoing[]): string | null =>
+    new Source().dispatcher.send([...sent('sure', [1]), ...outbox, ...sent('sure', [3])]);
+  expect(problemOf(...sent('sure', [0.5]))).toBe(
+    'cannot send `sure`: expected an integer (source:1, source.0.5)',
+  );
+  expect(problemOf(...sent('sure', [2], [0, 1, 2, 3]))).toBe(
+    '`sure` addresses sink:3; there are 3 (source:1, source.2)',
+  );
+  expect(problemOf(...sent('other', [2]))).toBe(
+    '`other` is not a channel of the plan (source:1, source.2)',
+  );
+});

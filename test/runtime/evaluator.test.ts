@@ -1,0 +1,45 @@
+/** The ticks, messages and durable changes that the evaluator reports for a batch. */
+import { expect, test } from 'vitest';
+import { CompiledEvaluator } from '../../src/runtime/node/evaluator.ts';
+import { codeOf, message, printOutgoing, roleOf } from '../exec/role-runner.ts';
+
+const program = roleOf(`
+  durable relation kept(x: int)
+  kept(x) :+ in(x, _)
+  kept(x) :+ kept(x), !ping(x)
+  out@p(x, 0) :~ ping(x), left(p)
+  also@p(x, 1) :~ stable kept(x), right(p)`);
+
+test('messages sent after a durable change in a fast-path run are reported after that change', () => {
+  const machine = new CompiledEvaluator(codeOf(program, 'n'), 0, null);
+  machine.evaluate([]);
+  const inputs = [message('ping', 7), message('in', 1, 0), message('ping', 8), message('in', 2, 0)];
+  const ticks = machine.evaluate(inputs).ticks.map(({ outbox, changes }) => ({
+    sent: outbox.map(printOutgoing),
+    added: changes?.flatMap(({ added }) => added) ?? null,
+  }));
+  const before = ticks.slice(0, ticks.findIndex(({ added }) => added !== null) + 1);
+  expect(before.flatMap(({ sent }) => sent)).toEqual(['out@0(7, 0)']);
+  expect(ticks.flatMap(({ added }) => added ?? [])).toEqual([[1], [2]]);
+  const after = ticks.slice(before.length).flatMap(({ sent }) => sent);
+  expect(after.toSorted()).toEqual(['also@0(1, 1)', 'also@0(2, 1)', 'out@0(8, 0)']);
+});
+
+test('a fact that is added and removed within one run is not written to disk', () => {
+  const machine = new CompiledEvaluator(codeOf(program, 'n'), 0, null);
+  machine.evaluate([]);
+  const { ticks } = machine.evaluate([
+    message('in', 1, 0),
+    message('in', 2, 0),
+    message('ping', 1),
+  ]);
+  const changes = ticks.flatMap((tick) => tick.changes ?? []);
+  expect(changes).toEqual([{ added: [[2]], removed: [] }]);
+});
+
+test('the first tick is logged even if it changes nothing', () => {
+  const machine = new CompiledEvaluator(codeOf(program, 'n'), 0, null);
+  const written = (): number =>
+    machine.evaluate([]).ticks.filter(({ changes }) => changes !== null).length;
+  expect([written(), written()]).toEqual([1, 0]);
+});

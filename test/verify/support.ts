@@ -1,0 +1,43 @@
+/** Test helpers that load programs from text and model-check them. */
+import { defined } from '../../src/base/assert.ts';
+
+import type { Program } from '../../src/ir/program.ts';
+import { loadProgram } from '../../src/syntax/load.ts';
+import type { ClientCommand, CommandSet } from '../../src/verify/model/command-set.ts';
+import { defaultScope, type Scope } from '../../src/verify/model/scope.ts';
+import { type ModelCheckResult, modelCheck } from '../../src/verify/search/model-check.ts';
+
+export function load(text: string): Program {
+  const loaded = loadProgram({ name: 'test.ir', text });
+  if (loaded.kind === 'err') {
+    throw new Error(loaded.error.map((each) => `${each.code} ${each.message}`).join('\n'));
+  }
+  return loaded.value.program;
+}
+
+/** Parses commands: `put(0, 1)` is sent by client 0, and `1: get(0)` by client 1. */
+export function commandSet(...commands: readonly string[]): CommandSet {
+  return { commands: commands.map(command), retries: 0 };
+}
+
+function command(text: string): ClientCommand {
+  const parts = defined(/^(?:(\d+): )?(\w+)\((.*)\)$/.exec(text), 'a command');
+  const [, client = '0', channel = '', args = ''] = parts;
+  const fact =
+    args === '' ? [] : args.split(', ').map((arg) => (/^-?\d+$/.test(arg) ? Number(arg) : arg));
+  return { client: Number(client), channel, fact, member: null };
+}
+
+/** Model-checks a plan against its original. `scope` overrides the default scope. */
+export function checkPlan(
+  original: string,
+  plan: string,
+  commandSets: readonly CommandSet[] | null,
+  scope: Partial<Scope> = {},
+): ModelCheckResult {
+  return modelCheck(load(original), load(plan), {
+    scope: { ...defaultScope, ...scope },
+    functions: {},
+    commandSets,
+  });
+}
