@@ -1,0 +1,13 @@
+/** The predictions in the README and in docs/results.md are those that the code makes today. */
+
+import { expect, test } from 'vitest';
+import { locate, sections } from '../../bench/results/tables.ts';
+import { soakUnless } from '../support/tiers.ts';
+
+for (const section of sections) {
+  if (!['summary', 'plans', 'published', 'experts'].includes(section.name)) continue;
+  const isQuick = ['summary', 'published'].includes(section.name);
+  test(`\`npm run results -- ${section.name}\` changes nothing`, soakUnless(isQuick), async () => {
+    expect(locate(section).content).toBe(await section.compute());
+  });
+}

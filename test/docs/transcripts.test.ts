@@ -1,0 +1,53 @@
+/** Runs the commands of the README and the tutorial, and compares the output that they show. */
+
+import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { freshFolder, runProcess } from '../cli/support.ts';
+import { root } from '../support/files.ts';
+import { codeBlocks, missingLines, shownCommands } from '../support/markdown.ts';
+
+/**
+ * Follows a document from top to bottom in an empty folder, and returns the commands that it ran.
+ * A block `ir FILE` writes that file, and `ir FILE append` extends it. The commands of a block
+ * `console` must succeed, and those of `console exit=N` must end with status N.
+ */
+async function follow(path: string): Promise<readonly string[]> {
+  freshFolder();
+  const commands: string[] = [];
+  for (const block of codeBlocks(path)) {
+    const [language, argument, mode] = block.info;
+    if (language === 'ir' && argument !== undefined) {
+      if (mode === 'append') appendFileSync(argument, `\n${block.text}`);
+      else writeFileSync(argument, block.text);
+    }
+    if (language !== 'console') continue;
+    for (const { argv, lines } of shownCommands(block)) {
+      const { status, out, err } = await runProcess(argv);
+      const context = `optimize ${argv.join(' ')}\n${err}${out}`;
+      expect(status, context).toBe(Number(argument?.replace('exit=', '') ?? 0));
+      expect(missingLines(lines, err + out), context).toEqual([]);
+      commands.push(argv[0] ?? '');
+    }
+  }
+  return commands;
+}
+
+test('the tutorial works as written', async () => {
+  expect(await follow('docs/tutorial.md')).toEqual(
+    expect.arrayContaining(['check', 'sim', 'board.ir', 'trace', 'verify', 'run']),
+  );
+});
+
+test('the README shows the real output for the shipped voting protocol', async () => {
+  expect(await follow('README.md')).toEqual(['voting.ir']);
+  const excerpt = codeBlocks('README.md').find(({ info }) => info[0] === 'ir')?.text ?? '';
+  const shipped = readFileSync(join(root, 'protocols/voting.ir'), 'utf8');
+  expect(excerpt).toContain('role leader');
+  expect(missingLines(excerpt.split('\n'), shipped)).toEqual([]);
+});
+
+test('a shown line must be printed, in order', () => {
+  expect(missingLines(['a ... z', '...', 'b'], 'a  to z\nskipped\nb')).toEqual([]);
+  expect(missingLines(['b', 'a', 'c'], 'a\nb')).toEqual(['a', 'c']);
+});
