@@ -55,7 +55,10 @@ const [same, twice] = [
 
 export const news = (crosses: Formula, at: Term, never: Term): Term => smt.ite(crosses, at, never);
 
-/** A process sees the message of its key; that of another one where they meet, and m3 where it reads that. */
+/**
+ * A process sees the message of its key; that of another one where they meet, and m3 where it reads
+ * that.
+ */
 const ofKey = (output: string, count: Term, views: readonly [Term, Term, Term]): Formula => {
   const [own, other, foreign] = views;
   return sends(output, [
@@ -99,7 +102,10 @@ const after = {
  */
 export const streams: readonly string[] = ['held-back', 'whole-batches'];
 
-/** m1 and m2 have two keys, and go to the processes of them, which send `one` and `two`; m3 stays, which sends `home`. */
+/**
+ * m1 and m2 have two keys, and go to the processes of them, which send `one` and `two`; m3 stays,
+ * which sends `home`.
+ */
 export function keysApart(): Obligation {
   return obligation({
     rule,

@@ -38,7 +38,9 @@ const hears = flag('the moved part reads m3');
 const TICKS = 5;
 const NEVER = TICKS + 1;
 
-/** Neither part can count ticks; of the whole only the order matters in which it takes its messages. */
+/**
+ * Neither part can count ticks; of the whole only the order matters in which it takes its messages.
+ */
 const WHOLE = ticksOfOrder(3);
 
 const moved = (output: string, [t1, t2, t3]: readonly [Term, Term, Term], now: Term): Formula =>

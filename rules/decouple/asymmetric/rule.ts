@@ -1,16 +1,135 @@
 /** The refinement rule `decouple/asymmetric`. */
 
-import { type RefinementRule, refinement } from '../../../src/rewrite/rule.ts';
+import {
+  type Examples,
+  type Proposal,
+  type RefinementRule,
+  refinement,
+  type Site,
+} from '../../../src/rewrite/rule.ts';
+import { type AckStreamSpec, buildAckStream } from '../../shared/batching/acknowledged.ts';
 import {
   deltasRequireInput,
   mayBeHeldBack,
   moveIndependent,
   nothingOnDisk,
 } from '../../shared/batching/conditions.ts';
+import {
+  addressOf,
+  busyMovableSets,
+  channelOf,
+  type MovedClauses,
+} from '../../shared/batching/match.ts';
 import { ownsState, redirectable } from '../../shared/conditions.ts';
-import { examples } from './cases.ts';
-import { asymmetricCuts } from './match.ts';
+import { drafterFor, forwardsOf, readersIn } from '../../shared/cut.ts';
 import { boundedAsymmetric } from './model.ts';
+
+/** Proposes every movable set that derives a relation which the staying clauses read. */
+function* asymmetricCuts(site: Site): Iterable<Proposal> {
+  for (const moved of busyMovableSets(site)) {
+    const spec = specOf(site, moved);
+    if (spec !== null) yield proposalOf(site, moved, spec);
+  }
+}
+
+/** Classifies the moved clauses. Returns null if no relation crosses the cut. */
+function specOf(site: Site, moved: MovedClauses): AckStreamSpec | null {
+  const readers = readersIn(site);
+  const isReadOutside = (name: string): boolean =>
+    readers.get(name)?.some((each) => !moved.has(each)) === true;
+  const { relations } = site.view.role;
+  const deltas = relations.flatMap((relation) => {
+    if (!isReadOutside(relation.name)) return [];
+    const clauses = [...moved]
+      .filter(({ clause }) => clause.kind !== 'send' && clause.head.relation === relation.name)
+      .map(({ clause }) => ({ clause, key: [] }));
+    return clauses.length === 0 ? [] : [{ relation, clauses }];
+  });
+  if (deltas.length === 0) return null;
+  const crossing = new Set(deltas.map(({ relation }) => relation.name));
+  const rest = [...moved]
+    .map(({ clause }) => clause)
+    .filter(({ kind, head }) => kind === 'send' || !crossing.has(head.relation));
+  const sends = rest.filter(({ kind }) => kind === 'send');
+  return {
+    role: site.view.component.role,
+    key: [],
+    deltas,
+    sends: sends.map((clause) => {
+      const channel = channelOf(site, clause);
+      return { clause, key: [], columns: channel.columns, address: addressOf(site, channel) };
+    }),
+    inner: rest.filter(({ kind }) => kind !== 'send'),
+  };
+}
+
+/**
+ * The cache key names only the moved clauses, because the generated code does not depend on the
+ * rest.
+ */
+function proposalOf(site: Site, moved: MovedClauses, spec: AckStreamSpec): Proposal {
+  const key = `batched ${[...moved].map((each) => each.id).join()}`;
+  const batched = site.construct(key, (fresh) => buildAckStream(spec, fresh));
+  const draft = drafterFor(site);
+  const crossed = spec.deltas.map(({ relation }) => `\`${relation.name}\``).join(', ');
+  const sent = [...new Set(spec.sends.map(({ clause }) => `\`${clause.head.relation}\``))];
+  return {
+    kind: 'decouple',
+    stay: [...site.clauses.filter((each) => !moved.has(each)), ...batched.receivers.map(draft)],
+    move: batched.move.map(draft),
+    relayed: [],
+    forwards: forwardsOf(batched),
+    summary: `sends ${sent.join(', ')} from a process that forwards ${crossed} in batches`,
+  };
+}
+
+const program = ({
+  front = 'report@s(c, x) :~ vote(c, x), server(s)',
+  told = 'report(c, x)',
+  seen = '',
+  flags = '',
+}): string => `
+role client external
+role front {
+  ${front}
+}
+role server {
+  relation alarm(x: int)
+  relation raised(x: int)
+  ${seen} relation seen(c: client, x: int)
+  alarm(x) :- report(_, x), x > 1
+  seen(c, x) :- report(c, x)
+  persist seen
+  told@c(x) :~ ${told}
+  again@c(x) :~ report(c, x), seen(c, y), y < x
+  raised(x) :- alarm(x)
+  persist raised
+  state@c(x) :~ ask(c), raised(x)
+  calm@c() :~ ask(c), !raised(_)
+}
+channel vote(c: client, x: int): client -> front
+channel ask(c: client): client -> server
+channel report(c: client, x: int): ${front.startsWith('report') ? 'front' : 'client'} -> server
+channel had(x: int): front -> client
+channel told(x: int): server -> client ${flags}
+channel again(x: int): server -> client
+channel state(x: int): server -> client
+channel calm(): server -> client
+`;
+
+const examples: Examples = {
+  fires: [{ program: program({}), role: 'server' }],
+  rejects: [
+    {
+      program: program({ front: 'had@c(x) :~ vote(c, x)' }),
+      role: 'server',
+      condition: 'redirectable',
+    },
+    { program: program({ flags: 'ordered' }), role: 'server', condition: 'may-be-held-back' },
+    { program: program({ seen: 'durable' }), role: 'server', condition: 'nothing-on-disk' },
+    { program: program({ told: 'seen(c, x)' }), role: 'server', condition: 'existence' },
+  ],
+};
 
 /**
  * Asymmetric decoupling: moves an upstream component to its own process. The staying component

@@ -1,17 +1,130 @@
 /** The refinement rule `decouple/mutually-independent`. */
 
-import { type RefinementRule, refinement } from '../../../src/rewrite/rule.ts';
+import { interfaceOf } from '../../../src/analysis/component.ts';
+import { atomsOf, readsOf } from '../../../src/ir/clause.ts';
+import { encodeClauses } from '../../../src/prove/encode/clause.ts';
+import { nonInterference } from '../../../src/prove/lemmas/non-interference.ts';
+import { type ComponentView, externalInputs } from '../../../src/rewrite/component-view.ts';
 import {
+  type Condition,
+  type Examples,
+  type Proposal,
+  type RefinementRule,
+  refinement,
+  type Site,
+} from '../../../src/rewrite/rule.ts';
+import type { Obligation } from '../../../src/smt/obligation.ts';
+import {
+  cachedLemmas,
   keepsOrder,
   mutualIndependence,
+  noDependencies,
   ownsState,
   redirectable,
   stutterInsensitivity,
 } from '../../shared/conditions.ts';
-import { examples } from './cases.ts';
-import { nonInterferenceLemma } from './conditions.ts';
-import { groupCuts } from './match.ts';
+import { asComponent, independentGroups, type KnownClause, limitPieces } from '../../shared/cut.ts';
 import { boundedMutuallyIndependent } from './model.ts';
+
+/**
+ * Proposes to move all movable groups together, and then each by itself. Groups that clients
+ * address stay; if there is none, the first group stays.
+ */
+function* groupCuts(site: Site): Iterable<Proposal> {
+  const groups = independentGroups(site);
+  if (groups.length < 2) return;
+  const fixed = new Set(externalInputs(site.view));
+  const isAddressedByClients = (group: readonly KnownClause[]): boolean =>
+    group.some(({ clause }) => atomsOf(clause).some((atom) => fixed.has(atom.relation)));
+  const unaddressed = groups.filter((group) => !isAddressedByClients(group));
+  const movable = unaddressed.length === groups.length ? unaddressed.slice(1) : unaddressed;
+  if (movable.length > 1) yield moveGroup(site, movable.flat());
+  for (const group of limitPieces(site, movable)) yield moveGroup(site, group);
+}
+
+function moveGroup(site: Site, group: readonly KnownClause[]): Proposal {
+  const moved = new Set(group.map((clause) => clause.id));
+  const heads = [...new Set(group.map(({ clause }) => clause.head.relation))];
+  return {
+    kind: 'decouple',
+    stay: site.clauses.filter((clause) => !moved.has(clause.id)),
+    move: group,
+    relayed: [],
+    forwards: [],
+    summary: `${heads.map((name) => `\`${name}\``).join(', ')} on a process of its own`,
+  };
+}
+
+/**
+ * Non-interference: two states that agree on a component's own references yield the same outputs.
+ */
+const nonInterferenceLemma: Condition = {
+  name: 'mutually-independent',
+  holds: (match) => ({
+    kind: 'ask',
+    claim: 'what a component derives depends only on its own references',
+    obligations: [...interference(match.stay, match.move), ...interference(match.move, match.stay)],
+  }),
+};
+
+function interference(view: ComponentView, other: ComponentView): Obligation[] {
+  const own = interfaceOf(asComponent(view));
+  const theirs = interfaceOf(asComponent(other));
+  const foreign = new Set([...theirs.references, ...theirs.heads]);
+  const names = own.references.filter((name) => !foreign.has(name));
+  return view.component.clauses.flatMap((clause) => {
+    const read = new Set(readsOf(clause));
+    const shared = names.filter((name) => read.has(name));
+    return cachedLemmas(clause, `independent ${shared.join()}`, () =>
+      encodeClauses(view, clause, noDependencies).map((encoded) =>
+        nonInterference({
+          rule: 'decouple/mutually-independent',
+          clause: encoded,
+          shared: { kind: 'relations', names: new Set(shared) },
+        }),
+      ),
+    );
+  });
+}
+
+const program = ({ voting = '', reply = '' }): string => `
+role client external
+role leader {
+  relation votes(src: member, id: int)
+  relation tally(n: int, id: int)
+  ask@p(c, id) :~ req(c, id), member(p)
+  votes(src, id) :- vote(src, _, id)
+  persist votes
+  tally(count<src>, id) :- votes(src, id)
+  reply@c(id) :~ vote(_, c, id), tally(n, id), n >= 2
+  ${voting}
+}
+role member[2] {
+  vote@l(me, c, id) :~ ask(c, id), leader(l)
+}
+channel req(c: client, id: int): client -> leader
+channel reply(id: int): leader -> client ${reply}
+channel ask(c: client, id: int): leader -> member
+channel vote(src: member, c: client, id: int): member -> leader
+`;
+
+const examples: Examples = {
+  fires: [{ program: program({}), role: 'leader' }],
+  rejects: [
+    {
+      program: program({
+        voting: 'relation ticks(n: int) init ticks(0) ticks(n + 1) :+ ticks(n), votes(_, _)',
+      }),
+      role: 'leader',
+      condition: 'stutter-insensitive',
+    },
+    {
+      program: program({ voting: 'reply@c(0) :~ req(c, id), id < 0', reply: 'ordered' }),
+      role: 'leader',
+      condition: 'keeps-order',
+    },
+  ],
+};
 
 /**
  * Puts two unrelated groups of clauses on separate processes. No message is added; senders address

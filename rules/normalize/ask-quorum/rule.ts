@@ -1,7 +1,19 @@
 /** The whole-program pass `normalize/ask-quorum`. */
 
-import { type PassRule, passRule } from '../../../src/rewrite/rule.ts';
+import type { Program } from '../../../src/ir/program.ts';
+import {
+  type Examples,
+  type PassProposal,
+  type PassRule,
+  passRule,
+} from '../../../src/rewrite/rule.ts';
 import { unwatched } from '../../shared/channel/conditions.ts';
+import {
+  type QuorumChange,
+  quorumBroadcasts,
+  sendToQuorum,
+} from '../../shared/quorum/broadcast.ts';
+import { type QuorumExample, quorumExample } from '../../shared/quorum/cases.ts';
 import {
   maybeLost,
   mayTakeLonger,
@@ -9,9 +21,44 @@ import {
   rotationBalanced,
   sameReplies,
 } from '../../shared/quorum/conditions.ts';
-import { examples } from './cases.ts';
-import { proposeThriftyQuorums } from './match.ts';
 import { boundedAskQuorum } from './model.ts';
+
+/** Proposes a thrifty version of each broadcast that needs only a quorum of replies. */
+function* proposeThriftyQuorums(program: Program): Iterable<PassProposal<QuorumChange>> {
+  for (const { role, channel, change } of quorumBroadcasts(program)) {
+    const { quorumSize, members, rotationColumn } = change;
+    yield {
+      at: role.name,
+      change,
+      after: sendToQuorum(program, role.name, change),
+      summary: `sends \`${channel.name}\` to ${quorumSize} of ${members} members, round-robin by \`${channel.columns[rotationColumn]?.name}\`, and to all after a retransmission`,
+    };
+  }
+}
+
+const program = (parts: Partial<QuorumExample>): string =>
+  quorumExample({ stores: 3, least: 1, ...parts });
+
+const examples: Examples = {
+  fires: [{ program: program({}), role: 'front' }],
+  rejects: [
+    {
+      program: program({ tail: 'invariant everywhere: heard(_, x), store(s) => copy@s(x)' }),
+      role: 'front',
+      condition: 'unwatched',
+    },
+    { program: program({ flags: 'reliable' }), role: 'front', condition: 'may-be-lost' },
+    { program: program({ again: '' }), role: 'front', condition: 'told-again' },
+    {
+      program: program({
+        front: 'each@c(s, x) :~ got(s, x), client(c)',
+        tail: 'channel each(s: store, x: int): front -> client',
+      }),
+      role: 'front',
+      condition: 'answers-alike',
+    },
+  ],
+};
 
 /**
  * Thrifty quorums: where a program waits for f + 1 of 2f + 1 replies, it sends the request to only

@@ -1,12 +1,21 @@
 /** The whole-program pass `normalize/push-total`. */
 
-import { type PassRule, passRule } from '../../../src/rewrite/rule.ts';
-import { channelReliable, notOrdered, notRouted } from '../../shared/channel/conditions.ts';
+import { type PassCondition, type PassRule, passRule } from '../../../src/rewrite/rule.ts';
+import {
+  channelReliable,
+  notOrdered,
+  notRouted,
+  unwatchedAtoms,
+} from '../../shared/channel/conditions.ts';
 import { groupDeterminesFacts } from '../../shared/channel/pre-aggregation.ts';
 import { examples } from './cases.ts';
-import { channelUnmentioned } from './conditions.ts';
-import { proposeTotals } from './match.ts';
+import { proposeTotals, type TotalPushdown } from './match.ts';
 import { boundedTotal } from './model.ts';
+
+/** No invariant mentions the channel, even in a premise, because its messages now carry totals. */
+const channelUnmentioned: PassCondition<TotalPushdown> = unwatchedAtoms(
+  ({ channel }, { relation }) => relation === channel,
+);
 
 /**
  * Pushes a `count` or `sum` from a channel's only reader to its only sender, which then sends one

@@ -1,13 +1,21 @@
 /** The refinement rule `partition/sealing`. */
 
+import { requiredReads } from '../../../src/analysis/clause-shape.ts';
+import { readsOf } from '../../../src/analysis/component.ts';
+import { eventRelations } from '../../../src/analysis/events.ts';
+import type { Clause } from '../../../src/ir/clause.ts';
+import type { ComponentView } from '../../../src/rewrite/component-view.ts';
 import {
+  type Condition,
+  type Examples,
   type Proposal,
   type RefinementRule,
   refinement,
   type Site,
 } from '../../../src/rewrite/rule.ts';
-import { redirectable, stutterInsensitivity } from '../../shared/conditions.ts';
+import { no, redirectable, stutterInsensitivity, yes } from '../../shared/conditions.ts';
 import {
+  candidateOf,
   coHashed,
   keepsOrder,
   keyedInputs,
@@ -17,9 +25,104 @@ import {
   restoredAlike,
 } from '../../shared/coordinator/conditions.ts';
 import { coordinatorProposals } from '../../shared/coordinator/match.ts';
+import { onlyPersists, type Split } from '../../shared/coordinator/split.ts';
+import { asComponent } from '../../shared/cut.ts';
 import { boundedSealing } from '../../shared/model/partial.ts';
-import { examples } from './cases.ts';
-import { sumsAddUp } from './conditions.ts';
+
+/**
+ * The shares of an aggregate can be combined: counted values include the key, so partitions count
+ * disjoint sets, and the aggregate gains facts only in a barrier round.
+ */
+const sumsAddUp: Condition = {
+  name: 'sums-add-up',
+  holds: (match) => {
+    const { split, policy } = candidateOf(match);
+    const component = asComponent(match.site);
+    const nonGrowing = nonGrowingNames(match.site, split);
+    for (const { relation, clause, fold, column, over } of split.sums) {
+      const folded = clause.head.args[column];
+      const named = new Set(
+        folded?.kind === 'aggregate'
+          ? folded.of.flatMap((each) => (each.kind === 'variable' ? [each.name] : []))
+          : [],
+      );
+      const key = policy[over.relation] ?? [];
+      const isShown = key.every((keyTerm) => {
+        const arg = typeof keyTerm === 'number' ? over.args[keyTerm] : undefined;
+        return arg?.kind === 'variable' && named.has(arg.name);
+      });
+      if ((fold === 'count' || fold === 'sum') && !(isShown && key.length > 0)) {
+        return no(`two partitions may count the same value of \`${relation.name}\``);
+      }
+      if (!requiredReads(component, clause).some((read) => nonGrowing.has(read.relation))) {
+        return no(`\`${relation.name}\` may gain facts without a replicated input`);
+      }
+    }
+    return yes('partitions aggregate disjoint facts, and only in barrier rounds');
+  },
+};
+
+/** Returns the replicated names that gain no facts in a tick without replicated inputs. */
+function nonGrowingNames(
+  site: ComponentView,
+  { replicatedInputs, replicated }: Split,
+): ReadonlySet<string> {
+  const component = asComponent(site);
+  const events = eventRelations(component);
+  const own = new Set(replicated.map((clause) => clause.head.relation));
+  const nonGrowing = new Set([...own, ...replicatedInputs.map(({ name }) => name)]);
+  const neverGrows = (clause: Clause): boolean => {
+    if (requiredReads(component, clause).some((read) => events.has(read.relation))) return true;
+    if (clause.kind === 'next') return onlyPersists(clause);
+    // New `stable` facts become visible only in a round.
+    return (
+      clause.head.args.every((arg) => arg.kind === 'plain') &&
+      readsOf(component, clause).every(
+        ({ mode, relation }) =>
+          mode === 'stable' || (mode === 'positive' && nonGrowing.has(relation)),
+      )
+    );
+  };
+  for (let before = Number.POSITIVE_INFINITY; before > nonGrowing.size; ) {
+    before = nonGrowing.size;
+    for (const clause of replicated)
+      if (!neverGrows(clause)) nonGrowing.delete(clause.head.relation);
+  }
+  return nonGrowing;
+}
+
+const program = ({ size = 'count<k>', flags = '' }): string => `
+role client external
+role front {
+  asks@s() :~ ask(), server(s)
+  put@s(k, n) :~ write(k, n), server(s)
+}
+role server {
+  relation cell(k: int, n: int)
+  relation size(s: int)
+  cell(k, n) :- put(k, n)
+  persist cell
+  other@c(k) :~ put(k, n), cell(k, m), m < n, client(c)
+  size(${size} default 0 over asks()) :- asks(), cell(k, n)
+  total@c(s) :~ size(s), client(c)
+  item@c(k, n) :~ asks(), cell(k, n), client(c)
+}
+channel ask(): client -> front
+channel write(k: int, n: int): client -> front
+channel asks(): front -> server
+channel put(k: int, n: int): front -> server
+channel total(s: int): server -> client ${flags}
+channel item(k: int, n: int): server -> client
+channel other(k: int): server -> client
+`;
+
+const examples: Examples = {
+  fires: [{ program: program({}), role: 'server' }],
+  rejects: [
+    { program: program({ size: 'count<n>' }), role: 'server', condition: 'sums-add-up' },
+    { program: program({ flags: 'reliable' }), role: 'server', condition: 'may-be-lost' },
+  ],
+};
 
 /**
  * Partitions a component that sends a sealed set: some facts, and a seal that states how many there

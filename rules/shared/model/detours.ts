@@ -138,7 +138,10 @@ export function boundedBatches(): readonly Obligation[] {
   });
 }
 
-/** m1 goes by another member, which may stop; the sender itself doesn't, so in the end the channel has lost nothing. */
+/**
+ * m1 goes by another member, which may stop; the sender itself doesn't, so in the end the channel
+ * has lost nothing.
+ */
 export function boundedProxies(): readonly Obligation[] {
   const stops = flag('the other member stops');
   const again = flag('m1 is told again, by the sender itself');

@@ -54,7 +54,10 @@ export function later(first: Term, then: Term, ticks: number = TICKS): Formula {
   return smt.or([smt.less(first, then), smt.equal(then, smt.integer(ticks + 1))]);
 }
 
-/** Whether and when a node has taken each message, at a tick, with the tick's number: all it may depend on. */
+/**
+ * Whether and when a node has taken each message, at a tick, with the tick's number: all it may
+ * depend on.
+ */
 export function past(taken: readonly Term[], now: Term): readonly Term[] {
   return [now, ...taken.map((each) => recent(each, now))];
 }
@@ -63,13 +66,19 @@ export function recent(taken: Term, now: Term): Term {
   return smt.ite(smt.atMost(taken, now), taken, smt.integer(NEVER));
 }
 
-/** What is left of a message's tick for a node that can't count: not yet (0), earlier (1), in this tick (2). */
+/**
+ * What is left of a message's tick for a node that can't count: not yet (0), earlier (1), in this
+ * tick (2).
+ */
 export function seen(taken: Term, now: Term): Term {
   const settled = smt.ite(smt.equal(taken, now), smt.integer(2), smt.integer(1));
   return smt.ite(smt.atMost(taken, now), settled, smt.integer(0));
 }
 
-/** Which of two messages that were both taken came first: neither yet known (0), same tick (1), first (2), second (3). */
+/**
+ * Which of two messages that were both taken came first: neither yet known (0), same tick (1),
+ * first (2), second (3).
+ */
 export function order(one: Term, other: Term, now: Term): Term {
   const both = smt.and([smt.atMost(one, now), smt.atMost(other, now)]);
   const which = smt.ite(smt.less(one, other), smt.integer(2), smt.integer(3));
@@ -97,8 +106,9 @@ export function someWhole(messages: number, isRun: (taken: readonly Term[]) => F
 }
 
 /**
- * Some run of a whole that can't count ticks: only which of its messages come first matters. They are taken in every
- * second tick, or with more ticks between, without a gap, so that outputs may be sent before, with, and after each.
+ * Some run of a whole that can't count ticks: only which of its messages come first matters. They
+ * are taken in every second tick, or with more ticks between, without a gap, so that outputs may be
+ * sent before, with, and after each.
  */
 export function someOrder(
   messages: number,

@@ -61,9 +61,9 @@ function reads(
 }
 
 /**
- * The reader takes m1 and m2 from the sender and m3 from a client, and sends `one` and `two`. The client sends m3 after
- * it received `one`. In the plan m2 is sent only if the condition holds of it; in the whole it always is, and
- * arrives.
+ * The reader takes m1 and m2 from the sender and m3 from a client, and sends `one` and `two`. The
+ * client sends m3 after it received `one`. In the plan m2 is sent only if the condition holds of
+ * it; in the whole it always is, and arrives.
  */
 export function boundedSelection(rule: string): readonly Obligation[] {
   const carries = smt.ite(smt.or([folded, other]), value, asBefore);

@@ -17,7 +17,9 @@ export const gotOne: Formula = flag('one is received');
 export const gotTwo: Formula = flag('two is received');
 export const afterOne: Formula = flag('m3 is sent after one is received');
 
-/** Some ticks in which the whole, which takes the third message at `t3`, sends what was received. */
+/**
+ * Some ticks in which the whole, which takes the third message at `t3`, sends what was received.
+ */
 export function sendsBoth(
   t3: Term,
   sends: (output: 'one' | 'two', now: Term) => Formula,
