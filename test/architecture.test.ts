@@ -83,7 +83,9 @@ const packageOwners: Readonly<Record<string, readonly string[]>> = {
   'node:worker_threads': ['src/smt/z3-', 'src/cli/'],
 };
 
-/** The runtime files that use the clock and the process directly. The others receive them as values. */
+/**
+ * The runtime files that use the clock and the process directly. The others receive them as values.
+ */
 const runtimeEdge = [
   'src/runtime/node-process.ts',
   'src/runtime/transport/sockets.ts',

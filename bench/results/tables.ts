@@ -17,7 +17,7 @@ import { gainRange } from '../cost-model/ranges.ts';
 import { headerLines, tableLine } from '../markdown-table.ts';
 import { paxosScope } from '../paxos-scope.ts';
 import { type Case, optimizeText, shippedText } from '../shipped.ts';
-import { compareWithExperts, expertsCases } from './experts.ts';
+import { compareWithExperts, type ExpertsRow, expertsCases } from './experts.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 
@@ -126,11 +126,13 @@ function published(): Promise<string> {
 
 function experts(): Promise<string> {
   const header = ['Protocol', 'Limit', 'Machines used', 'compart', 'Experts', 'As published'];
-  return table(header, expertsCases, async (each) => {
-    const row = await compareWithExperts(each);
-    const ratios = [row.ratio, row.experts.ratio, row.published ?? row.experts.ratio];
-    return [row.label, row.machines, row.used, ...ratios.map(times)];
-  });
+  return table(header, expertsCases, async (each) => expertsCells(await compareWithExperts(each)));
+}
+
+/** The cells of one row of the table `experts`. */
+export function expertsCells(row: ExpertsRow): Row {
+  const ratios = [row.ratio, row.experts.ratio, row.published ?? row.experts.ratio];
+  return [row.label, row.machines, row.used, ...ratios.map(times)];
 }
 
 function verification(): Promise<string> {

@@ -9,8 +9,8 @@ import type { Restore } from './scope.ts';
 import { at, grown, IntVector, noInts } from './typed-arrays.ts';
 
 /**
- * An analysis with facts of type `T`. The e-graph's type `G` is a parameter so that this module does
- * not depend on `EGraph`; callers use the alias `Analysis<P, T>`.
+ * An analysis with facts of type `T`. The e-graph's type `G` is a parameter so that this module
+ * does not depend on `EGraph`; callers use the alias `Analysis<P, T>`.
  */
 export type AnalysisOver<G, T> = {
   /** The label that proofs show for the unions made by `modify`. */

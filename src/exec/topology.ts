@@ -86,7 +86,10 @@ export interface TopologyOptions {
   readonly functions: ExternalFunctions;
 }
 
-/** Builds the topology. Nodes are numbered by role in program order, then by member, then by partition. */
+/**
+ * Builds the topology. Nodes are numbered by role in program order, then by member, then by
+ * partition.
+ */
 export function topologyOf(program: Program, options: TopologyOptions): Topology {
   const { clients, functions } = options;
   const counts = new Map(

@@ -130,7 +130,9 @@ function combineIntegers(
 function safeInteger(value: number): Result<Constant, ConstantError> {
   return Number.isSafeInteger(value) ? ok(value + 0) : err('it is too large');
 }
-/** The value of an expression that the checker requires to be constant, such as the size of a role. */
+/**
+ * The value of an expression that the checker requires to be constant, such as the size of a role.
+ */
 export function constantIn(program: Program, expression: Expression): number {
   const value = evaluateInteger(expression, parameterValues(program));
   invariant(value.kind === 'ok', 'the checker allows constant integers only here');

@@ -1,4 +1,7 @@
-/** A program ready to be simulated or model checked: its topology, and the compiled code of every node. */
+/**
+ * A program ready to be simulated or model checked: its topology, and the compiled code of every
+ * node.
+ */
 import { defined } from '../base/assert.ts';
 import { runToCompletion, type TimeSliced } from '../base/time-slice.ts';
 import { type CompileOptions, compileRole, defaultCompileOptions } from '../exec/compile.ts';
@@ -22,7 +25,9 @@ export type Address =
 export interface Deployment extends Topology {
   /** In the order of `nodes`. */
   readonly processes: readonly Process[];
-  /** Returns the receiver of a fact sent on `channel` to member `destination` of the receiving role. */
+  /**
+   * Returns the receiver of a fact sent on `channel` to member `destination` of the receiving role.
+   */
   readonly resolve: (channel: string, destination: number, fact: Fact) => Address;
 }
 

@@ -1,4 +1,6 @@
-/** The limits that both ends of a connection need, and the reconnection backoff that they define. */
+/**
+ * The limits that both ends of a connection need, and the reconnection backoff that they define.
+ */
 import type { Prng } from '../base/prng.ts';
 
 export interface WireLimits {

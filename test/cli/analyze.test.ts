@@ -3,6 +3,7 @@
  */
 import { writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
+import { soak } from '../support/tiers.ts';
 import { expectOneScreen, freshFolder, run } from './support.ts';
 
 test('each legal rule is listed with its roles, and each rejected rule with its reason', async () => {
@@ -59,37 +60,45 @@ workload {
 }
 `;
 
-test('a cut through an inlined definition is not applicable rather than refuted', async () => {
-  freshFolder();
-  writeFileSync('numbering.ir', numbering);
-  const { declined, legal } = JSON.parse((await run('analyze', 'numbering.ir', '--json')).out);
-  expect(declined.filter((each: { verdict: string }) => each.verdict === 'refuted')).toEqual([]);
-  expect(declined).toContainEqual({
-    rule: 'decouple/functional',
-    at: 'server',
-    condition: 'cut-keeps-the-clause',
-    reason: 'the halves of server.6 read what `numbered` is derived from, not `numbered`',
-    verdict: 'not-applicable',
-    counterexample: [],
-  });
-  // The clause as written can be cut.
-  expect(legal).toContainEqual(
-    expect.objectContaining({ rule: 'decouple/functional', at: 'server' }),
-  );
-});
+test(
+  'a cut through an inlined definition is not applicable rather than refuted',
+  soak,
+  async () => {
+    freshFolder();
+    writeFileSync('numbering.ir', numbering);
+    const { declined, legal } = JSON.parse((await run('analyze', 'numbering.ir', '--json')).out);
+    expect(declined.filter((each: { verdict: string }) => each.verdict === 'refuted')).toEqual([]);
+    expect(declined).toContainEqual({
+      rule: 'decouple/functional',
+      at: 'server',
+      condition: 'cut-keeps-the-clause',
+      reason: 'the halves of server.6 read what `numbered` is derived from, not `numbered`',
+      verdict: 'not-applicable',
+      counterexample: [],
+    });
+    // The clause as written can be cut.
+    expect(legal).toContainEqual(
+      expect.objectContaining({ rule: 'decouple/functional', at: 'server' }),
+    );
+  },
+);
 
-test('--verbose prints three reasons per finding, and --role prints all with their clauses', async () => {
-  freshFolder();
-  const all = await run('analyze', 'voting.ir', '--verbose');
-  expect(all.out).toContain('`count`; and 2 more');
-  expect(all.out).toContain('--role leader');
-  const { status, out } = await run('analyze', 'voting.ir', '--role', 'leader');
-  expect(status).toBe(0);
-  expect(out.replaceAll(/\s+/g, ' ')).toContain(
-    '`tally` aggregates a group of facts with `count` (voting.ir:20)',
-  );
-  expect(out).not.toMatch(/and \d+ more|role participant|on participant/);
-});
+test(
+  '--verbose prints three reasons per finding, and --role prints all with their clauses',
+  soak,
+  async () => {
+    freshFolder();
+    const all = await run('analyze', 'voting.ir', '--verbose');
+    expect(all.out).toContain('`count`; and 2 more');
+    expect(all.out).toContain('--role leader');
+    const { status, out } = await run('analyze', 'voting.ir', '--role', 'leader');
+    expect(status).toBe(0);
+    expect(out.replaceAll(/\s+/g, ' ')).toContain(
+      '`tally` aggregates a group of facts with `count` (voting.ir:20)',
+    );
+    expect(out).not.toMatch(/and \d+ more|role participant|on participant/);
+  },
+);
 
 test('an unknown role is an error before the search starts', async () => {
   freshFolder();

@@ -2,6 +2,7 @@
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { beforeEach, expect, test } from 'vitest';
+import { soak } from '../support/tiers.ts';
 import { freshFolder, run } from './support.ts';
 
 beforeEach(() => {
@@ -69,7 +70,7 @@ test('check reports every file, and all errors of each', async () => {
   expect(json.files.map((each: { ok: boolean }) => each.ok)).toEqual([true, false]);
 });
 
-test('100,000 clauses are checked and formatted', async () => {
+test('100,000 clauses are checked and formatted', soak, async () => {
   const clauses = Array.from({ length: 100_000 }, (_, at) => `  r(x + ${at}) :- req(_, x)`);
   writeFileSync('big.ir', program(clauses.join('\n')));
   const checked = await run('check', 'big.ir');

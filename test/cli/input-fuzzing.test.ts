@@ -6,6 +6,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { beforeAll, expect, test } from 'vitest';
 import { shippedNames, shippedSource } from '../support/protocols.ts';
+import { soak } from '../support/tiers.ts';
 import { type CommandResult, freshFolder, run } from './support.ts';
 
 const seed = 20261123;
@@ -46,7 +47,7 @@ const damagedProgram = fc
     return left.join('');
   });
 
-test('a damaged program is either processed or rejected with a diagnostic', async () => {
+test('a damaged program is either processed or rejected with a diagnostic', soak, async () => {
   await fc.assert(
     fc.asyncProperty(damagedProgram, async (text) => {
       writeFileSync('program.ir', text);

@@ -3,6 +3,7 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
 import type { PlanDocument } from '../../src/plan/document.ts';
+import { soak } from '../support/tiers.ts';
 import { type CommandResult, expectOneScreen, freshFolder, run } from './support.ts';
 
 let optimized: CommandResult;
@@ -79,7 +80,9 @@ test('trace shows each step with its diff and proofs', async () => {
   for (const [at, step] of document.trace.entries())
     expect(out).toContain(`step ${at + 1}  ${step.rule}  on ${step.at}`);
   expect(out).toContain('--- original\n  +++ after step 1\n  @@');
-  expect((await run('trace', 'plan.json', '--step', '1')).out).toMatch(/\(proved\s+by\s+z3-solver/);
+  expect((await run('trace', 'plan.json', '--step', '1')).out).toMatch(
+    /\(proved\s+by\s+z3-solver(?![^)]*bounded)/,
+  );
   expect((await run('trace', 'plan.json', '--step', '99')).status).toBe(2);
   expect((await run('trace', 'plan.json', '--declined')).out).toMatch(/^ {2}why /m);
 });
@@ -107,26 +110,30 @@ test('trace --why and --why-not distinguish used, rejected and unmatched rules',
   expect(rule.err).not.toContain('saturate');
 });
 
-test('trace optimizes a program with the given flags, and rejects them for a plan', async () => {
-  const few = await run(
-    'trace',
-    'voting.ir',
-    '--machines',
-    '5',
-    '--set',
-    'participants=2',
-    '--json',
-  );
-  expect(few.status).toBe(0);
-  expect(JSON.parse(few.out).trace.length).toBeGreaterThan(0);
-  const other = await run('trace', 'plan.json', '--machines', '5');
-  expect(other.status).toBe(2);
-  expect(other.err).toContain('its number of machines cannot be changed');
-  expect(other.err).toContain('optimize PROGRAM --machines 5');
-  const set = await run('prove', 'plan.json', '--set', 'participants=2');
-  expect(set.status).toBe(2);
-  expect(set.err).toContain('its `participants` cannot be changed');
-});
+test(
+  'trace optimizes a program with the given flags, and rejects them for a plan',
+  soak,
+  async () => {
+    const few = await run(
+      'trace',
+      'voting.ir',
+      '--machines',
+      '5',
+      '--set',
+      'participants=2',
+      '--json',
+    );
+    expect(few.status).toBe(0);
+    expect(JSON.parse(few.out).trace.length).toBeGreaterThan(0);
+    const other = await run('trace', 'plan.json', '--machines', '5');
+    expect(other.status).toBe(2);
+    expect(other.err).toContain('its number of machines cannot be changed');
+    expect(other.err).toContain('optimize PROGRAM --machines 5');
+    const set = await run('prove', 'plan.json', '--set', 'participants=2');
+    expect(set.status).toBe(2);
+    expect(set.err).toContain('its `participants` cannot be changed');
+  },
+);
 
 test('the plan as a program is formatted, checks, runs, and optimizes again', async () => {
   const emitted = await run('emit', 'plan.json', '--target', 'ir', '--out', 'made');
@@ -288,7 +295,7 @@ test('an unreachable target exits with 1 and shows the original', async () => {
   expect(out).toMatch(/no plan reaches 100 M\/s on 5 machines; the original is shown below/);
 });
 
-test('a target without a machine limit uses as many machines as it needs', async () => {
+test('a target without a machine limit uses as many machines as it needs', soak, async () => {
   const { status, out } = await run('voting.ir', '--target', '250k', '--no-save', '--json');
   expect(status).toBe(0);
   expect(JSON.parse(out).cost).toEqual({
@@ -312,7 +319,7 @@ test.skipIf(!existsSync('/dev/full'))('the plan is still printed if the disk is 
   expect(out).toMatch(/^voting\.ir: \S+ predicted throughput /);
 });
 
-test('a run that cannot be saved is a warning', async () => {
+test('a run that cannot be saved is a warning', soak, async () => {
   const here = process.cwd();
   freshFolder();
   writeFileSync('.compart', 'not a folder');

@@ -2,9 +2,10 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { shippedSource } from '../support/protocols.ts';
+import { soak } from '../support/tiers.ts';
 import { expectOneScreen, freshFolder, run, runProcess } from './support.ts';
 
-test('a program from stdin gives a plan on stdout that verify accepts', async () => {
+test('a program from stdin gives a plan on stdout that verify accepts', soak, async () => {
   freshFolder();
   const { text } = shippedSource('voting');
   const optimized = await runProcess(['-', '--json', '--out', 'plan.json', '--machines', '6'], {
@@ -49,7 +50,7 @@ test.each([
   expect(['interrupted', 'saturated']).toContain(JSON.parse(ran.out).search.stop);
 });
 
-test('an interrupted verify reports the verdict so far', async () => {
+test('an interrupted verify reports the verdict so far', soak, async () => {
   freshFolder();
   const { text } = shippedSource('voting');
   const argv = ['-', '--no-save', '--out', 'plan.json', '--limit-iterations', '1'];
@@ -64,7 +65,7 @@ test('an interrupted verify reports the verdict so far', async () => {
   expect(random.seeds).toBeLessThan(72);
 });
 
-test('a step that an interrupted search did not reach has the verdict unknown', async () => {
+test('a step that an interrupted search did not reach has the verdict unknown', soak, async () => {
   freshFolder();
   await run('voting.ir', '--no-save', '--out', 'plan.json');
   const { status, out } = await runProcess(['prove', 'plan.json', '--json'], {

@@ -2,6 +2,7 @@
 
 import { writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
+import { soak } from '../support/tiers.ts';
 import { expectOneScreen, freshFolder, runProcess } from './support.ts';
 
 const program = `role client external
@@ -26,19 +27,23 @@ workload {
 }
 `;
 
-test('an invariant without a proof is model-checked, and the result states the bounds', async () => {
-  freshFolder();
-  writeFileSync('told.ir', program);
-  const { status, out } = await runProcess(['prove', 'told.ir', '--invariants', '--json']);
-  const [told, few, oneValue] = JSON.parse(out).obligations;
-  expect(status).toBe(1);
-  expect(told).toMatchObject({ lemma: 'told', kind: 'instance', verdict: 'proved' });
-  expect(few).toMatchObject({ lemma: 'few', kind: 'run', verdict: 'unknown' });
-  expect(few.claim).toContain('not violated in the runs with');
-  expect(few.searched).toMatchObject({ commands: 2, complete: true });
-  expect(oneValue).toMatchObject({ lemma: 'oneValue', kind: 'run', verdict: 'refuted' });
-  expect(oneValue.claim).toContain('violated: known(');
-});
+test(
+  'an invariant without a proof is model-checked, and the result states the bounds',
+  soak,
+  async () => {
+    freshFolder();
+    writeFileSync('told.ir', program);
+    const { status, out } = await runProcess(['prove', 'told.ir', '--invariants', '--json']);
+    const [told, few, oneValue] = JSON.parse(out).obligations;
+    expect(status).toBe(1);
+    expect(told).toMatchObject({ lemma: 'told', kind: 'instance', verdict: 'proved' });
+    expect(few).toMatchObject({ lemma: 'few', kind: 'run', verdict: 'unknown' });
+    expect(few.claim).toContain('not violated in the runs with');
+    expect(few.searched).toMatchObject({ commands: 2, complete: true });
+    expect(oneValue).toMatchObject({ lemma: 'oneValue', kind: 'run', verdict: 'refuted' });
+    expect(oneValue.claim).toContain('violated: known(');
+  },
+);
 
 test('the text report begins with the verdict and lists what is not proved', async () => {
   freshFolder();

@@ -1,6 +1,7 @@
 /** The flags of `verify`, the determinism of its worker pool, and replaying a counterexample. */
 import { writeFileSync } from 'node:fs';
 import { beforeAll, expect, test } from 'vitest';
+import { soak } from '../support/tiers.ts';
 import { expectOneScreen, freshFolder, run, runProcess } from './support.ts';
 
 beforeAll(async () => {
@@ -44,34 +45,38 @@ test('--only injects just the faults with the given numbers', async () => {
   expect((await run('sim', 'kvs.ir', '--rates', 'wild')).status).toBe(2);
 });
 
-test('flags set the commands and faults of the model check, and the report states them', async () => {
-  await run('kvs.ir', '--limit-iterations', '1', '--no-save', '--out', 'kvs.json');
-  const flags = ['verify', 'kvs.json', '--exhaustive', '--seeds', '0', '--commands', '1'];
-  const modelCheck = async (...more: readonly string[]) => {
-    const { status, out } = await runProcess([...flags, ...more, '--json']);
-    expect(status).toBe(0);
-    const { exhaustive } = JSON.parse(out);
-    const { commands, faults, searchesPlanned, states, complete } = exhaustive;
-    expect(complete).toBe(true);
-    return { commands, faults, searchesPlanned, states };
-  };
-  const faultless = await modelCheck('--faults', 'none', '--retries', '0');
-  const lossy = await modelCheck('--faults', 'loss');
-  const all = await modelCheck();
-  expect(faultless).toMatchObject({ commands: 1, faults: 0 });
-  expect(lossy).toMatchObject({
-    commands: 1,
-    faults: 1,
-    searchesPlanned: faultless.searchesPlanned,
-  });
-  expect(lossy.states).toBeGreaterThan(faultless.states);
-  expect(all.searchesPlanned).toBeGreaterThan(faultless.searchesPlanned);
-  const { out } = await runProcess([...flags, '--faults', 'loss,crash', '--batch', '2']);
-  expectOneScreen(out, /^\[ok\] The plan refines kvs within these bounds\.$/);
-  expect(out.replaceAll(/\s+/g, ' ')).toContain(
-    '1 command, 1 retry, 1 fault (loss or crash), 2 inputs per tick',
-  );
-});
+test(
+  'flags set the commands and faults of the model check, and the report states them',
+  soak,
+  async () => {
+    await run('kvs.ir', '--limit-iterations', '1', '--no-save', '--out', 'kvs.json');
+    const flags = ['verify', 'kvs.json', '--exhaustive', '--seeds', '0', '--commands', '1'];
+    const modelCheck = async (...more: readonly string[]) => {
+      const { status, out } = await runProcess([...flags, ...more, '--json']);
+      expect(status).toBe(0);
+      const { exhaustive } = JSON.parse(out);
+      const { commands, faults, searchesPlanned, states, complete } = exhaustive;
+      expect(complete).toBe(true);
+      return { commands, faults, searchesPlanned, states };
+    };
+    const faultless = await modelCheck('--faults', 'none', '--retries', '0');
+    const lossy = await modelCheck('--faults', 'loss');
+    const all = await modelCheck();
+    expect(faultless).toMatchObject({ commands: 1, faults: 0 });
+    expect(lossy).toMatchObject({
+      commands: 1,
+      faults: 1,
+      searchesPlanned: faultless.searchesPlanned,
+    });
+    expect(lossy.states).toBeGreaterThan(faultless.states);
+    expect(all.searchesPlanned).toBeGreaterThan(faultless.searchesPlanned);
+    const { out } = await runProcess([...flags, '--faults', 'loss,crash', '--batch', '2']);
+    expectOneScreen(out, /^\[ok\] The plan refines kvs within these bounds\.$/);
+    expect(out.replaceAll(/\s+/g, ' ')).toContain(
+      '1 command, 1 retry, 1 fault (loss or crash), 2 inputs per tick',
+    );
+  },
+);
 
 test('--send selects the commands of the model check and their receivers', async () => {
   const flags = ['verify', 'wrong.json', '--exhaustive', '--seeds', '0', '--faults', 'none'];

@@ -4,9 +4,10 @@ import { expect, test } from 'vitest';
 import { locate, sections } from '../../bench/results/tables.ts';
 import { soakUnless } from '../support/tiers.ts';
 
+// test/experts/experts.test.ts checks the table `experts`.
 for (const section of sections) {
-  if (!['summary', 'plans', 'published', 'experts'].includes(section.name)) continue;
-  const isQuick = ['summary', 'published'].includes(section.name);
+  if (!['summary', 'plans', 'published'].includes(section.name)) continue;
+  const isQuick = section.name === 'published';
   test(`\`npm run results -- ${section.name}\` changes nothing`, soakUnless(isQuick), async () => {
     expect(locate(section).content).toBe(await section.compute());
   });

@@ -8,6 +8,7 @@ import { recordInputs } from '../../bench/recorded-inputs.ts';
 import { shippedText } from '../../bench/shipped.ts';
 import type { NodeInput } from '../../src/exec/node-state.ts';
 import { loadProgram } from '../../src/syntax/load.ts';
+import { soak } from '../support/tiers.ts';
 import { codeOf, programOf } from './role-runner.ts';
 import { compareFastPath } from './support/compare-fast-path.ts';
 import {
@@ -49,7 +50,7 @@ const extras = [
   'seen@o(x) :~ forget(x), !held(x), other(o)',
 ];
 
-test('the fast path agrees with full ticks on a log executed slot by slot', () => {
+test('the fast path agrees with full ticks on a log executed slot by slot', soak, () => {
   let taken = 0;
   const some = fc.uniqueArray(fc.constantFrom(...extras), { maxLength: 5 });
   const property = fc.property(some, fc.array(logInput, { maxLength: 24 }), (extra, inputs) => {
@@ -159,7 +160,7 @@ const bounds = [
   'seen@o(x) :~ later(x), other(o)',
 ];
 
-test('the fast path agrees with full ticks when messages move a bound', () => {
+test('the fast path agrees with full ticks when messages move a bound', soak, () => {
   let taken = 0;
   const first = fc.constantFrom('lowest(max<s>) :- low(s)', 'lowest(min<s>) :- low(s)');
   const some = fc.tuple(first, fc.uniqueArray(fc.constantFrom(...bounds), { maxLength: 8 }));
@@ -208,15 +209,19 @@ function compareAll(text: string, inputs: readonly ChannelInput[]): number {
   return compareFastPath(codeOf(programOf(text), 'n'), 0, messages(inputs));
 }
 
-test('the fast path and the reference agree on random roles designed for the fast path', () => {
-  let taken = 0;
-  const property = fc.property(fc.noBias(fc.nat()), (seed) => {
-    const { text, inputs } = fastPathRole(seed);
-    taken += compareAll(text, inputs);
-  });
-  fc.assert(property, { seed: 20261225, numRuns: 120, endOnFailure: true });
-  expect(taken).toBeGreaterThan(120 * 15);
-});
+test(
+  'the fast path and the reference agree on random roles designed for the fast path',
+  soak,
+  () => {
+    let taken = 0;
+    const property = fc.property(fc.noBias(fc.nat()), (seed) => {
+      const { text, inputs } = fastPathRole(seed);
+      taken += compareAll(text, inputs);
+    });
+    fc.assert(property, { seed: 20261225, numRuns: 120, endOnFailure: true });
+    expect(taken).toBeGreaterThan(120 * 15);
+  },
+);
 
 /** Minimized counterexamples, each found among thousands of random roles. */
 test.each([

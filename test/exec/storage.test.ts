@@ -5,6 +5,7 @@
  */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { soak } from '../support/tiers.ts';
 import { codeOf, programOf } from './role-runner.ts';
 import { compareFastPath } from './support/compare-fast-path.ts';
 import { type ChannelInput, compareWithReference, messages } from './support/compare-reference.ts';
@@ -48,7 +49,7 @@ function adds(count: number, factOf: (at: number) => readonly number[]): readonl
   return Array.from({ length: count }, (_, at) => ['add', ...factOf(at)]);
 }
 
-test('a register is replaced in place only if no incremental clause reads its value', () => {
+test('a register is replaced in place only if no incremental clause reads its value', soak, () => {
   const register = [
     'relation next(s: int, x: int)',
     'relation open()',
@@ -155,37 +156,41 @@ test('deletions may insert into the table that is being scanned', () => {
 test.each([
   ['int', 'x'],
   ['peer', 'p'],
-])('counts of %s agree with the reference under broadcasts and selective sends', (type, voter) => {
-  const votes = [
-    `relation votes(s: int, x: ${type})`,
-    'relation link(s: int, x: int)',
-    'link(s, 3 - s) :+ trim(s)',
-    'persist link',
-    'relation tally(k: int, s: int)',
-    `votes(s, ${voter}) :- add(s, x), peer(p), ordinal(p) == x`,
-    'persist votes(s, x) until drop(s)',
-    'tally(count<x>, s) :- votes(s, x)',
-  ];
-  const extra = fc.subarray(
-    [
-      'seen@o(k, s) :~ add(s, _), tally(k, s), other(o)',
-      'seen@o(k, x) :~ add(_, x), tally(k, x), other(o)',
-      'seen@o(s, x) :~ add(s, x), !tally(2, s), other(o)',
-      'seen@o(s, x) :~ add(s, x), !tally(1, x), other(o)',
-      'seen@o(s, x) :~ add(s, x), other(o)',
-      'seen@o(x, s) :~ add(s, x), other(o), ordinal(o) == s',
-      'seen@o(s, 0) :~ votes(s, _), other(o)',
-      'seen@o(k, s) :~ add(k, _), tally(k, s), peer(p), s == ordinal(p), other(o)',
-      'link(k, x) :+ add(s, _), link(s, x), tally(k, x)',
-      'told@o(o, s) :~ ask(s), tally(2, s), other(o)',
-      'told@o(p, s) :~ ask(s), other(o), other(p)',
-    ],
-    { minLength: 1, maxLength: 3 },
-  );
-  const property = fc.property(
-    extra,
-    inputs,
-    (more, given) => void check([...votes, ...more], given),
-  );
-  fc.assert(property, { seed: 20261225, numRuns: 100, endOnFailure: true });
-});
+])(
+  'counts of %s agree with the reference under broadcasts and selective sends',
+  soak,
+  (type, voter) => {
+    const votes = [
+      `relation votes(s: int, x: ${type})`,
+      'relation link(s: int, x: int)',
+      'link(s, 3 - s) :+ trim(s)',
+      'persist link',
+      'relation tally(k: int, s: int)',
+      `votes(s, ${voter}) :- add(s, x), peer(p), ordinal(p) == x`,
+      'persist votes(s, x) until drop(s)',
+      'tally(count<x>, s) :- votes(s, x)',
+    ];
+    const extra = fc.subarray(
+      [
+        'seen@o(k, s) :~ add(s, _), tally(k, s), other(o)',
+        'seen@o(k, x) :~ add(_, x), tally(k, x), other(o)',
+        'seen@o(s, x) :~ add(s, x), !tally(2, s), other(o)',
+        'seen@o(s, x) :~ add(s, x), !tally(1, x), other(o)',
+        'seen@o(s, x) :~ add(s, x), other(o)',
+        'seen@o(x, s) :~ add(s, x), other(o), ordinal(o) == s',
+        'seen@o(s, 0) :~ votes(s, _), other(o)',
+        'seen@o(k, s) :~ add(k, _), tally(k, s), peer(p), s == ordinal(p), other(o)',
+        'link(k, x) :+ add(s, _), link(s, x), tally(k, x)',
+        'told@o(o, s) :~ ask(s), tally(2, s), other(o)',
+        'told@o(p, s) :~ ask(s), other(o), other(p)',
+      ],
+      { minLength: 1, maxLength: 3 },
+    );
+    const property = fc.property(
+      extra,
+      inputs,
+      (more, given) => void check([...votes, ...more], given),
+    );
+    fc.assert(property, { seed: 20261225, numRuns: 100, endOnFailure: true });
+  },
+);

@@ -6,6 +6,7 @@ import { shippedText } from '../../bench/shipped.ts';
 import { Tail } from '../../src/exec/codegen/runtime/log-tail.ts';
 import { Machine } from '../../src/exec/machine.ts';
 import { CompiledEvaluator as Process } from '../../src/runtime/node/evaluator.ts';
+import { soak } from '../support/tiers.ts';
 import { codeOf, programOf } from './role-runner.ts';
 import { compareFastPath } from './support/compare-fast-path.ts';
 import {
@@ -53,7 +54,7 @@ test('a tail shrinks after a burst', () => {
   expect(tail.cells).toHaveLength(16);
 });
 
-test('random logs agree with full ticks and the reference', () => {
+test('random logs agree with full ticks and the reference', soak, () => {
   const push = vi.spyOn(Tail.prototype, 'push');
   const property = fc.property(fc.noBias(fc.nat()), (seed) => {
     const { text, inputs } = tailRole(seed);

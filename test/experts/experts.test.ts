@@ -2,11 +2,17 @@
  * Compares the optimizer's plans with plans that experts wrote by hand, under the same cost model.
  */
 
+import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { workOfRoles } from '../../bench/cost-model/plan-load.ts';
+import { tableLine } from '../../bench/markdown-table.ts';
 import { compareWithExperts, expertsCases, publishedRatio } from '../../bench/results/experts.ts';
+import { expertsCells } from '../../bench/results/tables.ts';
 import { throughputModel } from '../../cost-models/index.ts';
 import { timeOf } from '../../src/extract/cost-model.ts';
+import { soakUnless } from '../support/tiers.ts';
+
+const resultsPage = readFileSync(new URL('../../docs/results.md', import.meta.url), 'utf8');
 
 /** Work is counted to six significant digits. */
 const rounding = 1 - 1e-5;
@@ -25,14 +31,19 @@ const expectedResults = [
 ];
 
 for (const { label, ratio, experts, used } of expectedResults) {
-  test(`${label}: the plan is at least as good as the experts' plan for the same program`, async () => {
-    const found = await compareWithExperts(caseOf(label));
-    expect(found.ratio).toBeGreaterThanOrEqual(found.experts.ratio * rounding);
-    expect(found.ratio).toBeCloseTo(ratio, 2);
-    expect(found.experts.ratio).toBeCloseTo(experts, 2);
-    expect(found.used).toBe(used);
-    expect(found.used).toBeLessThanOrEqual(found.machines);
-  });
+  test(
+    `${label}: the plan is at least as good as the experts' plan for the same program`,
+    soakUnless(label === 'voting'),
+    async () => {
+      const found = await compareWithExperts(caseOf(label));
+      expect(found.ratio).toBeGreaterThanOrEqual(found.experts.ratio * rounding);
+      expect(found.ratio).toBeCloseTo(ratio, 2);
+      expect(found.experts.ratio).toBeCloseTo(experts, 2);
+      expect(found.used).toBe(used);
+      expect(found.used).toBeLessThanOrEqual(found.machines);
+      expect(resultsPage).toContain(tableLine(expertsCells(found)));
+    },
+  );
 }
 
 test('the published speedup of Paxos exceeds the bound that unchanged replicas put on paxos.ir', () => {

@@ -11,6 +11,7 @@ import { createSolver } from '../../src/smt/solver.ts';
 import { search } from '../rules/support/apply-rules.ts';
 import { type ComponentShape, hasPlanWithShapes } from '../rules/support/plan-shapes.ts';
 import { shipped } from '../support/protocols.ts';
+import { soak, soakUnless } from '../support/tiers.ts';
 
 /**
  * For each program and role: the components of the published plan (`plan`), and components that no
@@ -90,35 +91,43 @@ const read = readRules('published');
 const rules = read.kind === 'ok' ? read.value : [];
 
 for (const { name, machines, plan, never } of published) {
-  test(`${name}: the search space of the published rules contains the published plan`, async () => {
-    const { saturated } = await optimizeText(
-      { name, machines },
-      shippedText(name),
-      () => {},
-      rules,
-    );
-    const missing = (wanted: typeof plan, space: Saturated): readonly string[] =>
-      Object.keys(wanted).filter((role) => {
-        return !hasPlanWithShapes(
-          space,
-          role,
-          defined(wanted[role], 'the role is a key of the record'),
-        );
-      });
-    expect(missing(plan, saturated)).toEqual([]);
-    expect(missing(never, saturated)).toEqual(Object.keys(never));
-  });
+  test(
+    `${name}: the search space of the published rules contains the published plan`,
+    soakUnless(name === 'voting'),
+    async () => {
+      const { saturated } = await optimizeText(
+        { name, machines },
+        shippedText(name),
+        () => {},
+        rules,
+      );
+      const missing = (wanted: typeof plan, space: Saturated): readonly string[] =>
+        Object.keys(wanted).filter((role) => {
+          return !hasPlanWithShapes(
+            space,
+            role,
+            defined(wanted[role], 'the role is a key of the record'),
+          );
+        });
+      expect(missing(plan, saturated)).toEqual([]);
+      expect(missing(never, saturated)).toEqual(Object.keys(never));
+    },
+  );
 }
 
-test('a component for messages that no run sends is found when every clause counts as busy', async () => {
-  const solver = createSolver({ workersMax: 1 });
-  const separated: readonly ComponentShape[] = [
-    { sends: [] },
-    ...['toStorage', 'certified', 'inconsistent'].map((name) => ({ sends: [name], by: '(v)' })),
-  ];
-  // Storage nodes never disagree in a fault-free run, so a profile would prune this component. This
-  // search has no profile.
-  const busy = await search(shipped('verified-kvs'), rules, solver);
-  expect(hasPlanWithShapes(busy, 'leader', separated)).toBe(true);
-  await solver.dispose();
-});
+test(
+  'a component for messages that no run sends is found when every clause counts as busy',
+  soak,
+  async () => {
+    const solver = createSolver({ workersMax: 1 });
+    const separated: readonly ComponentShape[] = [
+      { sends: [] },
+      ...['toStorage', 'certified', 'inconsistent'].map((name) => ({ sends: [name], by: '(v)' })),
+    ];
+    // Storage nodes never disagree in a fault-free run, so a profile would prune this component. This
+    // search has no profile.
+    const busy = await search(shipped('verified-kvs'), rules, solver);
+    expect(hasPlanWithShapes(busy, 'leader', separated)).toBe(true);
+    await solver.dispose();
+  },
+);

@@ -13,6 +13,7 @@ import { searchLimits } from '../../src/rewrite/saturate.ts';
 import { defaultLoadOptions, measureLoad } from '../../src/sim/profile/profiler.ts';
 import { root } from '../support/files.ts';
 import { programOf, shipped, shippedSource } from '../support/protocols.ts';
+import { soak } from '../support/tiers.ts';
 
 function predicted(program: Program, commands: number = defaultLoadOptions.commands): Forecast {
   const profile = measureLoad(program, { ...defaultLoadOptions, commands });
@@ -52,29 +53,37 @@ test('the prediction for a plan matches the prediction from profiling its progra
   expect(again.prediction.bottleneck).toBe(expected.bottleneck);
 });
 
-test('the Paxos plan partitions vote counting until the replicas are the bottleneck', async () => {
-  const document = await planFor('paxos', { machinesMax: 20 });
-  const { machines, predicted: expected, roles } = document.plan;
-  expect(machines).toBe(20);
-  // The published plan also leaves the replicas whole.
-  expect(expected.throughput / document.original.predicted.throughput).toBeGreaterThan(2.1);
-  expect(expected.bottleneck).toBe('replica');
-  const partitioned = roles.filter(({ instances }) => instances > 1).map(({ by }) => by);
-  expect(partitioned).toEqual(['decouple/asymmetric-partitioned', 'partition/sealing']);
-  const again = predicted(programOf({ name: 'plan.ir', text: document.ir }));
-  expect(again.prediction.throughput / expected.throughput).toBeCloseTo(1, 1);
-});
+test(
+  'the Paxos plan partitions vote counting until the replicas are the bottleneck',
+  soak,
+  async () => {
+    const document = await planFor('paxos', { machinesMax: 20 });
+    const { machines, predicted: expected, roles } = document.plan;
+    expect(machines).toBe(20);
+    // The published plan also leaves the replicas whole.
+    expect(expected.throughput / document.original.predicted.throughput).toBeGreaterThan(2.1);
+    expect(expected.bottleneck).toBe('replica');
+    const partitioned = roles.filter(({ instances }) => instances > 1).map(({ by }) => by);
+    expect(partitioned).toEqual(['decouple/asymmetric-partitioned', 'partition/sealing']);
+    const again = predicted(programOf({ name: 'plan.ir', text: document.ir }));
+    expect(again.prediction.throughput / expected.throughput).toBeCloseTo(1, 1);
+  },
+);
 
-test('a target selects the fewest machines, and is not reached under too low a cap', async () => {
-  const plan = await planFor('voting', { target: 200_000 });
-  const front = plan.frontier.find((point) => point.throughput >= 200_000);
-  expect(plan.plan.machines).toBe(front?.machines);
-  expect(plan.reached).toBe(true);
-  const capped = await planFor('voting', { target: 200_000, machinesMax: 5 });
-  expect(capped.reached).toBe(false);
-});
+test(
+  'a target selects the fewest machines, and is not reached under too low a cap',
+  soak,
+  async () => {
+    const plan = await planFor('voting', { target: 200_000 });
+    const front = plan.frontier.find((point) => point.throughput >= 200_000);
+    expect(plan.plan.machines).toBe(front?.machines);
+    expect(plan.reached).toBe(true);
+    const capped = await planFor('voting', { target: 200_000, machinesMax: 5 });
+    expect(capped.reached).toBe(false);
+  },
+);
 
-test('without a cap, no machines are added for a gain within the tolerance', async () => {
+test('without a cap, no machines are added for a gain within the tolerance', soak, async () => {
   const { plan: small, runnerUp } = await planFor('voting', {});
   const { plan, frontier } = await planFor('voting', { machinesMax: 12 });
   const gain = plan.predicted.throughput / small.predicted.throughput - 1;

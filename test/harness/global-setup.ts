@@ -1,4 +1,6 @@
-/** Creates the temporary folder and the compiled sources of a test run, and removes them after it. */
+/**
+ * Creates the temporary folder and the compiled sources of a test run, and removes them after it.
+ */
 
 import { mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

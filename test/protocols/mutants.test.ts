@@ -6,6 +6,7 @@ import { expect, test } from 'vitest';
 import { defaultSimulationLimits } from '../../src/sim/simulate.ts';
 import { checkLinearizable } from '../../src/verify/history/linearizability.ts';
 import { type ProtocolMutant, programOf, protocolMutants, shipped } from '../support/protocols.ts';
+import { soak } from '../support/tiers.ts';
 import { operationsOf, type Watched, watch } from '../support/watch.ts';
 
 const seedsMax = 24;
@@ -18,7 +19,7 @@ test.each(
     mutant.seed,
     mutant,
   ]),
-)('the mutant %s is caught, normally with seed %i', (name, _, mutant) => {
+)('the mutant %s is caught, normally with seed %i', soak, (name, _, mutant) => {
   const program = programOf(mutant.source);
   const run = (which: typeof program, seed: number): Watched =>
     watch(which, {

@@ -6,6 +6,7 @@ import { proveByTicks } from '../../src/prove/invariants/tick-induction.ts';
 import { createSolver } from '../../src/smt/solver.ts';
 import { root } from '../support/files.ts';
 import { programOf } from '../support/protocols.ts';
+import { soak } from '../support/tiers.ts';
 
 const solver = createSolver();
 /**
@@ -69,7 +70,7 @@ const mutants: readonly Mutant[] = [
   },
 ];
 
-test.each(mutants)('agreement is not proved for the mutant: $name', async ({ changes }) => {
+test.each(mutants)('agreement is not proved for the mutant: $name', soak, async ({ changes }) => {
   const broken = changes.reduce((text, [from, to]) => {
     expect(text).toContain(from);
     return text.replaceAll(from, to);
@@ -77,11 +78,15 @@ test.each(mutants)('agreement is not proved for the mutant: $name', async ({ cha
   expect(await unproved(broken, limited)).toContain('agreement');
 });
 
-test('induction on ticks proves everything in MultiPaxos except oneAnswer and validity', async () => {
-  const paxos = readFileSync(join(root, 'protocols/paxos.ir'), 'utf8');
-  const names = await unproved(paxos);
-  expect(names).toEqual(['oneAnswer', 'validity']);
-});
+test(
+  'induction on ticks proves everything in MultiPaxos except oneAnswer and validity',
+  soak,
+  async () => {
+    const paxos = readFileSync(join(root, 'protocols/paxos.ir'), 'utf8');
+    const names = await unproved(paxos);
+    expect(names).toEqual(['oneAnswer', 'validity']);
+  },
+);
 
 /** A program that elects a value once f + 1 voters have it on disk. */
 const election = (least: string): string => `

@@ -7,6 +7,7 @@ import type { Program } from '../../src/ir/program.ts';
 import { proveInvariants } from '../../src/prove/invariants/prove-invariants.ts';
 import { createSolver } from '../../src/smt/solver.ts';
 import { programOf, protocolMutants, shipped } from '../support/protocols.ts';
+import { soak } from '../support/tiers.ts';
 
 const solver = createSolver();
 afterAll(() => solver.dispose());
@@ -43,10 +44,14 @@ test('there are broken programs that violate invariants', () => {
   expect(violated.length).toBeGreaterThan(15);
 });
 
-test.each(violated)('$name: no violated invariant is proved', async ({ source, invariants }) => {
-  // Drop the lemmas, with which Paxos takes a minute.
-  expect(await provedIn({ ...programOf(source), lemmas: [] }, invariants)).toEqual([]);
-});
+test.each(violated)(
+  '$name: no violated invariant is proved',
+  soak,
+  async ({ source, invariants }) => {
+    // Drop the lemmas, with which Paxos takes a minute.
+    expect(await provedIn({ ...programOf(source), lemmas: [] }, invariants)).toEqual([]);
+  },
+);
 
 /** Builds a server that answers queries from stored facts, with one invariant named `x`. */
 const storeWith = (clauses: string, invariant: string): Program =>

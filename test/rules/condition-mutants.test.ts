@@ -6,6 +6,7 @@
 import { afterAll, expect, test } from 'vitest';
 import { rules } from '../../rules/index.ts';
 import { createSolver } from '../../src/smt/solver.ts';
+import { soakUnless } from '../support/tiers.ts';
 import type { ConditionMutant } from './mutants/condition-mutant.ts';
 import { refinementMutants } from './mutants/refinements.ts';
 import { weakened, worstVerdict } from './mutants/verdict.ts';
@@ -29,14 +30,18 @@ async function outcomeOf(mutant: ConditionMutant, without: readonly string[]): P
 }
 
 for (const mutant of refinementMutants) {
-  test(`${mutant.rule} without ${mutant.without}: ${mutant.outcome}`, async () => {
-    const found = await outcomeOf(mutant, [mutant.without]);
-    table.push(`${mutant.rule} | ${mutant.without} | ${found}`);
-    expect(found).toBe(mutant.outcome);
-    expect(mutant.because !== undefined).toBe(mutant.outcome === 'refines');
-    const unmutated = await outcomeOf(mutant, []);
-    expect(unmutated === 'refines' || unmutated.includes(mutant.without), unmutated).toBe(true);
-  });
+  test(
+    `${mutant.rule} without ${mutant.without}: ${mutant.outcome}`,
+    soakUnless(mutant === refinementMutants.find(({ rule }) => rule === mutant.rule)),
+    async () => {
+      const found = await outcomeOf(mutant, [mutant.without]);
+      table.push(`${mutant.rule} | ${mutant.without} | ${found}`);
+      expect(found).toBe(mutant.outcome);
+      expect(mutant.because !== undefined).toBe(mutant.outcome === 'refines');
+      const unmutated = await outcomeOf(mutant, []);
+      expect(unmutated === 'refines' || unmutated.includes(mutant.without), unmutated).toBe(true);
+    },
+  );
 }
 
 test('every condition with a rejected example also has a mutant', () => {

@@ -6,6 +6,7 @@
 import { afterAll, expect, test } from 'vitest';
 import { passes } from '../../rules/index.ts';
 import { createSolver } from '../../src/smt/solver.ts';
+import { soakUnless } from '../support/tiers.ts';
 import { passMutants } from './mutants/passes/all.ts';
 import type { PassMutant } from './mutants/passes/mutant.ts';
 import { weakened, worstVerdict } from './mutants/verdict.ts';
@@ -22,14 +23,18 @@ async function verifyMutant(
 }
 
 for (const mutant of passMutants) {
-  test(`${mutant.rule} without ${mutant.without}: ${mutant.outcome}`, async () => {
-    const found = await verifyMutant(mutant, [mutant.without]);
-    expect(found.verdict).toBe(mutant.outcome);
-    expect(mutant.because !== undefined).toBe(mutant.outcome === 'refines');
-    const whole = await verifyMutant(mutant, []);
-    expect(whole.declined).toContain(mutant.without);
-    expect(['as it was', 'refines']).toContain(whole.verdict);
-  });
+  test(
+    `${mutant.rule} without ${mutant.without}: ${mutant.outcome}`,
+    soakUnless(mutant.rule === 'normalize/push-selection'),
+    async () => {
+      const found = await verifyMutant(mutant, [mutant.without]);
+      expect(found.verdict).toBe(mutant.outcome);
+      expect(mutant.because !== undefined).toBe(mutant.outcome === 'refines');
+      const whole = await verifyMutant(mutant, []);
+      expect(whole.declined).toContain(mutant.without);
+      expect(['as it was', 'refines']).toContain(whole.verdict);
+    },
+  );
 }
 
 test('every condition with a counterexample has a mutant', () => {

@@ -11,6 +11,7 @@ import type { PassRule } from '../../src/rewrite/rule.ts';
 import { createSolver } from '../../src/smt/solver.ts';
 import type { ClientCommand, CommandSet } from '../../src/verify/model/command-set.ts';
 import { root } from '../support/files.ts';
+import { soakUnless } from '../support/tiers.ts';
 import { load } from '../verify/support.ts';
 import { commandsOf, pairsOf, runFacts, verifyTiny } from './support/apply-rules.ts';
 
@@ -194,16 +195,31 @@ const reasons: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
 };
 
+/** Model checking the examples of these passes takes 30 to 60 seconds each. */
+const slowToCheck = [
+  'normalize/grid-quorums',
+  'normalize/flexible-quorums',
+  'normalize/share-proxies',
+];
+
 for (const rule of passes) {
-  test(`${rule.name} applies to its examples, and each result refines the original`, async () => {
+  test(`${rule.name} applies to its examples and yields well-formed plans`, async () => {
     const found: string[] = [];
     for (const { program, role } of rule.examples.fires) {
       const base = load(program);
       const normalized = await rewritten(base, rule);
       found.push(...normalized.steps.map((each) => each.summary));
       expect(new Set(normalized.steps.map((each) => each.at))).toEqual(new Set([role]));
-      const plan = load(printProgram(normalized.program));
-      expect(planProblems(base, plan)).toEqual([]);
+      expect(planProblems(base, load(printProgram(normalized.program)))).toEqual([]);
+    }
+    expect(found).toEqual(summaries[rule.name]);
+  });
+
+  const tier = soakUnless(!slowToCheck.includes(rule.name));
+  test(`${rule.name} yields plans that refine its examples`, tier, async () => {
+    for (const { program } of rule.examples.fires) {
+      const base = load(program);
+      const plan = load(printProgram((await rewritten(base, rule)).program));
       // With timers, two commands and a fault give too many states for a test.
       const hasTimers = base.roles.some(({ timers }) => timers.length > 0);
       const pools = hasTimers ? commandsOf(base).map(alone) : pairsOf(base);
@@ -213,7 +229,6 @@ for (const rule of passes) {
         expect(verifyTiny(base, plan, pools, { ...scope, ...fault }).verdict).toBe('refines');
       }
     }
-    expect(found).toEqual(summaries[rule.name]);
   });
 
   test(`${rule.name} rejects each counterexample by the named condition`, async () => {

@@ -6,6 +6,7 @@ import { afterAll, expect, test } from 'vitest';
 import { rules } from '../../rules/index.ts';
 import { defined } from '../../src/base/assert.ts';
 import { createSolver } from '../../src/smt/solver.ts';
+import { soak } from '../support/tiers.ts';
 import { checkPlan, commandSet } from '../verify/support.ts';
 import { passPlanMutants } from './broken-plans/passes.ts';
 import { applyChanges, planBy } from './broken-plans/plan.ts';
@@ -18,6 +19,7 @@ const faultless = { retries: 0, losses: 0, duplicates: 0, crashes: 0 };
 
 test.each([...refinementPlanMutants, ...passPlanMutants])(
   '$rule: the plan refines the original, and its mutants do not',
+  soak,
   async (mutants) => {
     const rule = defined(
       rules.find((each) => each.name === mutants.rule),

@@ -10,6 +10,7 @@ import type { ClassId } from '../../src/egraph/ids.ts';
 import { printProgram } from '../../src/ir/print/program.ts';
 import type { Saturated } from '../../src/rewrite/saturate.ts';
 import { createSolver } from '../../src/smt/solver.ts';
+import { soak } from '../support/tiers.ts';
 import { load } from '../verify/support.ts';
 import { pairsOf, search, verifyTiny } from './support/apply-rules.ts';
 import { planProgram, randomChoices } from './support/choose-plan.ts';
@@ -45,6 +46,7 @@ function specifications({ space }: Saturated, plan: ClassId): number {
 }
 
 test(`random plans of ${programs} programs load and refine their programs`, {
+  ...soak,
   timeout: 1_500_000,
 }, async () => {
   const verdicts = new Map<string, number>();

@@ -10,6 +10,7 @@ import type { DeploymentOptions } from '../../src/runtime/supervisor/deployment-
 import { systemClock } from '../../src/runtime/transport/sockets.ts';
 import { compiledPath } from '../support/compiled.ts';
 import { root } from '../support/files.ts';
+import { soak } from '../support/tiers.ts';
 import { isAlive, TestCluster } from './support/cluster.ts';
 import { programOf } from './support/values.ts';
 
@@ -124,7 +125,7 @@ async function get(cluster: TestCluster, key: number): Promise<string> {
   return String(answer[1]);
 }
 
-test('a hung process takes its whole member down', async () => {
+test('a hung process takes its whole member down', soak, async () => {
   const cluster = await started(source('test/data/runtime/voting.plan.ir'), { leaseMs: 4000 });
   const pid = cluster.pidOf('leaderAsk/1');
   process.kill(pid, 'SIGSTOP');
@@ -139,7 +140,7 @@ describe.each([
   ['paxos', 'protocols/paxos.ir', 'none'],
   ['a plan of paxos', 'test/data/runtime/paxos.plan.ir', 'group'],
 ] as const)('%s', (_, path, durability) => {
-  test('loses no acknowledged write when a member of each role is killed', async () => {
+  test('loses no acknowledged write when a member of each role is killed', soak, async () => {
     const cluster = await started(source(path), { durability });
     await put(cluster, 1, 'first');
     expect(await get(cluster, 1)).toBe('first');

@@ -46,7 +46,9 @@ export function compileSources(): string {
   return folder;
 }
 
-/** The compiled module of a source file such as `src/cli/main.ts`, by default in the current run. */
+/**
+ * The compiled module of a source file such as `src/cli/main.ts`, by default in the current run.
+ */
 export function compiledPath(
   source: string,
   folder: string | undefined = process.env[compiledVariable],

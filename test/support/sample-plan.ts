@@ -1,4 +1,7 @@
-/** A small plan made by hand: `worker` is split off `server`, `store` is spread, `log` stays, `old` goes. */
+/**
+ * A small plan made by hand: `worker` is split off `server`, `store` is spread, `log` stays, `old`
+ * goes.
+ */
 import { sha256 } from '../../src/base/digest.ts';
 import type { PlanDocument, PlanRole } from '../../src/plan/document.ts';
 

@@ -82,7 +82,10 @@ function namesImportedBy(node: ts.Node): readonly string[] {
   return names;
 }
 
-/** Calls whose first argument names a module. A call that names the solver loads it, whatever its name. */
+/**
+ * Calls whose first argument names a module. A call that names the solver loads it, whatever its
+ * name.
+ */
 const loaders = ['import', 'require', 'require.resolve', 'import.meta.resolve'];
 
 function importSpecifier(node: ts.Node): string | undefined {

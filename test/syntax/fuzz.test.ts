@@ -6,6 +6,7 @@ import { expect, test } from 'vitest';
 import { printProgram } from '../../src/ir/print/program.ts';
 import { format } from '../../src/syntax/format.ts';
 import { loadProgram } from '../../src/syntax/load.ts';
+import { soak } from '../support/tiers.ts';
 
 const seed = 20251122;
 
@@ -111,7 +112,7 @@ test('any text gives a program, or diagnostics whose spans lie within the text',
   );
 });
 
-test('formatting is idempotent and preserves comments and diagnostics', () => {
+test('formatting is idempotent and preserves comments and diagnostics', soak, () => {
   let formatted = 0;
   fc.assert(
     fc.property(fc.oneof(texts, { weight: 3, arbitrary: commented }), (text) => {

@@ -6,6 +6,7 @@ import { expect, test } from 'vitest';
 import { modelCheck } from '../../src/verify/search/model-check.ts';
 import { brokenScopes } from '../support/broken-scopes.ts';
 import { programOf, protocolMutants, shipped } from '../support/protocols.ts';
+import { soak } from '../support/tiers.ts';
 
 const programs = new Map(protocolMutants().map((each) => [each.name, each]));
 
@@ -13,7 +14,7 @@ test('every broken program has a scope', () => {
   expect(brokenScopes.map(({ name }) => name).sort()).toEqual([...programs.keys()].sort());
 });
 
-test.each(brokenScopes)('$name is caught with $by', ({ name, by, scope, commandSets }) => {
+test.each(brokenScopes)('$name is caught with $by', soak, ({ name, by, scope, commandSets }) => {
   const broken = programs.get(name);
   if (broken === undefined) throw new Error(`no broken program is named ${name}`);
   const found = modelCheck(shipped(broken.base), programOf(broken.source), {

@@ -20,6 +20,7 @@ import { type HistoryEvent, stepEvents, withEvent } from '../../src/verify/model
 import { defaultScope } from '../../src/verify/model/scope.ts';
 import { transitionsWithin } from '../../src/verify/model/transitions.ts';
 import { lossesToEnd } from '../../src/verify/refinement/quiescence.ts';
+import { soak } from '../support/tiers.ts';
 import { covers, type Seen, systemOf } from './all-runs.ts';
 import { racingCommands, racingProgram } from './racing-programs.ts';
 import { checkPlan, commandSet } from './support.ts';
@@ -118,6 +119,7 @@ const seedsAtOnce = 40;
 
 test.each([0, 40])(
   'nothing is missed in racing programs from seed %i, with and without faults',
+  soak,
   (first) => {
     let compared = 0;
     for (let seed = first; seed < first + seedsAtOnce; seed++) {

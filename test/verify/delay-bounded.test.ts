@@ -8,6 +8,7 @@ import type { DelayBoundedResult } from '../../src/verify/search/delay-bounded.t
 import { searchPlanWithDelays } from '../../src/verify/search/delay-bounded-checks.ts';
 import { brokenScopes } from '../support/broken-scopes.ts';
 import { protocolMutants, shipped } from '../support/protocols.ts';
+import { soak } from '../support/tiers.ts';
 import { checkPlan, commandSet } from './support.ts';
 
 function delayBoundedResults(
@@ -34,6 +35,7 @@ const rows = new Map(
 
 test.each([...rows.values()])(
   '$base keeps its invariants where $name does not',
+  soak,
   ({ base, scope, commandSets }) => {
     // With one delay, Paxos has too many states for a test.
     const found = delayBoundedResults(shipped(base), scope, commandSets, base === 'paxos' ? 0 : 1);

@@ -1,6 +1,7 @@
 /** Model-checks correct and incorrect plans of shipped protocols, and a Paxos leader change. */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
+import { soak } from '../support/tiers.ts';
 import { checkPlan, commandSet } from './support.ts';
 
 const program = (name: string): string =>
@@ -63,9 +64,7 @@ test('a store that is partitioned by request id loses acknowledged writes', () =
 
 const put = { client: 0, channel: 'put', fact: [0, 1, 0, 'x1'] };
 
-test('Paxos with one command and one leader change is searched completely', {
-  timeout: 300_000,
-}, () => {
+test('Paxos with one command and one leader change is searched completely', soak, () => {
   const { verdict, report, counterexample } = checkPlan(
     program('paxos'),
     program('paxos'),

@@ -83,7 +83,8 @@ export class Explainer<P> {
   constructor(egraph: EGraph<P>, { length = 'plain' }: ExplainOptions = {}) {
     invariant(egraph.log !== undefined, 'explanations were switched off for this e-graph');
     this.#egraph = egraph;
-    // Only `Saturation` and `RuleRunner` add rules and matches to the log, and they have these types.
+    // Only `Saturation` and `RuleRunner` add rules and matches to the log, and they have these
+    // types.
     this.#log = egraph.log as RuleLog<P>;
     this.#terms = new ProofTerms(egraph);
     this.#links = new ProofLinks(egraph, this.#log, this.#terms);

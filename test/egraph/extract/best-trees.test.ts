@@ -1,5 +1,6 @@
 /**
- * Tests `bestTrees` on small grammars. test/extract/cheapest-plan.test.ts compares it with enumeration.
+ * Tests `bestTrees` on small grammars. test/extract/cheapest-plan.test.ts compares it with
+ * enumeration.
  */
 import { expect, test } from 'vitest';
 import { bestTrees } from '../../../src/egraph/index.ts';

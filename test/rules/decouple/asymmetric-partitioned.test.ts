@@ -8,6 +8,7 @@ import { defined } from '../../../src/base/assert.ts';
 import { printProgram } from '../../../src/ir/print/program.ts';
 import { planProblems } from '../../../src/plan/check.ts';
 import { createSolver } from '../../../src/smt/solver.ts';
+import { soak } from '../../support/tiers.ts';
 import { checkPlan, commandSet, load } from '../../verify/support.ts';
 import {
   asks,
@@ -37,7 +38,7 @@ const rule = defined(
 );
 const plan = planBy(rule, program, solver);
 
-test('the plan refines the original, with and without a crash', async () => {
+test('the plan refines the original, with and without a crash', soak, async () => {
   const text = await plan();
   expect(planProblems(load(program), load(text))).toEqual([]);
   for (const commands of [votes, keys, asks, withRound, withRoundAndQuery]) {
@@ -73,7 +74,7 @@ test('if every channel has a key, the plan has no barrier rounds, whichever key 
   }
 });
 
-test.each(broken)('the mutant is caught: %s', async (what, changes, commands, verdict) => {
+test.each(broken)('the mutant is caught: %s', soak, async (what, changes, commands, verdict) => {
   const found = checkPlan(
     program,
     applyChanges(await plan(), changes),

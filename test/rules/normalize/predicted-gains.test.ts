@@ -11,6 +11,7 @@ import type { PlanDocument } from '../../../src/plan/document.ts';
 import type { Rule } from '../../../src/rewrite/rule.ts';
 import { searchLimits } from '../../../src/rewrite/saturate.ts';
 import { root } from '../../support/files.ts';
+import { soak } from '../../support/tiers.ts';
 import { load } from '../../verify/support.ts';
 
 async function compiled(
@@ -62,7 +63,7 @@ test('selection and projection remove the messages and columns that no monitor r
   expect(gain(plain)).toBe(1);
 });
 
-test('a reading that joins no row at any monitor is not sent', async () => {
+test('a reading that joins no row at any monitor is not sent', soak, async () => {
   const plan = await compiled('watch-list');
   expect(stepsOf(plan)).toEqual(['normalize/push-semi-join']);
   expect(gain(plan)).toBeGreaterThan(1.7);
@@ -70,7 +71,7 @@ test('a reading that joins no row at any monitor is not sent', async () => {
   expect(gain(plain)).toBe(1);
 });
 
-test('only the best offer is sent when the readers take the minimum', async () => {
+test('only the best offer is sent when the readers take the minimum', soak, async () => {
   const plan = await compiled('best-offer');
   expect(stepsOf(plan)).toEqual(['normalize/push-aggregation']);
   expect(gain(plan)).toBeGreaterThan(2.1);
@@ -78,7 +79,7 @@ test('only the best offer is sent when the readers take the minimum', async () =
   expect(gain(plan)).toBeGreaterThan(1.4 * gain(plain));
 });
 
-test('values that the reader only sums are summed before they are sent', async () => {
+test('values that the reader only sums are summed before they are sent', soak, async () => {
   const plan = await compiled('parcels');
   expect(stepsOf(plan)).toEqual(['normalize/push-total']);
   expect(gain(plan)).toBeGreaterThan(2.1);
@@ -97,7 +98,7 @@ test('an aggregate is not pushed when partitioning the role gains more', async (
   expect(gain(plan)).toBeGreaterThan(1.5);
 });
 
-test('removing an unread count lets a broadcast move off the hub', async () => {
+test('removing an unread count lets a broadcast move off the hub', soak, async () => {
   const plan = await compiled('fan-out');
   const [first, second] = plan.trace;
   expect(first?.summary).toBe('sends `report` without `together`, which no clause reads');
@@ -110,7 +111,7 @@ test('removing an unread count lets a broadcast move off the hub', async () => {
   expect(gain(plain)).toBe(1);
 });
 
-test('removing an unread count lets a role be partitioned by client', async () => {
+test('removing an unread count lets a role be partitioned by client', soak, async () => {
   const plan = await compiled('sessions');
   const steps = new Set(stepsOf(plan));
   expect([...steps]).toEqual(['normalize/push-projection', 'relay', 'partition/co-hashing']);
@@ -120,21 +121,25 @@ test('removing an unread count lets a role be partitioned by client', async () =
   expect(gain(plain)).toBe(1);
 });
 
-test('splitting a channel lets each kind of message be partitioned by its own key', async () => {
-  const plan = await compiled('event-bus');
-  const steps = new Set(stepsOf(plan));
-  expect([...steps]).toEqual([
-    'normalize/split-message',
-    'normalize/push-projection',
-    'relay',
-    'partition/co-hashing',
-  ]);
-  expect(gain(plan)).toBeGreaterThan(1.25);
-  const plain = await compiled('event-bus', without('normalize/split-message'));
-  expect(gain(plain)).toBe(1);
-});
+test(
+  'splitting a channel lets each kind of message be partitioned by its own key',
+  soak,
+  async () => {
+    const plan = await compiled('event-bus');
+    const steps = new Set(stepsOf(plan));
+    expect([...steps]).toEqual([
+      'normalize/split-message',
+      'normalize/push-projection',
+      'relay',
+      'partition/co-hashing',
+    ]);
+    expect(gain(plan)).toBeGreaterThan(1.25);
+    const plain = await compiled('event-bus', without('normalize/split-message'));
+    expect(gain(plain)).toBe(1);
+  },
+);
 
-test('reply counting can be decoupled once only new epochs are forwarded', async () => {
+test('reply counting can be decoupled once only new epochs are forwarded', soak, async () => {
   const plan = await compiled('epochs');
   expect(new Set(stepsOf(plan))).toEqual(new Set(['normalize/take-once', 'decouple/asymmetric']));
   expect(gain(plan)).toBeGreaterThan(1.35);
@@ -143,7 +148,7 @@ test('reply counting can be decoupled once only new epochs are forwarded', async
   expect(gain(plan)).toBeGreaterThan(1.2 * gain(plain));
 });
 
-test('reordering joins lets a broadcast move off the stateful process', async () => {
+test('reordering joins lets a broadcast move off the stateful process', soak, async () => {
   const plan = await compiled('alerts');
   expect(stepsOf(plan)).toContain('decouple/functional');
   expect(gain(plan)).toBeGreaterThan(1.15);
@@ -158,67 +163,91 @@ test('a rate is sent once instead of with every order', async () => {
   expect(gain(plan)).toBeGreaterThan(1.05);
 });
 
-test('duplicate relations are shared, and so are the relations derived from them', async () => {
-  const plan = await compiled('two-ledgers');
-  expect(stepsOf(plan).slice(0, 2)).toEqual([
-    'normalize/share-definitions',
-    'normalize/share-definitions',
-  ]);
-  const plain = await compiled('two-ledgers', withoutPasses);
-  expect(plan.trace.at(1)?.after.throughput).toBeGreaterThan(
-    1.1 * plain.original.predicted.throughput,
-  );
-  expect(plan.plan.predicted.throughput).toBeGreaterThanOrEqual(plain.plan.predicted.throughput);
-});
+test(
+  'duplicate relations are shared, and so are the relations derived from them',
+  soak,
+  async () => {
+    const plan = await compiled('two-ledgers');
+    expect(stepsOf(plan).slice(0, 2)).toEqual([
+      'normalize/share-definitions',
+      'normalize/share-definitions',
+    ]);
+    const plain = await compiled('two-ledgers', withoutPasses);
+    expect(plan.trace.at(1)?.after.throughput).toBeGreaterThan(
+      1.1 * plain.original.predicted.throughput,
+    );
+    expect(plan.plan.predicted.throughput).toBeGreaterThanOrEqual(plain.plan.predicted.throughput);
+  },
+);
 
-test('the best partitioning key is not projected away, and unrepeated messages are not recorded', async () => {
-  const compileVariant = (name: string, change: (text: string) => string): Promise<PlanDocument> =>
-    compiled(name, rules, change);
-  const keyed = await compileVariant('fan-out', (text) =>
-    text
-      .replace('report@m(id, level, count<c>) :~', 'report@m(0, level, id) :~')
-      .replace('together: int): hub -> watcher', 'together: int): hub -> watcher reliable'),
-  );
-  const reasons = keyed.declined.filter((each) => each.rule === 'normalize/push-projection');
-  expect(reasons.map((each) => [each.condition, each.reason])).toEqual([
-    ['keeps-spread', '`together` is a better partitioning key for `report` than any other column'],
-  ]);
-  const fresh = await compileVariant('repeated-rates', (text) =>
-    text
-      .replace('rate(k, price) :- start(k, price)', 'rate(id, k) :- order(_, id, k)  persist rate')
-      .replace(
-        'told@me(k, price) :~ order(_, _, _), rate(k, price)',
-        'told@me(i, k) :~ order(_, i, k), rate(i, k)',
-      ),
-  );
-  expect(fresh.declined.map((each) => each.condition)).toContain('repeats-often');
-});
+test(
+  'the best partitioning key is not projected away, and unrepeated messages are not recorded',
+  soak,
+  async () => {
+    const compileVariant = (
+      name: string,
+      change: (text: string) => string,
+    ): Promise<PlanDocument> => compiled(name, rules, change);
+    const keyed = await compileVariant('fan-out', (text) =>
+      text
+        .replace('report@m(id, level, count<c>) :~', 'report@m(0, level, id) :~')
+        .replace('together: int): hub -> watcher', 'together: int): hub -> watcher reliable'),
+    );
+    const reasons = keyed.declined.filter((each) => each.rule === 'normalize/push-projection');
+    expect(reasons.map((each) => [each.condition, each.reason])).toEqual([
+      [
+        'keeps-spread',
+        '`together` is a better partitioning key for `report` than any other column',
+      ],
+    ]);
+    const fresh = await compileVariant('repeated-rates', (text) =>
+      text
+        .replace(
+          'rate(k, price) :- start(k, price)',
+          'rate(id, k) :- order(_, id, k)  persist rate',
+        )
+        .replace(
+          'told@me(k, price) :~ order(_, _, _), rate(k, price)',
+          'told@me(i, k) :~ order(_, i, k), rate(i, k)',
+        ),
+    );
+    expect(fresh.declined.map((each) => each.condition)).toContain('repeats-often');
+  },
+);
 
-test('a role without a common key is cut in two, and each half is partitioned by its own key', async () => {
-  const plan = await compiled('credits');
-  expect(stepsOf(plan)).toContain('decouple/monotonic-parts');
-  const partitioned = load(plan.ir).roles.filter(
-    (role) => role.parts !== null && role.size === null,
-  );
-  expect(partitioned.length).toBe(2);
-  const plain = await compiled('credits', without('decouple/monotonic-parts'));
-  expect(gain(plan)).toBeGreaterThan(1.25 * gain(plain));
-});
+test(
+  'a role without a common key is cut in two, and each half is partitioned by its own key',
+  soak,
+  async () => {
+    const plan = await compiled('credits');
+    expect(stepsOf(plan)).toContain('decouple/monotonic-parts');
+    const partitioned = load(plan.ir).roles.filter(
+      (role) => role.parts !== null && role.size === null,
+    );
+    expect(partitioned.length).toBe(2);
+    const plain = await compiled('credits', without('decouple/monotonic-parts'));
+    expect(gain(plan)).toBeGreaterThan(1.25 * gain(plain));
+  },
+);
 
-test('an ordered broadcast uses the best number of branches that the machine limit allows', async () => {
-  const branches = ({ plan }: PlanDocument): number | undefined =>
-    plan.roles.find(({ name }) => name === 'quoteBranch')?.instances;
-  const plan = await compiled('ticker', rules, undefined, 50);
-  expect([stepsOf(plan), branches(plan)]).toEqual([['normalize/broadcast-tree'], 6]);
-  expect(gain(plan)).toBeGreaterThan(2.2);
-  expect(branches(await compiled('ticker', rules, undefined, 40))).toBe(3);
-  expect(stepsOf(await compiled('ticker', rules, undefined, 38))).toEqual([]);
-  expect(gain(await compiled('ticker', without('normalize/broadcast-tree'), undefined, 50))).toBe(
-    1,
-  );
-});
+test(
+  'an ordered broadcast uses the best number of branches that the machine limit allows',
+  soak,
+  async () => {
+    const branches = ({ plan }: PlanDocument): number | undefined =>
+      plan.roles.find(({ name }) => name === 'quoteBranch')?.instances;
+    const plan = await compiled('ticker', rules, undefined, 50);
+    expect([stepsOf(plan), branches(plan)]).toEqual([['normalize/broadcast-tree'], 6]);
+    expect(gain(plan)).toBeGreaterThan(2.2);
+    expect(branches(await compiled('ticker', rules, undefined, 40))).toBe(3);
+    expect(stepsOf(await compiled('ticker', rules, undefined, 38))).toEqual([]);
+    expect(gain(await compiled('ticker', without('normalize/broadcast-tree'), undefined, 50))).toBe(
+      1,
+    );
+  },
+);
 
-test('a badly cut pipeline is fused and then cut again', async () => {
+test('a badly cut pipeline is fused and then cut again', soak, async () => {
   const plan = await compiled('pipeline', rules, undefined, 4);
   expect([...new Set(stepsOf(plan))]).toEqual([
     'normalize/fuse-roles',

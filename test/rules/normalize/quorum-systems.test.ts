@@ -12,6 +12,7 @@ import { planProblems } from '../../../src/plan/check.ts';
 import { type Normalized, normalize } from '../../../src/rewrite/normalize.ts';
 import type { PassRule } from '../../../src/rewrite/rule.ts';
 import { createSolver } from '../../../src/smt/solver.ts';
+import { soak } from '../../support/tiers.ts';
 import { commandSet, load } from '../../verify/support.ts';
 import { runFacts, verifyTiny } from '../support/apply-rules.ts';
 
@@ -99,7 +100,7 @@ test('five members become six or nine, if there are enough machines', async () =
   expect(declined).toMatchObject([{ condition: 'has-machines' }]);
 });
 
-test('agreement in the synod protocol needs only that its two phases intersect', async () => {
+test('agreement in the synod protocol needs only that its two phases intersect', soak, async () => {
   const synod = readFileSync(
     new URL('../../data/programs/agreement/synod.ir', import.meta.url),
     'utf8',

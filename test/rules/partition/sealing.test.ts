@@ -8,6 +8,7 @@ import { defined } from '../../../src/base/assert.ts';
 import { printProgram } from '../../../src/ir/print/program.ts';
 import { planProblems } from '../../../src/plan/check.ts';
 import { createSolver } from '../../../src/smt/solver.ts';
+import { soak } from '../../support/tiers.ts';
 import { checkPlan, commandSet, load } from '../../verify/support.ts';
 import { applyChanges, planBy } from '../broken-plans/plan.ts';
 import { broken, counts, program, raises, two } from '../broken-plans/sealing.ts';
@@ -37,7 +38,7 @@ const rule = defined(
 
 const plan = planBy(rule, program, solver);
 
-test('the plan refines the original, with and without a crash', async () => {
+test('the plan refines the original, with and without a crash', soak, async () => {
   const text = await plan();
   for (const commands of [raises, counts, two]) {
     expect(checkPlan(program, text, [commandSet(...commands)], scope).verdict).toBe('refines');
@@ -70,23 +71,27 @@ test('a plan for five partitions is verified with two', async () => {
   expect(checkPlan(program, text, [commandSet(...raises)], scope).verdict).toBe('refines');
 });
 
-test('a restarted partition must receive the state on the disk of the coordinator', async () => {
-  const text = applyChanges(await plan(), [
-    [
-      'raisedStartTaken(x1) :- serverStarting(), raised(x1)',
-      'raisedStartTaken(0) :- serverStarting()',
-    ],
-  ]);
-  const commands = ['up(0, 1)', 'write(0, 1, 1)', 'write(0, 1, 0)'];
-  const found = checkPlan(program, text, [commandSet(...commands)], {
-    ...scope,
-    crashes: 1,
-  }).verdict;
-  table.push(`a partition restarts with only the initial facts | ${found}`);
-  expect(found).toBe('violated');
-});
+test(
+  'a restarted partition must receive the state on the disk of the coordinator',
+  soak,
+  async () => {
+    const text = applyChanges(await plan(), [
+      [
+        'raisedStartTaken(x1) :- serverStarting(), raised(x1)',
+        'raisedStartTaken(0) :- serverStarting()',
+      ],
+    ]);
+    const commands = ['up(0, 1)', 'write(0, 1, 1)', 'write(0, 1, 0)'];
+    const found = checkPlan(program, text, [commandSet(...commands)], {
+      ...scope,
+      crashes: 1,
+    }).verdict;
+    table.push(`a partition restarts with only the initial facts | ${found}`);
+    expect(found).toBe('violated');
+  },
+);
 
-test.each(broken)('the mutant is caught: %s', async (what, changes, commands, verdict) => {
+test.each(broken)('the mutant is caught: %s', soak, async (what, changes, commands, verdict) => {
   const found = checkPlan(
     program,
     applyChanges(await plan(), changes),

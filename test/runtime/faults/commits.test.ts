@@ -11,6 +11,7 @@ import { Supervisor } from '../../../src/runtime/supervisor/supervisor.ts';
 import { systemClock } from '../../../src/runtime/transport/sockets.ts';
 import { compiledPath } from '../../support/compiled.ts';
 import { root } from '../../support/files.ts';
+import { soak } from '../../support/tiers.ts';
 import { programOf } from '../support/values.ts';
 import { CommitAudit, readDurableRelation } from './commit-audit.ts';
 import { pause, restartsAloneIn } from './fault-cluster.ts';
@@ -122,12 +123,16 @@ test(`two-phase commit is atomic when processes are killed one or two at a time 
   expect(Math.min(commits, aborts)).toBeGreaterThan(0);
 });
 
-test(`two-phase commit is atomic when all processes are killed at once, three times (seed ${seed})`, async () => {
-  const cluster = await started();
-  for (let time = 0; time < 3; time++) {
-    cluster.kill(...cluster.names);
-    await cluster.progress();
-    await cluster.untilHealthy();
-  }
-  expect(await cluster.finish()).toEqual([]);
-});
+test(
+  `two-phase commit is atomic when all processes are killed at once, three times (seed ${seed})`,
+  soak,
+  async () => {
+    const cluster = await started();
+    for (let time = 0; time < 3; time++) {
+      cluster.kill(...cluster.names);
+      await cluster.progress();
+      await cluster.untilHealthy();
+    }
+    expect(await cluster.finish()).toEqual([]);
+  },
+);

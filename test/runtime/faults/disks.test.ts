@@ -19,7 +19,7 @@ import type { DeploymentOptions } from '../../../src/runtime/supervisor/deployme
 import { systemClock } from '../../../src/runtime/transport/sockets.ts';
 import { compiledPath } from '../../support/compiled.ts';
 import { root } from '../../support/files.ts';
-import { integration } from '../../support/tiers.ts';
+import { integration, soak } from '../../support/tiers.ts';
 import { programOf } from '../support/values.ts';
 import { FaultCluster, pause } from './fault-cluster.ts';
 import { FaultyDisk } from './faulty-disk.ts';
@@ -77,29 +77,33 @@ test(`a failing or full disk stops its node, which acknowledges nothing that is 
   expect(await cluster.finish()).toEqual([]);
 });
 
-test(`no vote counts before it is on disk, and losing f replicas loses no acknowledged write (seed ${seed})`, async () => {
-  const cluster = await started(disk.entry, {});
-  const killAll = (): void => {
-    for (const { identity } of cluster.nodes) cluster.signal(identity.name, 'SIGKILL');
-    disk.heal();
-  };
-  disk.fail({ match: 'data/acceptor-', call: 'write', code: 'stall' });
-  await expectNoReplies(cluster);
-  killAll();
-  await cluster.progress();
-  await cluster.until(() => cluster.isHealthy);
+test(
+  `no vote counts before it is on disk, and losing f replicas loses no acknowledged write (seed ${seed})`,
+  soak,
+  async () => {
+    const cluster = await started(disk.entry, {});
+    const killAll = (): void => {
+      for (const { identity } of cluster.nodes) cluster.signal(identity.name, 'SIGKILL');
+      disk.heal();
+    };
+    disk.fail({ match: 'data/acceptor-', call: 'write', code: 'stall' });
+    await expectNoReplies(cluster);
+    killAll();
+    await cluster.progress();
+    await cluster.until(() => cluster.isHealthy);
 
-  // One replica executes everything and is then lost, so its writes survive only in the
-  // acceptors' logs.
-  for (const name of ['replica:1', 'replica:2']) cluster.signal(name, 'SIGSTOP');
-  await cluster.progress();
-  await cluster.progress();
-  disk.fail({ match: 'data/replica-0/', call: 'fdatasync', code: 'EIO' });
-  await cluster.until(failed(cluster, 'replica:0'));
-  killAll();
-  await cluster.progress();
-  expect(await cluster.finish()).toEqual([]);
-});
+    // One replica executes everything and is then lost, so its writes survive only in the
+    // acceptors' logs.
+    for (const name of ['replica:1', 'replica:2']) cluster.signal(name, 'SIGSTOP');
+    await cluster.progress();
+    await cluster.progress();
+    disk.fail({ match: 'data/replica-0/', call: 'fdatasync', code: 'EIO' });
+    await cluster.until(failed(cluster, 'replica:0'));
+    killAll();
+    await cluster.progress();
+    expect(await cluster.finish()).toEqual([]);
+  },
+);
 
 /** Returns the newest log file of a member whose process is down. */
 function logOf(cluster: FaultCluster, member: string): string {
@@ -120,48 +124,52 @@ async function phaseAfterRestart(cluster: FaultCluster, name: string): Promise<s
   return cluster.node(name).phase;
 }
 
-test(`a torn write is discarded, and a corrupt log or an empty folder keeps its member down (seed ${seed})`, async () => {
-  const restart = { backoffMs: 400, backoffMaxMs: 400, soloRestartsMax: 3, healthyMs: 1 };
-  const cluster = await started(nodeEntry, { restart });
-  await killAfterFlushes(cluster, 'acceptor:0');
-  const torn = logOf(cluster, 'acceptor-0');
-  const bytes = readFileSync(torn);
-  // Append the start of a record, as a torn write would leave it.
-  appendFileSync(torn, bytes.subarray(8, 8 + 30));
-  await cluster.until(() => cluster.isHealthy);
-  expect(cluster.events.join('\n')).toContain(
-    'acceptor:0 up: discarded a torn write: the last record',
-  );
-  await cluster.progress();
+test(
+  `a torn write is discarded, and a corrupt log or an empty folder keeps its member down (seed ${seed})`,
+  soak,
+  async () => {
+    const restart = { backoffMs: 400, backoffMaxMs: 400, soloRestartsMax: 3, healthyMs: 1 };
+    const cluster = await started(nodeEntry, { restart });
+    await killAfterFlushes(cluster, 'acceptor:0');
+    const torn = logOf(cluster, 'acceptor-0');
+    const bytes = readFileSync(torn);
+    // Append the start of a record, as a torn write would leave it.
+    appendFileSync(torn, bytes.subarray(8, 8 + 30));
+    await cluster.until(() => cluster.isHealthy);
+    expect(cluster.events.join('\n')).toContain(
+      'acceptor:0 up: discarded a torn write: the last record',
+    );
+    await cluster.progress();
 
-  await killAfterFlushes(cluster, 'acceptor:1');
-  const damaged = logOf(cluster, 'acceptor-1');
-  const whole = readFileSync(damaged);
-  const middle = whole.length >> 1;
-  whole[middle] = (whole[middle] ?? 0) ^ 1;
-  writeFileSync(damaged, whole);
-  expect(await phaseAfterRestart(cluster, 'acceptor:1')).toBe('failed');
-  await cluster.progress();
+    await killAfterFlushes(cluster, 'acceptor:1');
+    const damaged = logOf(cluster, 'acceptor-1');
+    const whole = readFileSync(damaged);
+    const middle = whole.length >> 1;
+    whole[middle] = (whole[middle] ?? 0) ^ 1;
+    writeFileSync(damaged, whole);
+    expect(await phaseAfterRestart(cluster, 'acceptor:1')).toBe('failed');
+    await cluster.progress();
 
-  await killAfterFlushes(cluster, 'replica:0');
-  rmSync(join(cluster.folder, 'data', 'replica-0'), { recursive: true });
-  expect(await phaseAfterRestart(cluster, 'replica:0')).toBe('failed');
-  await cluster.progress();
-  expect(cluster.supervisor.failures).toEqual([
-    {
-      kind: 'log',
-      message: expect.stringMatching(/acceptor-1\/acceptor-0\/log-\d+ is corrupt at byte \d+/),
-    },
-    {
-      kind: 'log',
-      message: expect.stringMatching(/replica-0\/replica-0 is empty, so the durable/),
-    },
-  ]);
-  // The replica does not start empty after a restart of the whole deployment either.
-  writeFileSync(damaged, withBitFlipped(whole, middle));
-  await expect(cluster.restartAll()).rejects.toThrow(/replica:0: .*is empty/);
-  expect(cluster.violations()).toEqual([]);
-});
+    await killAfterFlushes(cluster, 'replica:0');
+    rmSync(join(cluster.folder, 'data', 'replica-0'), { recursive: true });
+    expect(await phaseAfterRestart(cluster, 'replica:0')).toBe('failed');
+    await cluster.progress();
+    expect(cluster.supervisor.failures).toEqual([
+      {
+        kind: 'log',
+        message: expect.stringMatching(/acceptor-1\/acceptor-0\/log-\d+ is corrupt at byte \d+/),
+      },
+      {
+        kind: 'log',
+        message: expect.stringMatching(/replica-0\/replica-0 is empty, so the durable/),
+      },
+    ]);
+    // The replica does not start empty after a restart of the whole deployment either.
+    writeFileSync(damaged, withBitFlipped(whole, middle));
+    await expect(cluster.restartAll()).rejects.toThrow(/replica:0: .*is empty/);
+    expect(cluster.violations()).toEqual([]);
+  },
+);
 
 function withBitFlipped(whole: Buffer, flipped: number): Buffer {
   const bytes = Buffer.from(whole);

@@ -15,6 +15,7 @@ import { PROTOCOL_VERSION, TAG, writeJsonFrame } from '../../../src/wire/handsha
 import type { Address } from '../../../src/wire/stream.ts';
 import { compiledPath } from '../../support/compiled.ts';
 import { root } from '../../support/files.ts';
+import { soak } from '../../support/tiers.ts';
 import { TestCluster } from '../support/cluster.ts';
 import { programOf } from '../support/values.ts';
 import { FaultCluster, pause } from './fault-cluster.ts';
@@ -198,137 +199,151 @@ test(`a request is executed once, even if it is resent with different contents (
   expect(await cluster.finish()).toEqual([]);
 });
 
-test(`huge values and a client that never reads do not affect other clients (seed ${seed})`, async () => {
-  const cluster = await started();
-  let stored = 0;
-  const writer = clientsOf(cluster, 40, 1, (_, id) => {
-    stored = Math.max(stored, id);
-  });
-  await writer.ready();
-  const large = 'x'.repeat(256 << 10);
-  for (let attempt = 0; stored < 1; attempt++) {
-    writer.send('put', attempt % 2, [40, 1, 901, large]);
-    for (let waits = 0; waits < 50 && stored < 1; waits++) await pause(20);
-  }
-  expect(() => writer.send('put', 0, [40, 2, 901, 'x'.repeat(5 << 20)])).toThrow();
-  // This client connects to the replicas and never reads, while a second connection keeps sending
-  // its requests.
-  const replicas = cluster.nodes.filter(({ identity }) => identity.role === 'replica');
-  const greedy = replicas.map(({ identity, address }) => {
-    const peer = rawPeer(address, hello(cluster, identity.name, {}));
-    peer.socket.removeAllListeners('data');
-    peer.socket.pause();
-    return peer;
-  });
-  const { topology, plan } = cluster.supervisor;
-  const requester = new ClientConnection({
-    topology,
-    plan,
-    addresses: () =>
-      cluster.supervisor.addresses.map((address, index) =>
-        replicas.some(({ identity }) => identity.index === index) ? null : address,
-      ),
-    role: 'client',
-    first: 60,
-    count: 1,
-    token: 'stranger',
-    onAnswer: () => undefined,
-    limits: defaultRuntimeLimits,
-    dial: dialAddress,
-    clock: systemClock,
-    prng: Prng.fromSeed(60),
-    defer: null,
-  });
-  const areCutOff = (): boolean =>
-    replicas.every(
-      ({ identity }) => (cluster.node(identity.name).status?.counters.cutOff ?? 0) > 0,
-    );
-  for (let id = 1; !areCutOff(); id++) {
-    for (const member of [0, 1]) requester.send('get', member, [60, id, 901]);
-    await pause(20);
-  }
-  for (const { socket } of greedy) socket.destroy();
-  requester.close();
-  writer.close();
-  await cluster.progress();
-  for (const { status } of cluster.nodes) expect(status?.residentBytes).toBeLessThan(600 << 20);
-  expect(cluster.events).toEqual([]);
-  expect(await cluster.finish()).toEqual([]);
-});
-
-test('under tenfold overload it keeps replying, sheds load cheaply, and uses bounded memory', async () => {
-  const cluster = new TestCluster(
-    programOf(readFileSync(join(root, 'protocols/voting.ir'), 'utf8'), 'voting'),
-    nodeEntry,
-    { clients: 4096, statusMs: 50 },
-  );
-  try {
-    expect(await cluster.supervisor.start()).toBe(null);
-    const measured = await overload({
-      supervisor: cluster.supervisor,
-      channel: 'req',
-      fact: (client, id) => [client, id, 'sixteen bytes ..'],
-      factor: 10,
-      clients: 4096,
-      peakMs: 1500,
-      overloadMs: 3000,
+test(
+  `huge values and a client that never reads do not affect other clients (seed ${seed})`,
+  soak,
+  async () => {
+    const cluster = await started();
+    let stored = 0;
+    const writer = clientsOf(cluster, 40, 1, (_, id) => {
+      stored = Math.max(stored, id);
     });
-    const { goodput, peak, residentMax, shed } = measured;
-    const details = JSON.stringify(measured);
-    expect(goodput.perSecond, details).toBeGreaterThan(0);
-    // Compare CPU time, which does not depend on other load. On a busy machine, clients may be
-    // too slow to cause shedding.
-    const answerCost = 1 / peak.perCpuSecond;
-    const refusals = shed / goodput.perSecond;
-    const allowed = answerCost * (1.5 + 0.3 * refusals);
-    expect(1 / goodput.perCpuSecond, details).toBeLessThan(allowed);
-    expect(residentMax, details).toBeLessThan(1 << 30);
+    await writer.ready();
+    const large = 'x'.repeat(256 << 10);
+    for (let attempt = 0; stored < 1; attempt++) {
+      writer.send('put', attempt % 2, [40, 1, 901, large]);
+      for (let waits = 0; waits < 50 && stored < 1; waits++) await pause(20);
+    }
+    expect(() => writer.send('put', 0, [40, 2, 901, 'x'.repeat(5 << 20)])).toThrow();
+    // This client connects to the replicas and never reads, while a second connection keeps sending
+    // its requests.
+    const replicas = cluster.nodes.filter(({ identity }) => identity.role === 'replica');
+    const greedy = replicas.map(({ identity, address }) => {
+      const peer = rawPeer(address, hello(cluster, identity.name, {}));
+      peer.socket.removeAllListeners('data');
+      peer.socket.pause();
+      return peer;
+    });
+    const { topology, plan } = cluster.supervisor;
+    const requester = new ClientConnection({
+      topology,
+      plan,
+      addresses: () =>
+        cluster.supervisor.addresses.map((address, index) =>
+          replicas.some(({ identity }) => identity.index === index) ? null : address,
+        ),
+      role: 'client',
+      first: 60,
+      count: 1,
+      token: 'stranger',
+      onAnswer: () => undefined,
+      limits: defaultRuntimeLimits,
+      dial: dialAddress,
+      clock: systemClock,
+      prng: Prng.fromSeed(60),
+      defer: null,
+    });
+    const areCutOff = (): boolean =>
+      replicas.every(
+        ({ identity }) => (cluster.node(identity.name).status?.counters.cutOff ?? 0) > 0,
+      );
+    for (let id = 1; !areCutOff(); id++) {
+      for (const member of [0, 1]) requester.send('get', member, [60, id, 901]);
+      await pause(20);
+    }
+    for (const { socket } of greedy) socket.destroy();
+    requester.close();
+    writer.close();
+    await cluster.progress();
+    for (const { status } of cluster.nodes) expect(status?.residentBytes).toBeLessThan(600 << 20);
     expect(cluster.events).toEqual([]);
-  } finally {
-    cluster.remove();
-  }
-});
+    expect(await cluster.finish()).toEqual([]);
+  },
+);
 
-test(`a plan and its original program refuse each other's connections, and both keep running (seed ${seed})`, async () => {
-  const cluster = await started();
-  const theirs = cluster.supervisor.addresses;
-  const program = programOf(
-    readFileSync(join(root, 'test/data/runtime/paxos.plan.ir'), 'utf8'),
-    'paxos',
-  );
-  const other: FaultCluster = new FaultCluster({
-    program,
-    entry: nodeEntry,
-    seed,
-    clients: 1,
-    network: false,
-    // The new proposers get the addresses of the old acceptors, as in a half-finished upgrade.
-    deployment: {
-      // Long enough for all processes to start and be refused, even on a busy machine.
-      startMs: 30_000,
-      seenBy: (_, addresses) =>
-        addresses.map((address, index) => {
-          const { name = '' } = other.supervisor.topology.nodes[index] ?? {};
-          const old = cluster.supervisor.topology.nodes.findIndex((each) => each.name === name);
-          return name.startsWith('acceptor') && address !== null ? (theirs[old] ?? null) : address;
-        }),
-    },
-  });
-  try {
-    expect(await other.supervisor.start()).toMatchObject({ kind: 'time' });
-    await cluster.until(() =>
-      cluster.nodes
-        .filter(({ identity }) => identity.role === 'acceptor')
-        .every(({ status }) => (status?.counters.refused['plan-hash'] ?? 0) > 0),
+test(
+  'under tenfold overload it keeps replying, sheds load cheaply, and uses bounded memory',
+  soak,
+  async () => {
+    const cluster = new TestCluster(
+      programOf(readFileSync(join(root, 'protocols/voting.ir'), 'utf8'), 'voting'),
+      nodeEntry,
+      { clients: 4096, statusMs: 50 },
     );
-  } finally {
-    other.remove();
-  }
-  // A rolling restart of the processes of one plan.
-  for (const { identity, pid } of cluster.nodes) {
-    cluster.signal(identity.name, 'SIGTERM');
-    await cluster.until(() => cluster.isHealthy && cluster.node(identity.name).pid !== pid);
-  }
-  await cluster.progress();
-  expect(await cluster.finish()).toEqual([]);
-});
+    try {
+      expect(await cluster.supervisor.start()).toBe(null);
+      const measured = await overload({
+        supervisor: cluster.supervisor,
+        channel: 'req',
+        fact: (client, id) => [client, id, 'sixteen bytes ..'],
+        factor: 10,
+        clients: 4096,
+        peakMs: 1500,
+        overloadMs: 3000,
+      });
+      const { goodput, peak, residentMax, shed } = measured;
+      const details = JSON.stringify(measured);
+      expect(goodput.perSecond, details).toBeGreaterThan(0);
+      // Compare CPU time, which does not depend on other load. On a busy machine, clients may be
+      // too slow to cause shedding.
+      const answerCost = 1 / peak.perCpuSecond;
+      const refusals = shed / goodput.perSecond;
+      const allowed = answerCost * (1.5 + 0.3 * refusals);
+      expect(1 / goodput.perCpuSecond, details).toBeLessThan(allowed);
+      expect(residentMax, details).toBeLessThan(1 << 30);
+      expect(cluster.events).toEqual([]);
+    } finally {
+      cluster.remove();
+    }
+  },
+);
+
+test(
+  `a plan and its original program refuse each other's connections, and both keep running (seed ${seed})`,
+  soak,
+  async () => {
+    const cluster = await started();
+    const theirs = cluster.supervisor.addresses;
+    const program = programOf(
+      readFileSync(join(root, 'test/data/runtime/paxos.plan.ir'), 'utf8'),
+      'paxos',
+    );
+    const other: FaultCluster = new FaultCluster({
+      program,
+      entry: nodeEntry,
+      seed,
+      clients: 1,
+      network: false,
+      // The new proposers get the addresses of the old acceptors, as in a half-finished upgrade.
+      deployment: {
+        // Long enough for all processes to start and be refused, even on a busy machine.
+        startMs: 30_000,
+        seenBy: (_, addresses) =>
+          addresses.map((address, index) => {
+            const { name = '' } = other.supervisor.topology.nodes[index] ?? {};
+            const old = cluster.supervisor.topology.nodes.findIndex((each) => each.name === name);
+            return name.startsWith('acceptor') && address !== null
+              ? (theirs[old] ?? null)
+              : address;
+          }),
+      },
+    });
+    try {
+      expect(await other.supervisor.start()).toMatchObject({ kind: 'time' });
+      await cluster.until(() =>
+        cluster.nodes
+          .filter(({ identity }) => identity.role === 'acceptor')
+          .every(({ status }) => (status?.counters.refused['plan-hash'] ?? 0) > 0),
+      );
+    } finally {
+      other.remove();
+    }
+    // A rolling restart of the processes of one plan.
+    for (const { identity, pid } of cluster.nodes) {
+      cluster.signal(identity.name, 'SIGTERM');
+      await cluster.until(() => cluster.isHealthy && cluster.node(identity.name).pid !== pid);
+    }
+    await cluster.progress();
+    expect(await cluster.finish()).toEqual([]);
+  },
+);

@@ -8,6 +8,7 @@ import type { DeploymentOptions } from '../../../src/runtime/supervisor/deployme
 import { systemClock } from '../../../src/runtime/transport/sockets.ts';
 import { compiledPath } from '../../support/compiled.ts';
 import { root } from '../../support/files.ts';
+import { soak } from '../../support/tiers.ts';
 import { isAlive } from '../support/cluster.ts';
 import { programOf } from '../support/values.ts';
 import { FaultCluster, pause } from './fault-cluster.ts';
@@ -56,42 +57,54 @@ describe.each([
   ['paxos', 'protocols/paxos.ir'],
   ['a plan of paxos', 'test/data/runtime/paxos.plan.ir'],
 ] as const)('%s', (_, path) => {
-  test(`keeps replying and loses or repeats no write when each process is killed (seed ${seed})`, async () => {
-    const cluster = await started(path);
-    await cluster.progress();
-    for (const { identity, pid } of cluster.nodes) {
-      cluster.signal(identity.name, 'SIGKILL');
+  test(
+    `keeps replying and loses or repeats no write when each process is killed (seed ${seed})`,
+    soak,
+    async () => {
+      const cluster = await started(path);
       await cluster.progress();
-      await cluster.until(() => cluster.isHealthy && cluster.node(identity.name).pid !== pid);
-    }
-    expect(cluster.nodes.filter(({ restarts }) => restarts === 0)).toEqual([]);
-    const pids = cluster.nodes.map(({ pid }) => pid ?? -1);
-    expect(await cluster.finish()).toEqual([]);
-    expect(pids.filter(isAlive)).toEqual([]);
-  });
+      for (const { identity, pid } of cluster.nodes) {
+        cluster.signal(identity.name, 'SIGKILL');
+        await cluster.progress();
+        await cluster.until(() => cluster.isHealthy && cluster.node(identity.name).pid !== pid);
+      }
+      expect(cluster.nodes.filter(({ restarts }) => restarts === 0)).toEqual([]);
+      const pids = cluster.nodes.map(({ pid }) => pid ?? -1);
+      expect(await cluster.finish()).toEqual([]);
+      expect(pids.filter(isAlive)).toEqual([]);
+    },
+  );
 
-  test(`stops replying while two members of a role are down, then recovers (seed ${seed})`, async () => {
-    const restart = { backoffMs: 1600, backoffMaxMs: 1600, soloRestartsMax: 3, healthyMs: 1 };
-    const cluster = await started(path, { restart });
-    await cluster.progress();
-    for (const kind of ['acceptor', 'proposer']) {
-      const pair = [`${kind}:0`, `${kind}:1`];
-      while (!(await killAndExpectNoReplies(cluster, pair)))
+  test(
+    `stops replying while two members of a role are down, then recovers (seed ${seed})`,
+    soak,
+    async () => {
+      const restart = { backoffMs: 1600, backoffMaxMs: 1600, soloRestartsMax: 3, healthyMs: 1 };
+      const cluster = await started(path, { restart });
+      await cluster.progress();
+      for (const kind of ['acceptor', 'proposer']) {
+        const pair = [`${kind}:0`, `${kind}:1`];
+        while (!(await killAndExpectNoReplies(cluster, pair)))
+          await cluster.until(() => cluster.isHealthy);
+        await cluster.progress();
         await cluster.until(() => cluster.isHealthy);
-      await cluster.progress();
-      await cluster.until(() => cluster.isHealthy);
-    }
-    expect(await cluster.finish()).toEqual([]);
-  });
+      }
+      expect(await cluster.finish()).toEqual([]);
+    },
+  );
 
-  test(`loses no write when all processes are killed at once, three times (seed ${seed})`, async () => {
-    const cluster = await started(path);
-    for (let time = 0; time < 3; time++) {
-      await cluster.progress();
-      for (const { identity } of cluster.nodes) cluster.signal(identity.name, 'SIGKILL');
-      await cluster.progress();
-      await cluster.until(() => cluster.isHealthy);
-    }
-    expect(await cluster.finish()).toEqual([]);
-  });
+  test(
+    `loses no write when all processes are killed at once, three times (seed ${seed})`,
+    soak,
+    async () => {
+      const cluster = await started(path);
+      for (let time = 0; time < 3; time++) {
+        await cluster.progress();
+        for (const { identity } of cluster.nodes) cluster.signal(identity.name, 'SIGKILL');
+        await cluster.progress();
+        await cluster.until(() => cluster.isHealthy);
+      }
+      expect(await cluster.finish()).toEqual([]);
+    },
+  );
 });

@@ -6,6 +6,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { root } from '../../support/files.ts';
+import { soak } from '../../support/tiers.ts';
 import { mutants } from './mutants.ts';
 import {
   applyMutant,
@@ -46,7 +47,7 @@ const quick = [
 ];
 
 describe.each(mutants.filter(({ name }) => quick.includes(name)))('$name', (mutant) => {
-  test('its killing test passes without it and fails with it', async () => {
+  test('its killing test passes without it and fails with it', soak, async () => {
     const without = await runKillingTest(copy, mutant, false);
     expect(without).toMatchObject({ kind: 'survived' });
     const found = await runKillingTest(copy, mutant, true);

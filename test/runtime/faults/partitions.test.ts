@@ -8,6 +8,7 @@ import { afterEach, describe, expect, test } from 'vitest';
 import { systemClock } from '../../../src/runtime/transport/sockets.ts';
 import { compiledPath } from '../../support/compiled.ts';
 import { root } from '../../support/files.ts';
+import { soak } from '../../support/tiers.ts';
 import { programOf } from '../support/values.ts';
 import { FaultCluster, pause } from './fault-cluster.ts';
 import { CLIENTS } from './fault-network.ts';
@@ -43,86 +44,100 @@ describe.each([
   ['paxos', 'protocols/paxos.ir'],
   ['a plan of paxos', 'test/data/runtime/paxos.plan.ir'],
 ] as const)('%s', (_, path) => {
-  test(`stays correct on a faulty network and recovers when it heals (seed ${seed})`, async () => {
-    const cluster = await started(path);
-    const { network } = cluster;
-    await cluster.progress();
-    const [minority, majority] = halves(cluster);
+  test(
+    `stays correct on a faulty network and recovers when it heals (seed ${seed})`,
+    soak,
+    async () => {
+      const cluster = await started(path);
+      const { network } = cluster;
+      await cluster.progress();
+      const [minority, majority] = halves(cluster);
 
-    network.partition(minority, majority);
-    await cluster.progress();
-    network.heal();
-    await cluster.until(() => cluster.isHealthy);
-
-    // Messages from the old leader are blocked, but it still receives those of the others.
-    network.partition(minority, majority, 'one-way');
-    await cluster.progress();
-    network.heal();
-
-    // No proposer can reach a majority.
-    const acceptors = cluster.indexes('acceptor:0', 'acceptor:1');
-    network.partition(acceptors, cluster.indexes('proposer:0', 'proposer:1'));
-    const since = systemClock.now();
-    await pause(600);
-    expect(cluster.audit.lastAnsweredIssueTime).toBeLessThan(since);
-    network.heal();
-    await cluster.progress();
-
-    for (let flap = 0; flap < 8; flap++) {
-      network.partition(minority, majority, flap % 2 === 0 ? 'both' : 'one-way');
-      await pause(80);
+      network.partition(minority, majority);
+      await cluster.progress();
       network.heal();
-      if (flap % 2 === 1) for (const party of [CLIENTS, ...minority]) network.break(party);
-      await pause(60);
-    }
-    await cluster.progress();
+      await cluster.until(() => cluster.isHealthy);
 
-    network.disturb({ loss: 0.1, duplication: 0.1, delayMs: 0, delayMaxMs: 12 });
-    await cluster.progress();
-    await cluster.progress();
-    network.disturb({});
-    await cluster.progress();
-    const { dropped, duplicated, overtaken, broken } = network.counts;
-    for (const count of [dropped, duplicated, overtaken, broken]) {
-      expect(count).toBeGreaterThan(0);
-    }
-    expect(await cluster.finish()).toEqual([]);
-  });
-
-  test(`a replica that crashed behind a partition catches up and can reply alone (seed ${seed})`, async () => {
-    const cluster = await started(path);
-    const { network } = cluster;
-    await cluster.progress();
-    const [minority, majority] = halves(cluster);
-    network.partition(minority, majority);
-    cluster.signal('replica:0', 'SIGKILL');
-    await cluster.until(() => cluster.node('replica:0').restarts > 0);
-    await cluster.progress();
-    network.heal();
-    network.partition(cluster.indexes('replica:1', 'replica:2'), [CLIENTS]);
-    await cluster.progress();
-    await cluster.progress();
-    network.heal();
-    expect(await cluster.finish()).toEqual([]);
-  });
-
-  test(`a paused leader is replaced, and does no harm when it resumes (seed ${seed})`, async () => {
-    const cluster = await started(path);
-    await cluster.progress();
-    const proposers = cluster.nodes.filter(({ identity }) => identity.role.startsWith('proposer'));
-    for (const member of [0, 1]) {
-      const parts = proposers.filter(({ identity }) => identity.member === member);
-      for (const { identity } of parts) cluster.signal(identity.name, 'SIGSTOP');
+      // Messages from the old leader are blocked, but it still receives those of the others.
+      network.partition(minority, majority, 'one-way');
       await cluster.progress();
-      for (const { identity } of parts) cluster.signal(identity.name, 'SIGCONT');
+      network.heal();
+
+      // No proposer can reach a majority.
+      const acceptors = cluster.indexes('acceptor:0', 'acceptor:1');
+      network.partition(acceptors, cluster.indexes('proposer:0', 'proposer:1'));
+      const since = systemClock.now();
+      await pause(600);
+      expect(cluster.audit.lastAnsweredIssueTime).toBeLessThan(since);
+      network.heal();
       await cluster.progress();
-    }
-    const { identity } = cluster.node('acceptor:2');
-    cluster.signal(identity.name, 'SIGSTOP');
-    await cluster.progress();
-    cluster.signal(identity.name, 'SIGCONT');
-    await cluster.progress();
-    expect(cluster.events).toEqual([]);
-    expect(await cluster.finish()).toEqual([]);
-  });
+
+      for (let flap = 0; flap < 8; flap++) {
+        network.partition(minority, majority, flap % 2 === 0 ? 'both' : 'one-way');
+        await pause(80);
+        network.heal();
+        if (flap % 2 === 1) for (const party of [CLIENTS, ...minority]) network.break(party);
+        await pause(60);
+      }
+      await cluster.progress();
+
+      network.disturb({ loss: 0.1, duplication: 0.1, delayMs: 0, delayMaxMs: 12 });
+      await cluster.progress();
+      await cluster.progress();
+      network.disturb({});
+      await cluster.progress();
+      const { dropped, duplicated, overtaken, broken } = network.counts;
+      for (const count of [dropped, duplicated, overtaken, broken]) {
+        expect(count).toBeGreaterThan(0);
+      }
+      expect(await cluster.finish()).toEqual([]);
+    },
+  );
+
+  test(
+    `a replica that crashed behind a partition catches up and can reply alone (seed ${seed})`,
+    soak,
+    async () => {
+      const cluster = await started(path);
+      const { network } = cluster;
+      await cluster.progress();
+      const [minority, majority] = halves(cluster);
+      network.partition(minority, majority);
+      cluster.signal('replica:0', 'SIGKILL');
+      await cluster.until(() => cluster.node('replica:0').restarts > 0);
+      await cluster.progress();
+      network.heal();
+      network.partition(cluster.indexes('replica:1', 'replica:2'), [CLIENTS]);
+      await cluster.progress();
+      await cluster.progress();
+      network.heal();
+      expect(await cluster.finish()).toEqual([]);
+    },
+  );
+
+  test(
+    `a paused leader is replaced, and does no harm when it resumes (seed ${seed})`,
+    soak,
+    async () => {
+      const cluster = await started(path);
+      await cluster.progress();
+      const proposers = cluster.nodes.filter(({ identity }) =>
+        identity.role.startsWith('proposer'),
+      );
+      for (const member of [0, 1]) {
+        const parts = proposers.filter(({ identity }) => identity.member === member);
+        for (const { identity } of parts) cluster.signal(identity.name, 'SIGSTOP');
+        await cluster.progress();
+        for (const { identity } of parts) cluster.signal(identity.name, 'SIGCONT');
+        await cluster.progress();
+      }
+      const { identity } = cluster.node('acceptor:2');
+      cluster.signal(identity.name, 'SIGSTOP');
+      await cluster.progress();
+      cluster.signal(identity.name, 'SIGCONT');
+      await cluster.progress();
+      expect(cluster.events).toEqual([]);
+      expect(await cluster.finish()).toEqual([]);
+    },
+  );
 });

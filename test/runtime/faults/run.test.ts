@@ -6,6 +6,7 @@ import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { afterEach, describe, expect, test } from 'vitest';
 import { freshFolder } from '../../cli/support.ts';
 import { compiledPath } from '../../support/compiled.ts';
+import { soak } from '../../support/tiers.ts';
 import { isAlive } from '../support/cluster.ts';
 import { pause } from './fault-cluster.ts';
 
@@ -88,7 +89,7 @@ describe.each([
   ['kill -9 of the supervisor', 'SIGKILL'],
   ['a closed terminal', 'SIGHUP'],
 ] as const)('%s', (_, signal) => {
-  test('ends every process', async () => {
+  test('ends every process', soak, async () => {
     const run = await started();
     run.child.kill(signal);
     await run.until(() => run.end !== null && !run.pids().some(isAlive));
@@ -96,7 +97,7 @@ describe.each([
   });
 });
 
-test('exits along with every process when its output pipes are closed', async () => {
+test('exits along with every process when its output pipes are closed', soak, async () => {
   const run = await started();
   run.child.stderr.destroy();
   run.child.stdout.destroy();
@@ -104,7 +105,7 @@ test('exits along with every process when its output pipes are closed', async ()
   expect(run.end).not.toBe(null);
 });
 
-test('a second Ctrl-C does not wait for a hung process', async () => {
+test('a second Ctrl-C does not wait for a hung process', soak, async () => {
   const run = await started();
   const [leader = -1] = run.pids();
   process.kill(leader, 'SIGSTOP');

@@ -72,7 +72,9 @@ export class StoreAudit {
   readonly #connection: ClientConnection;
   readonly #clients: readonly Client[];
   readonly #events: ClientEvent[] = [];
-  /** Acknowledged writes that a later read did not see. Each list holds one message per violation. */
+  /**
+   * Acknowledged writes that a later read did not see. Each list holds one message per violation.
+   */
   readonly lost: string[] = [];
   /** Writes that were executed twice. */
   readonly doubled: string[] = [];

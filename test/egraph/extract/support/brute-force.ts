@@ -10,10 +10,10 @@ export function allSolutions(graph: ChoiceGraph): readonly CostedSolution[] {
   const selection = new Int32Array(graph.classCount).fill(-1);
   const tryFrom = (id: number): void => {
     if (id === graph.classCount) {
-      const judged = checkSelection(graph, selection);
-      if (judged.kind === 'invalid') return;
-      const needed = restrictSelection(selection, judged.order);
-      found.set(needed.join(), { selection: needed, cost: judged.cost });
+      const checked = checkSelection(graph, selection);
+      if (checked.kind === 'invalid') return;
+      const needed = restrictSelection(selection, checked.order);
+      found.set(needed.join(), { selection: needed, cost: checked.cost });
       return;
     }
     const [first = 0, end = 0] = [graph.nodeStart[id], graph.nodeStart[id + 1]];
