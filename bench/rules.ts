@@ -10,7 +10,7 @@
  * search of its own.
  */
 import { parseArgs } from 'node:util';
-import { provedRules } from '../rules/index.ts';
+import { defaultRules } from '../rules/index.ts';
 import type { Program } from '../src/ir/program.ts';
 import {
   boundedObligationsOf,
@@ -96,7 +96,7 @@ const { values: flags, positionals } = parseArgs({
   },
 });
 const [name = 'paxos'] = positionals;
-const measured = provedRules.map((rule) => ({ rule, account: new RuleTimings() }));
+const measured = defaultRules.map((rule) => ({ rule, account: new RuleTimings() }));
 const using = measured.map(({ rule, account: timings }) => withTimers(rule, timings));
 const { document, saturated } = await optimizeText(
   { name, machines: Number(flags.machines) },

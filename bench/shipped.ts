@@ -2,7 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { renderDiagnostics } from '../src/base/diagnostic-text.ts';
-import { type Optimized, type OptimizeOptions, optimize, provedRules } from '../src/index.ts';
+import { defaultRules, type Optimized, type OptimizeOptions, optimize } from '../src/index.ts';
 
 /** A protocol and the settings to optimize it with. */
 export interface Case {
@@ -24,7 +24,7 @@ export async function optimizeText(
   { name, machines, set = {} }: Case,
   text: string,
   onProgress: OptimizeOptions['onProgress'] = () => {},
-  rules: OptimizeOptions['rules'] = provedRules,
+  rules: OptimizeOptions['rules'] = defaultRules,
 ): Promise<Optimized> {
   const source = { name: `${name}.ir`, text };
   const result = await optimize(source, { set, rules, machinesMax: machines, onProgress });

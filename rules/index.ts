@@ -77,7 +77,7 @@ export const rules: readonly Rule[] = [
 ];
 
 /** The default rules: all except the passes that are used only on request. */
-export const provedRules: readonly Rule[] = rules.filter(
+export const defaultRules: readonly Rule[] = rules.filter(
   (rule) => rule.kind !== 'program' || rule.taken !== 'on-request',
 );
 

@@ -7,7 +7,7 @@
  */
 
 import { costModels, throughputModel } from '../cost-models/index.ts';
-import { provedRules, rules } from '../rules/index.ts';
+import { defaultRules, rules } from '../rules/index.ts';
 import { type Analysis, analyzeWithRules } from './api/analyze.ts';
 import { missingFunctions } from './api/external-functions.ts';
 import { invariantProofs } from './api/invariant-proofs.ts';
@@ -63,7 +63,7 @@ export type {
   VerificationResult,
   VerifyOptions,
 };
-export { costModels, provedRules, rules };
+export { costModels, defaultRules, rules };
 
 type Diagnostics = readonly Diagnostic[];
 
@@ -85,7 +85,7 @@ export type OptimizeOptions = Partial<Omit<OptimizeRequest, 'source'>>;
  * over the rewrites of Chu et al., "Optimizing Distributed Protocols with Query Rewrites"
  * (SIGMOD 2024). A rewrite is applied only where its side conditions hold.
  *
- * @param options By default, predicted throughput is maximized with `provedRules` on at most three
+ * @param options By default, predicted throughput is maximized with `defaultRules` on at most three
  *   times the machines of the original. `target` is in commands per second. If `signal` aborts, the
  *   best plan so far is returned.
  * @returns `document` is the plan that `optimize --json` prints; its figures are predictions.
@@ -99,7 +99,7 @@ export function optimize(
   return runOptimizer({
     objective: 'throughput',
     model: throughputModel,
-    rules: provedRules,
+    rules: defaultRules,
     machinesMax: null,
     target: null,
     seed: 0,
@@ -111,7 +111,7 @@ export function optimize(
 }
 
 export interface AnalyzeOptions {
-  /** The rules whose legality is checked. The default is `provedRules`. */
+  /** The rules whose legality is checked. The default is `defaultRules`. */
   readonly rules?: readonly Rule[];
   /** Ends the analysis early. The result then covers the work done so far. */
   readonly signal?: AbortSignal;
@@ -125,7 +125,7 @@ export interface AnalyzeOptions {
  *   the rejected ones (`declined`), each with the side condition that fails.
  */
 export function analyze(program: Program, options: AnalyzeOptions = {}): Promise<Analysis> {
-  return analyzeWithRules(program, options.rules ?? provedRules, options.signal ?? neverAborted());
+  return analyzeWithRules(program, options.rules ?? defaultRules, options.signal ?? neverAborted());
 }
 
 /** The three modes of `prove`. */

@@ -8,6 +8,7 @@
  */
 
 import { invariant } from './base/assert.ts';
+import { counted } from './base/counted.ts';
 import { type Diagnostic, hasErrors } from './base/diagnostic.ts';
 import { memoized } from './base/memoized.ts';
 import { err, ok, type Result } from './base/result.ts';
@@ -122,7 +123,7 @@ async function search(
     facts: {
       ...factsOf(original),
       difference: (before, after) => findAnswerDifference(before, after, request),
-      slowRate: (after, role, clause) => {
+      rateWithTimeouts: (after, role, clause) => {
         const profile = slowProfile(after);
         return profile === null ? null : rateOf(profile, role, clause);
       },
@@ -134,7 +135,7 @@ async function search(
   }).finally(() => solver.dispose());
 
   const { forwards, constructions } = usedCuts(saturated.space, saturated.applications.values());
-  report('measure', `${forwards.length + constructions.length} possible cuts`);
+  report('measure', counted(forwards.length + constructions.length, 'possible cut'));
   const { program, steps } = saturated.normalized;
   const keys = functionKeys(saturated.applications.values());
   const observed = instrument(program, forwards, constructions, saturated.space.introduced, keys);

@@ -9,7 +9,7 @@
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { throughputModel } from '../../cost-models/index.ts';
-import { provedRules, rules } from '../../rules/index.ts';
+import { defaultRules, rules } from '../../rules/index.ts';
 import { flexibleQuorums } from '../../rules/normalize/flexible-quorums/rule.ts';
 import { gridQuorums } from '../../rules/normalize/grid-quorums/rule.ts';
 import type { PlanDocument } from '../../src/plan/document.ts';
@@ -103,7 +103,7 @@ export const expertsCases: readonly ExpertsCase[] = [
 export async function compareWithExperts(
   each: ExpertsCase,
 ): Promise<ExpertsRow & { readonly document: PlanDocument }> {
-  const using = rules.filter((rule) => rule === each.with || provedRules.includes(rule));
+  const using = rules.filter((rule) => rule === each.with || defaultRules.includes(rule));
   const { document } = await optimizeText(each, shippedText(each.name), undefined, using);
   const { plan, original } = document;
   const before = busiestRoleOf({ file: `protocols/${each.name}.ir`, set: each.set }, []);

@@ -4,9 +4,13 @@ import * as smt from '../../src/smt/build.ts';
 import type { Formula, Term } from '../../src/smt/formula.ts';
 import { type Obligation, obligation } from '../../src/smt/obligation.ts';
 import {
+  afterOne,
   flag,
+  gotOne,
+  gotTwo,
   hypothesis,
   later,
+  one,
   past,
   sends,
   shown,
@@ -14,9 +18,9 @@ import {
   someWhole,
   three,
   tick,
+  two,
   withinBound,
 } from '../shared/model/runs.ts';
-import { afterOne, gotOne, gotTwo, one, two } from '../shared/model/three-messages.ts';
 
 const home = ['m1', 'm2', 'm3'].map((name) => tick(`${name} at the relay`));
 const moved = ['m1', 'm2', 'm3'].map((name) => tick(`${name} behind it`));

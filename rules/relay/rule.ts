@@ -2,6 +2,7 @@
 
 import type { Clause } from '../../src/ir/clause.ts';
 import { channelNamed } from '../../src/ir/schema.ts';
+import { no } from '../../src/prove/condition-result.ts';
 import { encodeClause } from '../../src/prove/encode/clause.ts';
 import { functional as functionalObligation } from '../../src/prove/lemmas/non-interference.ts';
 import { externalInputs } from '../../src/rewrite/component-view.ts';
@@ -15,7 +16,7 @@ import {
   refinement,
   type Site,
 } from '../../src/rewrite/rule.ts';
-import { isRead, keepsOrder, no, noDependencies, redirectable } from '../shared/conditions.ts';
+import { isRead, keepsOrder, noDependencies, redirectable } from '../shared/conditions.ts';
 import { forwardClause, isForwarding } from '../shared/cut.ts';
 import { boundedRelay } from './model.ts';
 

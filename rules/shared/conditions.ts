@@ -9,23 +9,13 @@ import { stutterInsensitive } from '../../src/analysis/stutter.ts';
 import { memoized } from '../../src/base/memoized.ts';
 import { atomsOf, type Clause } from '../../src/ir/clause.ts';
 import type { Channel, Program, Role } from '../../src/ir/program.ts';
-import type { ConditionResult } from '../../src/prove/condition-result.ts';
+import { no, yes } from '../../src/prove/condition-result.ts';
 import type { DependenciesOf } from '../../src/prove/encode/clause.ts';
 import { fromFinding } from '../../src/prove/questions.ts';
 import { type ComponentView, externalInputs } from '../../src/rewrite/component-view.ts';
 import type { Condition, Match } from '../../src/rewrite/rule.ts';
 import type { Obligation } from '../../src/smt/obligation.ts';
 import { asComponent } from './cut.ts';
-
-/** The result of a condition that holds syntactically, under the given assumptions. */
-export function yes(claim: string, hypotheses: readonly string[] = []): ConditionResult {
-  return { kind: 'yes', claim, hypotheses };
-}
-
-/** The result of a condition that fails. `counterexample` lists facts that show the failure. */
-export function no(reason: string, counterexample: readonly string[] = []): ConditionResult {
-  return { kind: 'no', reason, counterexample };
-}
 
 /**
  * The number of ticks is unobservable. Otherwise

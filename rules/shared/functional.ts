@@ -8,6 +8,7 @@ import { finding, type Question } from '../../src/analysis/finding.ts';
 import { functional } from '../../src/analysis/functional.ts';
 import { readsOf } from '../../src/ir/clause.ts';
 import { channelNamed } from '../../src/ir/schema.ts';
+import { no, yes } from '../../src/prove/condition-result.ts';
 import { encodeClause } from '../../src/prove/encode/clause.ts';
 import { functional as functionalObligation } from '../../src/prove/lemmas/non-interference.ts';
 import { fromFinding } from '../../src/prove/questions.ts';
@@ -21,7 +22,7 @@ import {
   type Site,
   type Tail,
 } from '../../src/rewrite/rule.ts';
-import { no, noDependencies, sendersOf, wholeProgram, yes } from './conditions.ts';
+import { noDependencies, sendersOf, wholeProgram } from './conditions.ts';
 import {
   asComponent,
   draftOf,

@@ -4,6 +4,7 @@ import type { Component } from '../../src/analysis/component.ts';
 import { duplicateInsensitive } from '../../src/analysis/delivery.ts';
 import { finding, type Question } from '../../src/analysis/finding.ts';
 import { readsOf } from '../../src/ir/clause.ts';
+import { no } from '../../src/prove/condition-result.ts';
 import { encodeClauses } from '../../src/prove/encode/clause.ts';
 import { dependenciesIn } from '../../src/prove/encode/dependencies.ts';
 import { inferGrowth } from '../../src/prove/encode/growth.ts';
@@ -12,7 +13,7 @@ import { monotonic } from '../../src/prove/lemmas/monotonic.ts';
 import { fromFinding } from '../../src/prove/questions.ts';
 import type { Condition, Match } from '../../src/rewrite/rule.ts';
 import type { Obligation } from '../../src/smt/obligation.ts';
-import { lateComponents, lateSends, no, sendersOf, wholeProgram } from './conditions.ts';
+import { lateComponents, lateSends, sendersOf, wholeProgram } from './conditions.ts';
 
 /**
  * No other clause sends on a channel that is now sent late. If one `put` triggers both

@@ -13,6 +13,7 @@ import { type Clause, readsOf } from '../../src/ir/clause.ts';
 import { printKeys } from '../../src/ir/partition-key.ts';
 import type { Channel } from '../../src/ir/program.ts';
 import { visibleIn } from '../../src/ir/schema.ts';
+import { no, yes } from '../../src/prove/condition-result.ts';
 import {
   type DependenciesOf,
   encodeClauses,
@@ -29,7 +30,7 @@ import { fromFinding } from '../../src/prove/questions.ts';
 import { type ComponentView, externalInputs } from '../../src/rewrite/component-view.ts';
 import type { Policy } from '../../src/rewrite/language.ts';
 import type { Condition } from '../../src/rewrite/rule.ts';
-import { cachedLemmas, no, wholeProgram, yes } from './conditions.ts';
+import { cachedLemmas, wholeProgram } from './conditions.ts';
 import { asComponent } from './cut.ts';
 
 /** Maximum number of partitioning policies proposed per component. */

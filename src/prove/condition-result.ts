@@ -37,3 +37,11 @@ export interface ProofProcedure {
     signal: AbortSignal | undefined,
   ) => Promise<readonly ConditionResult[]>;
 }
+/** The result of a condition that holds syntactically, under the given assumptions. */
+export function yes(claim: string, hypotheses: readonly string[] = []): ConditionResult {
+  return { kind: 'yes', claim, hypotheses };
+}
+/** The result of a condition that fails. `counterexample` lists facts that show the failure. */
+export function no(reason: string, counterexample: readonly string[] = []): ConditionResult {
+  return { kind: 'no', reason, counterexample };
+}

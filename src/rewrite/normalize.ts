@@ -105,6 +105,7 @@ export async function normalize(base: Program, options: NormalizeOptions): Promi
   }
 }
 
+/** Returns the facts or messages that a clause produces per command, on the busiest member. */
 type Rate = (role: string, clause: string) => number;
 
 /**
@@ -119,7 +120,8 @@ export function rateAfter(
     roles.flatMap(({ clauses }) => clauses.map(({ id }) => id));
   const written = new Set(ids(steps[0]?.match.before ?? program));
   const added = new Set(ids(program).filter((id) => !written.has(id)));
-  return (role, id) => (added.has(id) ? facts.slowRate(program, role, id) : null) ?? rate(role, id);
+  return (role, id) =>
+    (added.has(id) ? facts.rateWithTimeouts(program, role, id) : null) ?? rate(role, id);
 }
 
 interface Candidate {

@@ -16,7 +16,7 @@ export interface ProgramFacts {
    */
   readonly difference: ((before: Program, after: Program) => string | null) | null;
   /** As `rate`, for a rewritten program in a run that is slow enough for timeouts to expire. */
-  readonly slowRate: (after: Program, role: string, clause: string) => number | null;
+  readonly rateWithTimeouts: (after: Program, role: string, clause: string) => number | null;
   /** Whether a rewritten program stays within the machine limit. */
   readonly fits: (after: Program) => boolean;
   /** Whether the objective is latency. */
@@ -29,7 +29,7 @@ export const NO_FACTS: ProgramFacts = {
   rate: () => null,
   repetitions: () => null,
   difference: null,
-  slowRate: () => null,
+  rateWithTimeouts: () => null,
   fits: () => true,
   optimizesLatency: false,
 };

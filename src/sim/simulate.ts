@@ -116,6 +116,8 @@ export interface SimulationResult {
   };
   /** Ids of commands that were sent and never answered. */
   readonly unanswered: readonly number[];
+  /** The first violation of each violated invariant. */
+  readonly violations: readonly Violation[];
   /** The runtime fault of the program that ended the run, if any. */
   readonly fault: RuntimeFault | null;
   /**
@@ -191,6 +193,7 @@ export function* simulateTimeSliced(
     stop,
     history: simulator.clients.history,
     invariants: program.invariants.map(({ name }) => verdictOf(name, violations)),
+    violations: violations.map(({ violation }) => violation),
     brokenDependencies,
     figures: {
       ...simulator.counters,

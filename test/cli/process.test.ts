@@ -33,7 +33,7 @@ test('a program from stdin gives a plan on stdout that verify accepts', soak, as
   writeFileSync('unsound.json', JSON.stringify({ ...plan, ir }));
   const refuted = await runProcess(['verify', 'unsound.json', '--seeds', '6']);
   expect(refuted.status).toBe(1);
-  expectOneScreen(refuted.out, /^\[violated\] A run is impossible in /);
+  expectOneScreen(refuted.out, /^\[violated\] The invariant unanimous is violated: reply/);
   expect(refuted.out).toContain('Client history');
 });
 

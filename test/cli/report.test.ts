@@ -199,7 +199,8 @@ test('the trace is a table, then each step with its diff', () => {
   const text = traceReport({ document: samplePlan, original: 'role server {\n}\n' }, stream(110));
   expect(
     text.replace(/ +$/gm, ''),
-  ).toBe(`      rewrite               at       predicted                      machines   obligations
+  ).toBe(`sample: 1 rewrite, from a predicted 1.00 k/s on 6 machines to 2.50 k/s on 10 machines.
+      rewrite               at       predicted                      machines   obligations
   1   decouple/functional   server   1.00 k/s -> 2.50 k/s (+150%)   10         1 syntactic
   rejected: 0 refuted, 0 unknown, 0 not applicable (--declined lists them)
 
@@ -320,6 +321,20 @@ test('a plan with many roles is cut to one screen, and --verbose shows them all'
   expectOneScreen(text, /^sample\.ir: 2\.50x predicted throughput/);
   expect(text).toContain('more lines with --verbose');
   expect(optimizeReport(large, verbose, stream(100))).toContain('+ log14');
+});
+
+test('long role names do not widen the table of roles', () => {
+  const roles = samplePlan.plan.roles.map((role) => ({
+    ...role,
+    name: role.name.repeat(12),
+    origin: role.origin.repeat(12),
+  }));
+  const text = optimizeReport(
+    { ...samplePlan, plan: { ...samplePlan.plan, roles } },
+    context,
+    stream(100),
+  );
+  expectOneScreen(text, /^sample\.ir: 2\.50x predicted throughput/);
 });
 
 test('a long counterexample keeps its end on one screen, and --verbose shows all of it', () => {

@@ -1,7 +1,8 @@
 /** How `sim` and `verify` report violated declarations and unanswered commands. */
 import { writeFileSync } from 'node:fs';
 import { beforeEach, expect, test } from 'vitest';
-import { freshFolder, run, runProcess } from './support.ts';
+import { shippedText } from '../../bench/shipped.ts';
+import { expectOneScreen, freshFolder, run, runProcess } from './support.ts';
 
 beforeEach(() => {
   freshFolder();
@@ -23,6 +24,15 @@ workload {
   issue save(me, id) to server until saved(id)
 }
 `;
+
+test('a violated invariant is named in the verdict, with the facts that break it', async () => {
+  const voting = shippedText('voting').replace('n == participants', 'n == 2');
+  writeFileSync('hasty.ir', voting);
+  const { status, out } = await run('sim', 'hasty.ir');
+  expect(status).toBe(1);
+  expectOneScreen(out, /^\[violated\] hasty\.ir violated the invariant unanimous\.$/);
+  expect(out).toMatch(/^ {2}Violated by +unanimous: reply@\d+\(.*participant\(\d\)/m);
+});
 
 test('a violated key is reported with the two conflicting facts', async () => {
   writeFileSync('untrue.ir', program('  persist last\n'));

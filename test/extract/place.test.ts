@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { throughputModel } from '../../cost-models/index.ts';
-import { provedRules as rules } from '../../rules/index.ts';
+import { defaultRules as rules } from '../../rules/index.ts';
 import { optimize } from '../../src/optimize.ts';
 import { searchLimits } from '../../src/rewrite/saturate.ts';
 import { shippedSource } from '../support/protocols.ts';

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { throughputModel } from '../../cost-models/index.ts';
-import { provedRules as rules } from '../../rules/index.ts';
+import { defaultRules as rules } from '../../rules/index.ts';
 import { type Forecast, predict } from '../../src/extract/predict.ts';
 import type { Program } from '../../src/ir/program.ts';
 import { optimize } from '../../src/optimize.ts';

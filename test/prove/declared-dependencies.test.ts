@@ -1,6 +1,6 @@
 /** Tests whether declared dependencies are classified as given, inferred, proved or monitored. */
 import { afterAll, expect, test } from 'vitest';
-import { provedRules as rules } from '../../rules/index.ts';
+import { defaultRules as rules } from '../../rules/index.ts';
 import type { Program } from '../../src/ir/program.ts';
 import { checkDeclaredDependencies } from '../../src/prove/declared-dependencies.ts';
 import { createSolver } from '../../src/smt/solver.ts';

@@ -3,7 +3,7 @@
  * unproved.
  */
 import { afterAll, expect, test } from 'vitest';
-import { provedRules as rules } from '../../rules/index.ts';
+import { defaultRules as rules } from '../../rules/index.ts';
 import { renderDiagnostics } from '../../src/base/diagnostic-text.ts';
 import { checkLaws, lawsOf } from '../../src/prove/lattice-laws.ts';
 import { createSolver } from '../../src/smt/solver.ts';

@@ -4,7 +4,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { afterAll, expect, test } from 'vitest';
-import { provedRules as rules } from '../../rules/index.ts';
+import { defaultRules as rules } from '../../rules/index.ts';
 import type { Saturated } from '../../src/rewrite/saturate.ts';
 import { createSolver } from '../../src/smt/solver.ts';
 import { programOf } from '../analysis/support.ts';

@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest';
 import { syntheticProgram } from '../../bench/synthetic.ts';
 import { throughputModel } from '../../cost-models/index.ts';
-import { provedRules as rules } from '../../rules/index.ts';
+import { defaultRules as rules } from '../../rules/index.ts';
 import { type Optimized, optimize } from '../../src/optimize.ts';
 import { type SearchLimits, searchLimits } from '../../src/rewrite/saturate.ts';
 import { measuredRoleClausesMax, measureWorkload } from '../../src/sim/profile/measure-workload.ts';

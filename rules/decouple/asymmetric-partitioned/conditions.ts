@@ -5,6 +5,7 @@
 
 import { eventClause } from '../../../src/analysis/events.ts';
 import { defined } from '../../../src/base/assert.ts';
+import { no, yes } from '../../../src/prove/condition-result.ts';
 import type { ComponentView } from '../../../src/rewrite/component-view.ts';
 import type { Condition, Match, Proposal } from '../../../src/rewrite/rule.ts';
 import {
@@ -12,11 +13,7 @@ import {
   registerSides,
   silentWithoutInput,
 } from '../../shared/batching/conditions.ts';
-import {
-  no,
-  stutterInsensitivity as plainStutterInsensitivity,
-  yes,
-} from '../../shared/conditions.ts';
+import { stutterInsensitivity as plainStutterInsensitivity } from '../../shared/conditions.ts';
 import * as coordinated from '../../shared/coordinator/conditions.ts';
 import { asComponent } from '../../shared/cut.ts';
 import { isDeltaChannel, type KeyedForm } from './construct.ts';

@@ -10,6 +10,9 @@ import {
   flag,
   hypothesis,
   later,
+  m1,
+  m3,
+  one,
   order,
   seen,
   sends,
@@ -19,9 +22,9 @@ import {
   three,
   tick,
   ticksOfOrder,
+  two,
   withinBound,
 } from '../../shared/model/runs.ts';
-import { m1, m3, one, two } from '../../shared/model/three-messages.ts';
 import { got, home } from '../../shared/model/two-components.ts';
 import { news, waited } from './model-keyed-streams.ts';
 

@@ -11,6 +11,10 @@ import {
   hypothesis,
   inOrder,
   later,
+  m1,
+  m2,
+  m3,
+  one,
   order,
   seen,
   sends,
@@ -20,9 +24,9 @@ import {
   three,
   tick,
   ticksOfOrder,
+  two,
   withinBound,
 } from '../../shared/model/runs.ts';
-import { m1, m2, m3, one, two } from '../../shared/model/three-messages.ts';
 import { both, got, home, oneFirst, ordered } from '../../shared/model/two-components.ts';
 
 const rule = 'decouple/asymmetric-partitioned';

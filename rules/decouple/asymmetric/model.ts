@@ -6,22 +6,28 @@ import * as smt from '../../../src/smt/build.ts';
 import type { Formula, Term } from '../../../src/smt/formula.ts';
 import { type Obligation, obligation } from '../../../src/smt/obligation.ts';
 import {
+  afterOne,
   flag,
   hypothesis,
   inOrder,
   later,
+  m1,
+  m2,
+  m3,
+  one,
   order,
   seen,
   sends,
   shown,
   someOrder,
   someTicks,
+  taken,
   three,
   tick,
   ticksOfOrder,
+  two,
   withinBound,
 } from '../../shared/model/runs.ts';
-import { afterOne, m1, m2, m3, one, taken, two } from '../../shared/model/three-messages.ts';
 import { afterHome, got, home, oneFirst, ordered } from '../../shared/model/two-components.ts';
 
 const heard = tick('m3 is taken by the moved part');

@@ -10,9 +10,10 @@ import {
 } from '../../../src/analysis/monotonicity/monotonicity.ts';
 import type { Clause } from '../../../src/ir/clause.ts';
 import type { ConditionResult } from '../../../src/prove/condition-result.ts';
+import { no, yes } from '../../../src/prove/condition-result.ts';
 import { fromFinding } from '../../../src/prove/questions.ts';
 import type { Condition } from '../../../src/rewrite/rule.ts';
-import { lateComponents, no, yes } from '../../shared/conditions.ts';
+import { lateComponents } from '../../shared/conditions.ts';
 
 /** On both sides, additional or later facts never retract a message or a fact. */
 export const lateMonotonic: Condition = {

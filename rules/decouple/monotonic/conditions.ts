@@ -2,9 +2,9 @@
 
 import { logicallyPersisted, monotone } from '../../../src/analysis/monotonicity/monotonicity.ts';
 import { atomsOf } from '../../../src/ir/clause.ts';
+import { no, yes } from '../../../src/prove/condition-result.ts';
 import { fromFinding } from '../../../src/prove/questions.ts';
 import type { Condition } from '../../../src/rewrite/rule.ts';
-import { no, yes } from '../../shared/conditions.ts';
 import { asComponent } from '../../shared/cut.ts';
 
 /**

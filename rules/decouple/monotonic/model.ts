@@ -4,22 +4,28 @@ import * as smt from '../../../src/smt/build.ts';
 import type { Formula, Term } from '../../../src/smt/formula.ts';
 import { type Obligation, obligation } from '../../../src/smt/obligation.ts';
 import {
+  afterOne,
   flag,
   hypothesis,
   inOrder,
   later,
+  m1,
+  m2,
+  m3,
   NEVER,
+  one,
   past,
   recent,
   sends,
   shown,
   someTicks,
   someWhole,
+  taken,
   three,
   tick,
+  two,
   withinBound,
 } from '../../shared/model/runs.ts';
-import { afterOne, m1, m2, m3, one, taken, two } from '../../shared/model/three-messages.ts';
 import {
   afterHome,
   both,

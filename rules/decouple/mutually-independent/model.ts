@@ -5,19 +5,23 @@ import type { Formula, Term } from '../../../src/smt/formula.ts';
 import { type Obligation, obligation } from '../../../src/smt/obligation.ts';
 import {
   flag,
+  gotOne,
+  gotTwo,
   hypothesis,
   inOrder,
+  one,
   order,
   seen,
   sends,
   shown,
   someTicks,
   someWhole,
+  taken,
   three,
   tick,
+  two,
   withinBound,
 } from '../../shared/model/runs.ts';
-import { gotOne, gotTwo, one, taken, two } from '../../shared/model/three-messages.ts';
 
 const again = tick('m1 is taken by the moved half');
 const [count1, count2] = [tick('ticks of the staying half'), tick('ticks of the moved half')];

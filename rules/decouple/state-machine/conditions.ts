@@ -2,9 +2,9 @@
 
 import { referencesOf } from '../../../src/analysis/component.ts';
 import { eventRelations } from '../../../src/analysis/events.ts';
+import { no, yes } from '../../../src/prove/condition-result.ts';
 import type { Condition } from '../../../src/rewrite/rule.ts';
 import { sidesOf, silentWithoutInput } from '../../shared/batching/conditions.ts';
-import { no, yes } from '../../shared/conditions.ts';
 
 /**
  * Existence dependency: the relations in a batch hold only in ticks with input. The moved component

@@ -5,8 +5,11 @@ import type { Formula, Term } from '../../../src/smt/formula.ts';
 import { type Obligation, obligation } from '../../../src/smt/obligation.ts';
 import {
   flag,
+  gotOne,
+  gotTwo,
   hypothesis,
   NEVER,
+  one,
   seen,
   sends,
   shown,
@@ -15,9 +18,9 @@ import {
   TICKS,
   three,
   tick,
+  two,
   withinBound,
 } from '../../shared/model/runs.ts';
-import { gotOne, gotTwo, one, two } from '../../shared/model/three-messages.ts';
 
 const [never, last] = [smt.integer(NEVER), smt.integer(TICKS)];
 const names = ['the one asked takes it', 'the other takes it', 'm2 is taken'];

@@ -37,7 +37,7 @@ function* proposeThriftyQuorums(program: Program): Iterable<PassProposal<QuorumC
 }
 
 const program = (parts: Partial<QuorumExample>): string =>
-  quorumExample({ stores: 3, least: 1, ...parts });
+  quorumExample({ stores: 3, threshold: 1, ...parts });
 
 const examples: Examples = {
   fires: [{ program: program({}), role: 'front' }],

@@ -14,8 +14,12 @@ import {
   type PassRule,
   passRule,
 } from '../../../src/rewrite/rule.ts';
-import { type ClauseChange, changedChannel } from '../../shared/channel/change.ts';
-import { internalChannels, sendsRows } from '../../shared/channel/channel-use.ts';
+import {
+  type ClauseChange,
+  changedChannel,
+  internalChannels,
+  sendsRows,
+} from '../../shared/channel/channel-use.ts';
 import {
   channelReliable,
   requireFinding,

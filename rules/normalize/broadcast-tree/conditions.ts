@@ -3,13 +3,13 @@
 import { defined, invariant } from '../../../src/base/assert.ts';
 import { roleNamed } from '../../../src/ir/schema.ts';
 import { membersOf } from '../../../src/ir/size.ts';
+import { no, yes } from '../../../src/prove/condition-result.ts';
 import { encodeClause } from '../../../src/prove/encode/clause.ts';
 import type { PassCondition } from '../../../src/rewrite/rule.ts';
 import * as smt from '../../../src/smt/build.ts';
 import { obligation } from '../../../src/smt/obligation.ts';
 import { substitute, substitution } from '../../../src/smt/substitute.ts';
-import { changedChannel, changedSender } from '../../shared/channel/change.ts';
-import { no, yes } from '../../shared/conditions.ts';
+import { changedChannel, changedSender } from '../../shared/channel/channel-use.ts';
 import type { TreeChange } from './match.ts';
 
 /**

@@ -28,7 +28,7 @@ import { baseRole } from '../../../src/ir/schema.ts';
 import { membersOf } from '../../../src/ir/size.ts';
 import { type Column, INT } from '../../../src/ir/type.ts';
 import type { PassProposal } from '../../../src/rewrite/rule.ts';
-import type { ClauseChange } from '../../shared/channel/change.ts';
+import type { ClauseChange } from '../../shared/channel/channel-use.ts';
 import {
   bodyWithoutDestination,
   internalChannels,

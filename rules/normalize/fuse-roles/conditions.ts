@@ -5,8 +5,8 @@ import { duplicateInsensitive } from '../../../src/analysis/delivery.ts';
 import { defined } from '../../../src/base/assert.ts';
 import type { Role } from '../../../src/ir/program.ts';
 import { inboundChannels, roleNamed } from '../../../src/ir/schema.ts';
+import { no, yes } from '../../../src/prove/condition-result.ts';
 import type { PassCondition, PassMatch } from '../../../src/rewrite/rule.ts';
-import { no, yes } from '../../shared/conditions.ts';
 import type { RoleFusion } from './match.ts';
 
 function pairOf({ before, change }: PassMatch<RoleFusion>): readonly [role: Role, part: Role] {

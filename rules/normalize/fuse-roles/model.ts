@@ -4,28 +4,26 @@ import * as smt from '../../../src/smt/build.ts';
 import type { Formula, Term } from '../../../src/smt/formula.ts';
 import { type Obligation, obligation } from '../../../src/smt/obligation.ts';
 import {
+  afterOne,
   flag,
+  gotOne,
+  gotTwo,
   hypothesis,
+  m1,
+  m2,
+  m3,
+  one,
   seen,
   sends,
   shown,
   someOrder,
   someTicks,
+  taken,
   three,
   ticksOfOrder,
+  two,
   withinBound,
 } from '../../shared/model/runs.ts';
-import {
-  afterOne,
-  gotOne,
-  gotTwo,
-  m1,
-  m2,
-  m3,
-  one,
-  taken,
-  two,
-} from '../../shared/model/three-messages.ts';
 
 const spread = flag('m2 and m3 go to different processes of the part');
 const shared = flag('the role reads a name under which the part keeps m3');

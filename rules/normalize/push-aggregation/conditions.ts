@@ -4,6 +4,7 @@ import { duplicateInsensitive } from '../../../src/analysis/delivery.ts';
 import { defined } from '../../../src/base/assert.ts';
 import { atomOf, type Clause } from '../../../src/ir/clause.ts';
 import type { Role } from '../../../src/ir/program.ts';
+import { no, yes } from '../../../src/prove/condition-result.ts';
 import { encodeClause } from '../../../src/prove/encode/clause.ts';
 import { type Clause as EncodedClause, showAtoms } from '../../../src/prove/encode/relational.ts';
 import { less } from '../../../src/prove/encode/sorts.ts';
@@ -12,8 +13,11 @@ import * as smt from '../../../src/smt/build.ts';
 import type { Formula, Term, Variable } from '../../../src/smt/formula.ts';
 import { type Obligation, obligation } from '../../../src/smt/obligation.ts';
 import { type Substitution, substitute, substitution } from '../../../src/smt/substitute.ts';
-import { changedChannel } from '../../shared/channel/change.ts';
-import { isReadAsPresent, type LocatedClause } from '../../shared/channel/channel-use.ts';
+import {
+  changedChannel,
+  isReadAsPresent,
+  type LocatedClause,
+} from '../../shared/channel/channel-use.ts';
 import {
   analyzeReaderStuttering,
   requireFinding,
@@ -21,7 +25,6 @@ import {
 } from '../../shared/channel/conditions.ts';
 import { wholeRoleView } from '../../shared/channel/encoding.ts';
 import { groupDeterminesFacts } from '../../shared/channel/pre-aggregation.ts';
-import { no, yes } from '../../shared/conditions.ts';
 import { bodyHolds, member } from '../../shared/cut-lemma.ts';
 import type { Aggregation } from './match.ts';
 

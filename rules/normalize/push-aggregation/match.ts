@@ -11,7 +11,7 @@ import type { Channel, Program, Role } from '../../../src/ir/program.ts';
 import { visibleIn } from '../../../src/ir/schema.ts';
 import type { Column } from '../../../src/ir/type.ts';
 import type { PassProposal } from '../../../src/rewrite/rule.ts';
-import type { ClauseChange } from '../../shared/channel/change.ts';
+import type { ClauseChange } from '../../shared/channel/channel-use.ts';
 import { type ChannelUse, internalChannels } from '../../shared/channel/channel-use.ts';
 import { sendsSeveral } from '../../shared/channel/multiplicity.ts';
 import { aggregateBeforeSending, plainValues } from '../../shared/channel/pre-aggregation.ts';

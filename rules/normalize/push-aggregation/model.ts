@@ -4,30 +4,28 @@ import * as smt from '../../../src/smt/build.ts';
 import type { Formula, Term } from '../../../src/smt/formula.ts';
 import { type Obligation, obligation } from '../../../src/smt/obligation.ts';
 import {
-  flag,
-  hypothesis,
-  NEVER,
-  order,
-  seen,
-  sends,
-  shown,
-  someWhole,
-  TICKS,
-  three,
-  withinBound,
-} from '../../shared/model/runs.ts';
-import {
   afterOne,
+  flag,
   gotOne,
   gotTwo,
+  hypothesis,
   m1,
   m2,
   m3,
+  NEVER,
   one,
+  order,
+  seen,
+  sends,
   sendsBoth,
+  shown,
+  someWhole,
+  TICKS,
   taken,
+  three,
   two,
-} from '../../shared/model/three-messages.ts';
+  withinBound,
+} from '../../shared/model/runs.ts';
 
 const recorded = flag('the record of messages has m1');
 const [read, absent] = [flag('a clause takes m1 as well'), flag('the absence of m1 is read')];

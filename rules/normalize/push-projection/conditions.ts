@@ -7,6 +7,7 @@ import { eventClause } from '../../../src/analysis/events.ts';
 import { variablesOf } from '../../../src/ir/expression.ts';
 import type { Channel, Program } from '../../../src/ir/program.ts';
 import { baseRole } from '../../../src/ir/schema.ts';
+import { no, yes } from '../../../src/prove/condition-result.ts';
 import { showAtoms } from '../../../src/prove/encode/relational.ts';
 import type { PassCondition, PassMatch } from '../../../src/rewrite/rule.ts';
 import * as smt from '../../../src/smt/build.ts';
@@ -14,15 +15,17 @@ import type { Formula, Term, Variable } from '../../../src/smt/formula.ts';
 import { type Obligation, obligation } from '../../../src/smt/obligation.ts';
 import { functionSymbol } from '../../../src/smt/sort.ts';
 import { substitute, substitution } from '../../../src/smt/substitute.ts';
-import { changedChannel } from '../../shared/channel/change.ts';
-import { columnArguments, type LocatedClause } from '../../shared/channel/channel-use.ts';
+import {
+  changedChannel,
+  columnArguments,
+  type LocatedClause,
+} from '../../shared/channel/channel-use.ts';
 import {
   analyzeReaderStuttering,
   requireFinding,
   unwatchedAtoms,
 } from '../../shared/channel/conditions.ts';
 import { clauseAfter, encodeInRole, roleAfter } from '../../shared/channel/encoding.ts';
-import { no, yes } from '../../shared/conditions.ts';
 import { bodyHolds, member } from '../../shared/cut-lemma.ts';
 import type { Projection } from './match.ts';
 

@@ -4,13 +4,13 @@ import { atomOf, type Clause, type Literal } from '../../../src/ir/clause.ts';
 import { dropUnusedVariables, mapAtom, mapClauses, occurrences } from '../../../src/ir/edit.ts';
 import type { Channel, Dependency, Program } from '../../../src/ir/program.ts';
 import type { PassProposal } from '../../../src/rewrite/rule.ts';
-import type { ColumnsChange } from '../../shared/channel/change.ts';
+import type { ColumnsChange } from '../../shared/channel/channel-use.ts';
 import {
   type ChannelUse,
   columnArguments,
   internalChannels,
+  isDefaultDomain,
   sends,
-  takesGroups,
 } from '../../shared/channel/channel-use.ts';
 
 /** One column is removed from the channel. */
@@ -56,7 +56,7 @@ function projection(
 
 /** Whether every reading atom has `_` in the column, or a variable that occurs nowhere else. */
 function isUnread({ channel, readers }: ChannelUse, column: number): boolean {
-  if (readers.some((place) => takesGroups(place, channel.name))) return false;
+  if (readers.some((place) => isDefaultDomain(place, channel.name))) return false;
   return readers.every(({ clause, atoms }) =>
     atoms.every((atom) => {
       const arg = atom.args[column];

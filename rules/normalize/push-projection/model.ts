@@ -4,31 +4,29 @@ import * as smt from '../../../src/smt/build.ts';
 import type { Formula, Term } from '../../../src/smt/formula.ts';
 import { type Obligation, obligation } from '../../../src/smt/obligation.ts';
 import {
-  flag,
-  hypothesis,
-  NEVER,
-  order,
-  seen,
-  sends,
-  shown,
-  someWhole,
-  TICKS,
-  three,
-  tick,
-  withinBound,
-} from '../../shared/model/runs.ts';
-import {
   afterOne,
+  flag,
   gotOne,
   gotTwo,
+  hypothesis,
   m1,
   m2,
   m3,
+  NEVER,
   one,
+  order,
+  seen,
+  sends,
   sendsBoth,
+  shown,
+  someWhole,
+  TICKS,
   taken,
+  three,
+  tick,
   two,
-} from '../../shared/model/three-messages.ts';
+  withinBound,
+} from '../../shared/model/runs.ts';
 
 const late = flag('m2 is sent after one is received');
 const merged = flag('m1 and m2 differ in the column alone');

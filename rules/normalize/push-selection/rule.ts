@@ -1,16 +1,205 @@
 /** The whole-program pass `normalize/push-selection`. */
 
-import { type PassRule, passRule } from '../../../src/rewrite/rule.ts';
+import { presentAtoms } from '../../../src/ir/clause.ts';
+import { mapClauses, withCondition } from '../../../src/ir/edit.ts';
+import { type Expression, variablesOf } from '../../../src/ir/expression.ts';
+import { conjunction, distinctExpressions, sameExpression } from '../../../src/ir/predicate.ts';
+import { printExpression } from '../../../src/ir/print/expression.ts';
+import type { Program } from '../../../src/ir/program.ts';
+import { showAtoms } from '../../../src/prove/encode/relational.ts';
+import {
+  type Examples,
+  type PassCondition,
+  type PassProposal,
+  type PassRule,
+  passRule,
+} from '../../../src/rewrite/rule.ts';
+import {
+  type ChannelUse,
+  changedChannel,
+  type FilterChange,
+  internalChannels,
+  sends,
+} from '../../shared/channel/channel-use.ts';
 import {
   readAsPresent,
   readerStutterInsensitive,
   senderDecides,
   unwatched,
 } from '../../shared/channel/conditions.ts';
+import {
+  clauseAfter,
+  encodeInRole,
+  wholeRoleView,
+  withoutWildcards,
+} from '../../shared/channel/encoding.ts';
+import {
+  predicateAtReader,
+  predicateAtSender,
+  predicatesOnMessage,
+  withSendGuard,
+} from '../../shared/channel/predicates.ts';
+import { sameBindings } from '../../shared/cut-lemma.ts';
 import { boundedSelection } from '../../shared/model/selection.ts';
-import { examples } from './cases.ts';
-import { readersImplyPredicate, sendersFilterExactly } from './conditions.ts';
-import { proposeSelections } from './match.ts';
+
+/** Only messages that satisfy a predicate are sent. */
+interface Selection extends FilterChange {
+  /** A Boolean expression over the channel's column names. */
+  readonly predicate: Expression;
+}
+
+/** The maximum number of predicates tried per channel when the readers share none syntactically. */
+const GUESSES_MAX = 4;
+
+/**
+ * Proposes the conjunction of the predicates that all readers share. If they share none, proposes
+ * individual predicates, which the solver may still prove to be implied by every reader.
+ */
+function* proposeSelections(program: Program): Iterable<PassProposal<Selection>> {
+  for (const use of internalChannels(program)) {
+    const perReader = use.readers.flatMap(({ clause, atoms }) =>
+      atoms.map((atom) => predicatesOnMessage(clause, atom, use.channel)),
+    );
+    const common = perReader.reduce((shared, each) =>
+      shared.filter((one) => each.some((other) => sameExpression(one, other))),
+    );
+    const guesses = distinctExpressions(perReader.flat()).slice(0, GUESSES_MAX);
+    const candidates = common.length > 0 ? [conjunction(distinctExpressions(common))] : guesses;
+    for (const predicate of candidates) {
+      const proposal = selection(program, use, predicate);
+      if (proposal !== null) yield proposal;
+    }
+  }
+}
+
+/** Returns null if every sender already tests the predicate. */
+function selection(
+  program: Program,
+  { channel, senders }: ChannelUse,
+  predicate: Expression,
+): PassProposal<Selection> | null {
+  const after = mapClauses(program, (clause) =>
+    sends(clause, channel.name) ? withSendGuard(clause, channel, predicate) : clause,
+  );
+  const [first] = senders;
+  const unchanged = after.roles.every((role, at) => role === program.roles[at]);
+  if (unchanged || first === undefined) return null;
+  return {
+    at: first.role.name,
+    change: { channel: channel.name, predicate, testedColumns: variablesOf(predicate) },
+    after,
+    summary: `sends \`${channel.name}\` only if \`${printExpression(predicate)}\`, as its readers require`,
+  };
+}
+
+/** Every reader's body implies the predicate, so no reader uses a message that is dropped. */
+const readersImplyPredicate: PassCondition<Selection> = {
+  name: 'every-reader-asks',
+  holds: (match) => {
+    const { channel, readers } = changedChannel(match);
+    const { predicate } = match.change;
+    return {
+      kind: 'ask',
+      claim: `every clause that reads \`${channel.name}\` implies the predicate`,
+      obligations: readers.flatMap(({ role, clause }) => {
+        const reader = withoutWildcards(clause, channel);
+        return presentAtoms(reader, channel.name).map((atom) =>
+          sameBindings(
+            [wholeRoleView(match.before, role), reader],
+            [
+              wholeRoleView(match.before, role),
+              withCondition(reader, predicateAtReader(atom, channel, predicate)),
+            ],
+            {
+              rule: 'normalize/push-selection',
+              lemma: 'every-reader-asks',
+              title: `${clause.id} uses only the \`${channel.name}\` messages that are still sent`,
+              show: showAtoms(encodeInRole(match.before, role, reader).body, ''),
+            },
+          ),
+        );
+      }),
+    };
+  },
+};
+
+/** Each rewritten sender drops exactly the messages that fail the predicate. */
+const sendersFilterExactly: PassCondition<Selection> = {
+  name: 'sends-what-is-asked',
+  holds: (match) => {
+    const { channel, senders } = changedChannel(match);
+    const { predicate } = match.change;
+    return {
+      kind: 'ask',
+      claim: 'exactly the original messages that satisfy the predicate are sent',
+      obligations: senders.map(({ role, clause }) => {
+        const view = wholeRoleView(match.before, role);
+        const expected = withCondition(clause, predicateAtSender(clause, channel, predicate));
+        return sameBindings([view, expected], [view, clauseAfter(match.after, clause)], {
+          rule: 'normalize/push-selection',
+          lemma: 'sends-what-is-asked',
+          title: `${clause.id} sends exactly its original messages that satisfy the predicate`,
+          show: [],
+        });
+      }),
+    };
+  },
+};
+
+const program = ({
+  copy = 'copy@n(c, x) :~ put(c, x), store(n)',
+  reads = 'big@c(x) :~ copy(c, x), x > 1',
+  also = '',
+  invariant = '',
+}): string => `
+role client external
+role server {
+  ${copy}
+}
+role store {
+  relation many(n: int)
+  ${reads}
+  ${also}
+}
+channel put(c: client, x: int): client -> server
+channel ask(c: client): client -> store
+channel copy(c: client, x: int): server -> store
+channel big(x: int): store -> client
+${invariant}
+`;
+
+const examples: Examples = {
+  fires: [{ program: program({}), role: 'server' }],
+  rejects: [
+    {
+      program: program({ invariant: 'invariant told: put(_, x) => copy(_, x)' }),
+      role: 'server',
+      condition: 'unwatched',
+    },
+    {
+      program: program({ also: 'big@c(0) :~ ask(c), !copy(_, 2)' }),
+      role: 'server',
+      condition: 'read-as-present',
+    },
+    {
+      program: program({ copy: 'copy@n(c, max<x>) :~ put(c, x), store(n)' }),
+      role: 'server',
+      condition: 'sender-decides',
+    },
+    {
+      program: program({
+        also: 'init many(0)  many(n + 1) :+ many(n)  big@c(n) :~ ask(c), many(n)',
+      }),
+      role: 'server',
+      condition: 'stutter-insensitive',
+    },
+    {
+      program: program({ also: 'big@c(0) :~ copy(c, x), x < 1' }),
+      role: 'server',
+      condition: 'every-reader-asks',
+    },
+  ],
+};
 
 /**
  * Predicate pushdown across a channel: a condition that every reader applies is also applied by the

@@ -11,8 +11,8 @@ import * as smt from '../../../src/smt/build.ts';
 import type { Term, Variable } from '../../../src/smt/formula.ts';
 import { type Obligation, obligation } from '../../../src/smt/obligation.ts';
 import { substitute, substitution } from '../../../src/smt/substitute.ts';
-import { changedChannel } from '../../shared/channel/change.ts';
 import type { LocatedClause } from '../../shared/channel/channel-use.ts';
+import { changedChannel } from '../../shared/channel/channel-use.ts';
 import {
   clauseAfter,
   encodeInRole,

@@ -27,7 +27,7 @@ import { printExpression } from '../../../src/ir/print/expression.ts';
 import type { Channel, Program, Role, StaticRelation } from '../../../src/ir/program.ts';
 import { visibleIn } from '../../../src/ir/schema.ts';
 import type { PassProposal } from '../../../src/rewrite/rule.ts';
-import type { FilterChange } from '../../shared/channel/change.ts';
+import type { FilterChange } from '../../shared/channel/channel-use.ts';
 import {
   type ChannelUse,
   columnArguments,

@@ -14,7 +14,7 @@ import { occurrences, replaceClause } from '../../../src/ir/edit.ts';
 import { type Expression, variable } from '../../../src/ir/expression.ts';
 import type { Channel, Program } from '../../../src/ir/program.ts';
 import type { PassProposal } from '../../../src/rewrite/rule.ts';
-import type { ClauseChange, ColumnsChange } from '../../shared/channel/change.ts';
+import type { ClauseChange, ColumnsChange } from '../../shared/channel/channel-use.ts';
 import { type ChannelUse, internalChannels } from '../../shared/channel/channel-use.ts';
 import { sendsSeveral } from '../../shared/channel/multiplicity.ts';
 import { aggregateBeforeSending, plainValues } from '../../shared/channel/pre-aggregation.ts';

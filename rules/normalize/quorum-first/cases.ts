@@ -4,7 +4,7 @@ import type { Examples } from '../../../src/rewrite/rule.ts';
 import { type QuorumExample, quorumExample } from '../../shared/quorum/cases.ts';
 
 const program = (parts: Partial<QuorumExample>): string =>
-  quorumExample({ stores: 2, least: 0, ...parts });
+  quorumExample({ stores: 2, threshold: 0, ...parts });
 
 export const examples: Examples = {
   fires: [{ program: program({}), role: 'front' }],

@@ -3,13 +3,13 @@
 import { defined } from '../../../src/base/assert.ts';
 import { atomOf } from '../../../src/ir/clause.ts';
 import { roleNamed } from '../../../src/ir/schema.ts';
+import { no, yes } from '../../../src/prove/condition-result.ts';
 import { encodeClause } from '../../../src/prove/encode/clause.ts';
 import type { PassCondition } from '../../../src/rewrite/rule.ts';
 import * as smt from '../../../src/smt/build.ts';
 import { obligation } from '../../../src/smt/obligation.ts';
-import { changedChannel } from '../../shared/channel/change.ts';
+import { changedChannel } from '../../shared/channel/channel-use.ts';
 import { wholeRoleView } from '../../shared/channel/encoding.ts';
-import { no, yes } from '../../shared/conditions.ts';
 import { bodyHolds, member } from '../../shared/cut-lemma.ts';
 import type { Deferral } from './match.ts';
 
@@ -75,7 +75,7 @@ export const obsoleteWhenDue: PassCondition<Deferral> = {
   holds: (match) => {
     const { quorumSize, members } = match.change;
     const { channel, readers } = changedChannel(match);
-    const { rate, slowRate } = match.facts;
+    const { rate, rateWithTimeouts: slowRate } = match.facts;
     const replies = readers.filter(({ clause }) => clause.kind === 'send');
     const before = sum(replies.map(({ role, clause }) => rate(role.name, clause.id) ?? 1));
     const after = replies.map(({ role, clause }) => slowRate(match.after, role.name, clause.id));

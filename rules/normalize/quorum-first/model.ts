@@ -4,30 +4,28 @@ import * as smt from '../../../src/smt/build.ts';
 import type { Formula, Term } from '../../../src/smt/formula.ts';
 import { type Obligation, obligation } from '../../../src/smt/obligation.ts';
 import {
+  afterOne,
   flag,
+  gotOne,
+  gotTwo,
   hypothesis,
   later,
+  m1,
+  m3,
   NEVER,
+  one,
   seen,
   sends,
+  sendsBoth,
   shown,
   someWhole,
   TICKS,
+  taken,
   three,
   tick,
+  two,
   withinBound,
 } from '../../shared/model/runs.ts';
-import {
-  afterOne,
-  gotOne,
-  gotTwo,
-  m1,
-  m3,
-  one,
-  sendsBoth,
-  taken,
-  two,
-} from '../../shared/model/three-messages.ts';
 
 const [never, last] = [smt.integer(NEVER), smt.integer(TICKS)];
 const arrives = tick('m1 arrives, and waits');

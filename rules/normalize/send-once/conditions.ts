@@ -7,14 +7,14 @@ import { recoverable } from '../../../src/analysis/recoverability.ts';
 import { defined } from '../../../src/base/assert.ts';
 import type { Clause } from '../../../src/ir/clause.ts';
 import { baseRole } from '../../../src/ir/schema.ts';
+import { no, yes } from '../../../src/prove/condition-result.ts';
 import { encodeClause } from '../../../src/prove/encode/clause.ts';
 import type { PassCondition } from '../../../src/rewrite/rule.ts';
 import * as smt from '../../../src/smt/build.ts';
 import { obligation } from '../../../src/smt/obligation.ts';
-import { changedChannel } from '../../shared/channel/change.ts';
+import { changedChannel } from '../../shared/channel/channel-use.ts';
 import { analyzeReaderStuttering, requireFinding } from '../../shared/channel/conditions.ts';
 import { wholeRoleView } from '../../shared/channel/encoding.ts';
-import { no, yes } from '../../shared/conditions.ts';
 import { bodyHolds, member, sameBindings } from '../../shared/cut-lemma.ts';
 import type { SendOnce } from './match.ts';
 

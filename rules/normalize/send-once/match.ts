@@ -10,7 +10,7 @@ import { freshName, persistClause } from '../../../src/ir/edit.ts';
 import { variablesOf } from '../../../src/ir/expression.ts';
 import type { Channel, Program, Role } from '../../../src/ir/program.ts';
 import type { PassProposal } from '../../../src/rewrite/rule.ts';
-import type { ClauseChange } from '../../shared/channel/change.ts';
+import type { ClauseChange } from '../../shared/channel/channel-use.ts';
 import { columnArguments, internalChannels } from '../../shared/channel/channel-use.ts';
 
 /** The clause sends only messages that it has not sent before. */

@@ -5,8 +5,11 @@ import type { Formula, Term } from '../../../src/smt/formula.ts';
 import { type Obligation, obligation } from '../../../src/smt/obligation.ts';
 import {
   flag,
+  gotOne,
+  gotTwo,
   hypothesis,
   NEVER,
+  one,
   seen,
   sends,
   shown,
@@ -15,9 +18,9 @@ import {
   TICKS,
   three,
   tick,
+  two,
   withinBound,
 } from '../../shared/model/runs.ts';
-import { gotOne, gotTwo, one, two } from '../../shared/model/three-messages.ts';
 
 const taken = ['m1', 'm1 again', 'm2'].map((name) => tick(`${name} is taken`));
 const [m1, again, m2] = three(taken);

@@ -5,10 +5,10 @@ import { renameInClause } from '../../../src/ir/edit.ts';
 import { printExpression } from '../../../src/ir/print/expression.ts';
 import type { Relation, Role } from '../../../src/ir/program.ts';
 import { printType } from '../../../src/ir/type.ts';
+import { no, yes } from '../../../src/prove/condition-result.ts';
 import type { PassCondition, PassMatch } from '../../../src/rewrite/rule.ts';
 import { unwatchedRelation } from '../../shared/channel/conditions.ts';
 import { wholeRoleView } from '../../shared/channel/encoding.ts';
-import { no, yes } from '../../shared/conditions.ts';
 import { sameBindings } from '../../shared/cut-lemma.ts';
 import { canonical, definitionOf, type Sharing } from './match.ts';
 

@@ -5,16 +5,19 @@ import type { Formula, Term } from '../../../src/smt/formula.ts';
 import { type Obligation, obligation } from '../../../src/smt/obligation.ts';
 import {
   flag,
+  gotOne,
+  gotTwo,
   hypothesis,
+  one,
   recent,
   sends,
   shown,
   someTicks,
   someWhole,
   tick,
+  two,
   withinBound,
 } from '../../shared/model/runs.ts';
-import { gotOne, gotTwo, one, two } from '../../shared/model/three-messages.ts';
 
 const [m1, m2] = [tick('m1 is taken'), tick('m2 is taken')];
 const taken = [m1, m2];

@@ -98,7 +98,7 @@ function withProxies(
 }
 
 const program = (parts: Partial<QuorumExample>): string =>
-  quorumExample({ fronts: 2, stores: 2, least: 0, ...parts });
+  quorumExample({ fronts: 2, stores: 2, threshold: 0, ...parts });
 
 const examples: Examples = {
   fires: [{ program: program({}), role: 'front' }],

@@ -3,11 +3,12 @@
 import { atomOf, type Clause, presentAtoms, readsOf } from '../../../src/ir/clause.ts';
 import { withCondition } from '../../../src/ir/edit.ts';
 import type { Expression } from '../../../src/ir/expression.ts';
+import { no, yes } from '../../../src/prove/condition-result.ts';
 import { showAtoms } from '../../../src/prove/encode/relational.ts';
 import type { PassCondition, PassMatch } from '../../../src/rewrite/rule.ts';
 import type { Obligation } from '../../../src/smt/obligation.ts';
-import { changedChannel } from '../../shared/channel/change.ts';
 import type { LocatedClause } from '../../shared/channel/channel-use.ts';
+import { changedChannel } from '../../shared/channel/channel-use.ts';
 import {
   clauseAfter,
   encodeInRole,
@@ -16,7 +17,6 @@ import {
   withoutWildcards,
 } from '../../shared/channel/encoding.ts';
 import { predicateAtReader, predicateAtSender } from '../../shared/channel/predicates.ts';
-import { no, yes } from '../../shared/conditions.ts';
 import { sameBindings } from '../../shared/cut-lemma.ts';
 import { type ChannelSplit, kindWatched, negation } from './match.ts';
 

@@ -18,7 +18,7 @@ import { printExpression } from '../../../src/ir/print/expression.ts';
 import type { Channel, Program } from '../../../src/ir/program.ts';
 import { roleNamed } from '../../../src/ir/schema.ts';
 import type { PassProposal } from '../../../src/rewrite/rule.ts';
-import type { FilterChange } from '../../shared/channel/change.ts';
+import type { FilterChange } from '../../shared/channel/channel-use.ts';
 import {
   type ChannelUse,
   internalChannels,

@@ -4,29 +4,27 @@ import * as smt from '../../../src/smt/build.ts';
 import type { Formula, Term } from '../../../src/smt/formula.ts';
 import { type Obligation, obligation } from '../../../src/smt/obligation.ts';
 import {
-  flag,
-  hypothesis,
-  order,
-  seen,
-  sends,
-  shown,
-  someWhole,
-  three,
-  tick,
-  withinBound,
-} from '../../shared/model/runs.ts';
-import {
   afterOne,
+  flag,
   gotOne,
   gotTwo,
+  hypothesis,
   m1,
   m2,
   m3,
   one,
+  order,
+  seen,
+  sends,
   sendsBoth,
+  shown,
+  someWhole,
   taken,
+  three,
+  tick,
   two,
-} from '../../shared/model/three-messages.ts';
+  withinBound,
+} from '../../shared/model/runs.ts';
 
 const value = tick('what m1 carries');
 const recorded = flag('the record of the channel has m1');

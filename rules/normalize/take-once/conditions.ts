@@ -7,12 +7,12 @@ import { defined } from '../../../src/base/assert.ts';
 import { atomOf, type Clause } from '../../../src/ir/clause.ts';
 import type { Role } from '../../../src/ir/program.ts';
 import { roleNamed } from '../../../src/ir/schema.ts';
+import { no, yes } from '../../../src/prove/condition-result.ts';
 import { asDeclared } from '../../../src/prove/encode/dependencies.ts';
 import { fromFinding } from '../../../src/prove/questions.ts';
 import { type PassCondition, type PassMatch, RATE_MIN } from '../../../src/rewrite/rule.ts';
 import { unwatchedRelation } from '../../shared/channel/conditions.ts';
 import { wholeRoleView } from '../../shared/channel/encoding.ts';
-import { no, yes } from '../../shared/conditions.ts';
 import { sameBindings } from '../../shared/cut-lemma.ts';
 import { copiedColumns, type TakeOnce } from './match.ts';
 

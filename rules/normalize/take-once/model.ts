@@ -4,28 +4,26 @@ import * as smt from '../../../src/smt/build.ts';
 import type { Formula, Term } from '../../../src/smt/formula.ts';
 import { type Obligation, obligation } from '../../../src/smt/obligation.ts';
 import {
+  afterOne,
   flag,
+  gotOne,
+  gotTwo,
   hypothesis,
+  m3,
   NEVER,
+  one,
   order,
   recent,
   seen,
   sends,
+  sendsBoth,
   shown,
   someWhole,
+  taken,
   three,
+  two,
   withinBound,
 } from '../../shared/model/runs.ts';
-import {
-  afterOne,
-  gotOne,
-  gotTwo,
-  m3,
-  one,
-  sendsBoth,
-  taken,
-  two,
-} from '../../shared/model/three-messages.ts';
 
 const recorded = flag('the record of facts has what m2 says');
 const givenUp = flag('the fact is given up before m2 comes, and something follows from it');

@@ -11,6 +11,7 @@ import { keyExpression } from '../../../src/ir/partition-key.ts';
 import { printExpression } from '../../../src/ir/print/expression.ts';
 import type { Program, Role } from '../../../src/ir/program.ts';
 import { visibleIn } from '../../../src/ir/schema.ts';
+import { no, yes } from '../../../src/prove/condition-result.ts';
 import {
   encodeClauses,
   encodeColumnFunction,
@@ -25,7 +26,7 @@ import {
 import { equationHolds } from '../../../src/prove/lemmas/equation.ts';
 import type { Condition, Match } from '../../../src/rewrite/rule.ts';
 import type { Obligation } from '../../../src/smt/obligation.ts';
-import { cachedLemmas, no, yes } from '../../shared/conditions.ts';
+import { cachedLemmas } from '../../shared/conditions.ts';
 import { asComponent } from '../../shared/cut.ts';
 import { keysOf, lemmaCacheKey, printPolicy } from '../../shared/partitioning.ts';
 

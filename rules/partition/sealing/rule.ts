@@ -4,6 +4,7 @@ import { requiredReads } from '../../../src/analysis/clause-shape.ts';
 import { readsOf } from '../../../src/analysis/component.ts';
 import { eventRelations } from '../../../src/analysis/events.ts';
 import type { Clause } from '../../../src/ir/clause.ts';
+import { no, yes } from '../../../src/prove/condition-result.ts';
 import type { ComponentView } from '../../../src/rewrite/component-view.ts';
 import {
   type Condition,
@@ -13,7 +14,7 @@ import {
   refinement,
   type Site,
 } from '../../../src/rewrite/rule.ts';
-import { no, redirectable, stutterInsensitivity, yes } from '../../shared/conditions.ts';
+import { redirectable, stutterInsensitivity } from '../../shared/conditions.ts';
 import {
   candidateOf,
   coHashed,

@@ -12,6 +12,7 @@ import {
 import { eventClause, eventRelations } from '../../../src/analysis/events.ts';
 import type { Clause } from '../../../src/ir/clause.ts';
 import type { Channel } from '../../../src/ir/program.ts';
+import { no, yes } from '../../../src/prove/condition-result.ts';
 import { encodeClauses } from '../../../src/prove/encode/clause.ts';
 import {
   type DependencyProvenance,
@@ -21,7 +22,6 @@ import { existenceDependency } from '../../../src/prove/lemmas/existence-depende
 import type { ComponentView } from '../../../src/rewrite/component-view.ts';
 import type { Condition, Match, Proposal } from '../../../src/rewrite/rule.ts';
 import type { Obligation } from '../../../src/smt/obligation.ts';
-import { no, yes } from '../conditions.ts';
 import { asComponent } from '../cut.ts';
 
 /**

@@ -1,5 +1,9 @@
-/** Finds the clauses that send and read each channel, and classifies how they use it. */
+/**
+ * Finds the clauses that send and read each channel, and classifies how they use it. It also defines
+ * the fields that shared conditions need from a change to a channel. Each pass extends those types.
+ */
 
+import { defined } from '../../../src/base/assert.ts';
 import { groupBy } from '../../../src/base/collections.ts';
 import { memoized } from '../../../src/base/memoized.ts';
 import {
@@ -13,6 +17,7 @@ import {
 import { variablesOf } from '../../../src/ir/expression.ts';
 import type { Channel, Program, Role } from '../../../src/ir/program.ts';
 import { baseRole } from '../../../src/ir/schema.ts';
+import type { PassMatch } from '../../../src/rewrite/rule.ts';
 
 /** A clause and the role that it belongs to. */
 export interface LocatedClause {
@@ -117,15 +122,51 @@ function groupAtoms(clause: Clause): readonly Atom[] {
 export function isReadAsPresent(place: LocatedClause, channel: string): boolean {
   const isAbsence = (literal: Literal): boolean =>
     literal.kind !== 'atom' && atomOf(literal)?.relation === channel;
-  return !place.clause.body.some(isAbsence) && !takesGroups(place, channel);
+  return !place.clause.body.some(isAbsence) && !isDefaultDomain(place, channel);
 }
 
 /** Whether an aggregate with a default takes its groups from the channel's messages. */
-export function takesGroups({ clause }: LocatedClause, channel: string): boolean {
+export function isDefaultDomain({ clause }: LocatedClause, channel: string): boolean {
   return groupAtoms(clause).some((atom) => atom.relation === channel);
 }
 
 /** Returns one head argument per column, or none if a `min` or `max` fills several columns. */
 export function columnArguments(clause: Clause, { columns }: Channel): readonly HeadArgument[] {
   return clause.head.args.length === columns.length ? clause.head.args : [];
+}
+
+/** A change to one channel. */
+export interface ChannelChange {
+  readonly channel: string;
+}
+
+/** A change to one clause that sends on a channel. */
+export interface ClauseChange extends ChannelChange {
+  /** The id of the sending clause. */
+  readonly clause: string;
+}
+
+/** A change that drops or aggregates some columns of a channel. */
+export interface ColumnsChange extends ChannelChange {
+  /** Zero-based column positions. */
+  readonly columns: readonly number[];
+}
+
+/** A change that makes the senders of a channel test each message before they send it. */
+export interface FilterChange extends ChannelChange {
+  /** The names of the channel's columns that the test uses. */
+  readonly testedColumns: readonly string[];
+}
+
+/** Returns the changed channel with its senders and readers, as they were before the change. */
+export function changedChannel({ before, change }: PassMatch<ChannelChange>): ChannelUse {
+  const channel = before.channels.find((each) => each.name === change.channel);
+  return channelUse(before, defined(channel, 'the changed channel exists'));
+}
+
+/** Returns the changed sending clause as it was before the change. */
+export function changedSender(match: PassMatch<ClauseChange>): LocatedClause {
+  const { change } = match;
+  const sender = changedChannel(match).senders.find(({ clause }) => clause.id === change.clause);
+  return defined(sender, 'the changed clause exists');
 }

@@ -11,17 +11,19 @@ import { type Atom, atomOf, type Literal } from '../../../src/ir/clause.ts';
 import { variablesOf } from '../../../src/ir/expression.ts';
 import { membersOf } from '../../../src/ir/size.ts';
 import type { ConditionResult } from '../../../src/prove/condition-result.ts';
+import { no, yes } from '../../../src/prove/condition-result.ts';
 import type { PassCondition, PassMatch } from '../../../src/rewrite/rule.ts';
-import { no, yes } from '../conditions.ts';
 import {
   type ChannelChange,
   type ClauseChange,
   type ColumnsChange,
   changedChannel,
   changedSender,
+  columnArguments,
   type FilterChange,
-} from './change.ts';
-import { columnArguments, isBroadcast, isReadAsPresent } from './channel-use.ts';
+  isBroadcast,
+  isReadAsPresent,
+} from './channel-use.ts';
 
 /** Converts the result of a static analysis. An undecided result counts as a rejection. */
 export function requireFinding(found: Finding, claim: string): ConditionResult {

@@ -21,9 +21,9 @@ import {
 import type { Program } from '../../../src/ir/program.ts';
 import { isStatic } from '../../../src/ir/schema.ts';
 import type { Column } from '../../../src/ir/type.ts';
+import { no, yes } from '../../../src/prove/condition-result.ts';
 import type { PassCondition } from '../../../src/rewrite/rule.ts';
-import { no, yes } from '../conditions.ts';
-import { type ClauseChange, type ColumnsChange, changedSender } from './change.ts';
+import { type ClauseChange, type ColumnsChange, changedSender } from './channel-use.ts';
 
 /**
  * Gives a sending clause the aggregating head `args`. For a broadcast, the aggregate is computed

@@ -9,10 +9,11 @@ import { defined } from '../../../src/base/assert.ts';
 import { groupBy } from '../../../src/base/collections.ts';
 import { atomOf, type Clause } from '../../../src/ir/clause.ts';
 import type { Channel } from '../../../src/ir/program.ts';
+import { no, yes } from '../../../src/prove/condition-result.ts';
 import type { ComponentView } from '../../../src/rewrite/component-view.ts';
 import type { Policy } from '../../../src/rewrite/language.ts';
 import type { Condition, Match, Proposal } from '../../../src/rewrite/rule.ts';
-import { no, keepsOrder as plainKeepsOrder, yes } from '../conditions.ts';
+import { keepsOrder as plainKeepsOrder } from '../conditions.ts';
 import { asComponent } from '../cut.ts';
 import {
   coHashLemma,

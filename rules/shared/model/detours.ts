@@ -8,32 +8,30 @@ import * as smt from '../../../src/smt/build.ts';
 import type { Formula, Term } from '../../../src/smt/formula.ts';
 import { type Hypothesis, type Obligation, obligation } from '../../../src/smt/obligation.ts';
 import {
-  flag,
-  hypothesis,
-  later,
-  NEVER,
-  order,
-  seen,
-  sends,
-  shown,
-  someWhole,
-  TICKS,
-  three,
-  tick,
-  withinBound,
-} from './runs.ts';
-import {
   afterOne,
+  flag,
   gotOne,
   gotTwo,
+  hypothesis,
+  later,
   m1,
   m2,
   m3,
+  NEVER,
   one,
+  order,
+  seen,
+  sends,
   sendsBoth,
+  shown,
+  someWhole,
+  TICKS,
   taken,
+  three,
+  tick,
   two,
-} from './three-messages.ts';
+  withinBound,
+} from './runs.ts';
 
 const ordered = flag('the channel keeps the order');
 const lossy = flag('the channel may lose messages');

@@ -7,22 +7,28 @@ import * as smt from '../../../src/smt/build.ts';
 import type { Formula, Term } from '../../../src/smt/formula.ts';
 import { type Obligation, obligation } from '../../../src/smt/obligation.ts';
 import {
+  afterOne,
   flag,
   hypothesis,
   inOrder,
   later,
+  m1,
+  m2,
+  m3,
   NEVER,
+  one,
   past,
   recent,
   sends,
   shown,
   someTicks,
   someWhole,
+  taken,
   three,
   tick,
+  two,
   withinBound,
 } from './runs.ts';
-import { afterOne, m1, m2, m3, one, taken, two } from './three-messages.ts';
 import { both, got, home, oneFirst, ordered } from './two-components.ts';
 
 const [forward1, forward2] = [

@@ -8,8 +8,11 @@ import type { Formula, Term } from '../../../src/smt/formula.ts';
 import { type Hypothesis, type Obligation, obligation } from '../../../src/smt/obligation.ts';
 import {
   flag,
+  gotOne,
+  gotTwo,
   hypothesis,
   inOrder,
+  one,
   seen,
   sends,
   shown,
@@ -17,9 +20,9 @@ import {
   someWhole,
   three,
   tick,
+  two,
   withinBound,
 } from './runs.ts';
-import { gotOne, gotTwo, one, two } from './three-messages.ts';
 
 export const m1: Term = tick('m1 is taken');
 const m2 = tick('m2 is taken');

@@ -7,31 +7,29 @@ import * as smt from '../../../src/smt/build.ts';
 import type { Formula, Term } from '../../../src/smt/formula.ts';
 import { type Obligation, obligation } from '../../../src/smt/obligation.ts';
 import {
-  flag,
-  hypothesis,
-  NEVER,
-  order,
-  seen,
-  sends,
-  shown,
-  someWhole,
-  TICKS,
-  three,
-  tick,
-  withinBound,
-} from './runs.ts';
-import {
   afterOne,
+  flag,
   gotOne,
   gotTwo,
+  hypothesis,
   m1,
   m2,
   m3,
+  NEVER,
   one,
+  order,
+  seen,
+  sends,
   sendsBoth,
+  shown,
+  someWhole,
+  TICKS,
   taken,
+  three,
+  tick,
   two,
-} from './three-messages.ts';
+  withinBound,
+} from './runs.ts';
 
 const [count1, count2] = [tick('ticks of the reader at one'), tick('ticks of the reader at two')];
 const wanted = flag('the condition holds of m2');

@@ -4,8 +4,7 @@
  */
 import * as smt from '../../../src/smt/build.ts';
 import type { Formula, Term } from '../../../src/smt/formula.ts';
-import { flag, sends, tick } from './runs.ts';
-import { gotOne, gotTwo } from './three-messages.ts';
+import { flag, gotOne, gotTwo, sends, tick } from './runs.ts';
 
 export const home: Term = tick('home is sent');
 export const got: Readonly<Record<'one' | 'two' | 'home', Formula>> = {

@@ -13,7 +13,7 @@ import { type Expression, int, variable } from '../../../src/ir/expression.ts';
 import type { Channel, Program, Role } from '../../../src/ir/program.ts';
 import { baseRole } from '../../../src/ir/schema.ts';
 import { membersOf } from '../../../src/ir/size.ts';
-import type { ClauseChange } from '../channel/change.ts';
+import type { ClauseChange } from '../channel/channel-use.ts';
 import {
   bodyWithoutDestination,
   columnArguments,

@@ -6,7 +6,7 @@ export interface QuorumExample {
   readonly fronts?: number;
   readonly stores: number;
   /** The front end waits for more than this number of replies. */
-  readonly least: number;
+  readonly threshold: number;
   /** The clause that retransmits open requests. */
   readonly again?: string;
   /** Flags of the channel to the stores. */
@@ -20,7 +20,7 @@ export interface QuorumExample {
 export function quorumExample({
   fronts = 1,
   stores,
-  least,
+  threshold,
   again = 'asked(x) :- tick(), open(x)',
   flags = '',
   front = '',
@@ -44,7 +44,7 @@ role front${fronts === 1 ? '' : `[${fronts}]`} {
   heard(s, x) :- got(s, x)
   persist heard
   tally(count<s>, x) :- heard(s, x)
-  done(x) :- tally(n, x), n > ${least}
+  done(x) :- tally(n, x), n > ${threshold}
   ok@c(x) :~ done(x), client(c)
   ${front}
 }

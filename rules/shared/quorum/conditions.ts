@@ -1,9 +1,9 @@
 /** Side conditions shared by the passes that send a broadcast to only some of its receivers. */
 
 import { defined } from '../../../src/base/assert.ts';
+import { no, yes } from '../../../src/prove/condition-result.ts';
 import type { PassCondition } from '../../../src/rewrite/rule.ts';
-import { type ChannelChange, changedChannel } from '../channel/change.ts';
-import { no, yes } from '../conditions.ts';
+import { type ChannelChange, changedChannel } from '../channel/channel-use.ts';
 import type { QuorumChange } from './broadcast.ts';
 
 /** The largest share of messages that may have the same value in the rotation column. */

@@ -1,6 +1,6 @@
 /** `optimize analyze PROGRAM`: reports the properties of a program and which rewrites are legal. */
 
-import { provedRules } from '../../../rules/index.ts';
+import { defaultRules } from '../../../rules/index.ts';
 import { analyzeWithRules } from '../../api/analyze.ts';
 import { loadBounded } from '../../api/load.ts';
 import type { Program } from '../../ir/program.ts';
@@ -48,7 +48,7 @@ export async function analyzeCommand(
   if (roleName.kind === 'err') return fail(inputError(...roleName.error));
 
   const interrupt = watchInterrupts(terminal, null, 'reporting the results so far');
-  const analysis = await analyzeWithRules(program, provedRules, interrupt.signal);
+  const analysis = await analyzeWithRules(program, defaultRules, interrupt.signal);
   interrupt.dispose();
 
   const { out } = terminal;

@@ -48,7 +48,7 @@ export interface SimFlags {
 }
 
 /** The number of events shown before a violation. */
-const eventsShown = 40;
+const eventsShown = 20;
 
 /** The number of events that `--events` keeps from the end of the run. */
 const eventsMax = 10_000;

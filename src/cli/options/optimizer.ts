@@ -3,7 +3,7 @@
  */
 
 import { costModels } from '../../../cost-models/index.ts';
-import { rules as allRules, provedRules } from '../../../rules/index.ts';
+import { rules as allRules, defaultRules } from '../../../rules/index.ts';
 import type { Diagnostic } from '../../base/diagnostic.ts';
 import { defaultLimits } from '../../base/limits.ts';
 import { sortedStrings } from '../../base/order.ts';
@@ -128,7 +128,7 @@ export function readRules(text: string): Parsed<readonly Rule[]> {
     .filter((name) => name !== '');
   const matches = (rule: Rule, name: string): boolean =>
     rule.name === name ||
-    (provedRules.includes(rule) &&
+    (defaultRules.includes(rule) &&
       (name === 'all' ||
         (name === 'published' && rule.cites.length > 0) ||
         rule.name.startsWith(`${name}/`)));

@@ -9,7 +9,15 @@ import { counted } from '../../base/counted.ts';
 import { fitTable, wrap } from '../terminal/layout.ts';
 import type { Stream } from '../terminal/terminal.ts';
 import { analysisDetails, type Names } from './analyze-details.ts';
-import { field, limitLines, nameList, reportStream, tally, textOf } from './common.ts';
+import {
+  earlyStopText,
+  field,
+  limitLines,
+  nameList,
+  reportStream,
+  tally,
+  textOf,
+} from './common.ts';
 
 export interface AnalyzeView {
   readonly file: string;
@@ -66,7 +74,7 @@ function headline({ roles, legal, coordination, search }: Analysis): string {
   const rewritable = roles.filter(({ name }) => legal.some(({ at }) => at === name)).length;
   const clauses = new Set(coordination.map(({ clause }) => clause)).size;
   const coordinated = `${clauses === 0 ? 'no clause' : counted(clauses, 'clause')} ${clauses > 1 ? 'need' : 'needs'} coordination`;
-  const early = search.stop === 'saturated' ? '' : `; the search stopped early (${search.stop})`;
+  const early = earlyStopText(search.stop);
   return `${rewritable} of ${counted(roles.length, 'role')} can be rewritten, and ${coordinated}${early}.`;
 }
 

@@ -7,6 +7,7 @@
  */
 
 import { counted } from '../../base/counted.ts';
+import type { StopReason } from '../../base/search-record.ts';
 import type { BrokenDependencyText } from '../../plan/document.ts';
 import { labelled, wrap } from '../terminal/layout.ts';
 import type { Stream } from '../terminal/terminal.ts';
@@ -55,6 +56,13 @@ export function limitLines(
   if (lines.length <= max) return lines;
   const omitted = counted(lines.length - max + 1, 'more line');
   return [...lines.slice(0, max - 1), `${' '.repeat(indent)}... ${omitted} with --verbose`];
+}
+
+/** The clause that a verdict sentence ends with if the search did not saturate. */
+export function earlyStopText(stop: StopReason): string {
+  if (stop === 'saturated') return '';
+  if (stop === 'interrupted') return '; the search stopped early (interrupted)';
+  return `; the search stopped early at its limit on ${stop === 'nodes' ? 'e-nodes' : stop}`;
 }
 
 /** Joins the first `max` names and counts the rest, as in `a, b and 3 more`. */

@@ -57,8 +57,9 @@ export function briefEvidence({
 }: Evidence): string {
   const parts = [
     [open, 'NOT proved'],
-    [instance + bounded, 'by Z3'],
+    [instance, 'by Z3'],
     [syntactic, 'syntactic'],
+    [bounded, 'bounded'],
     [run, 'tested'],
     [argued, 'on paper'],
   ] as const;

@@ -11,9 +11,10 @@ import { sha256 } from '../../base/digest.ts';
 import { changedRole, type RoleChange, roleChanges } from '../../plan/changes.ts';
 import type { FrontierPoint, PlanDocument, PlanRole } from '../../plan/document.ts';
 import { dollars, milliseconds, percent, rate } from '../terminal/figures.ts';
-import { fitTable, labelled, table, wrap } from '../terminal/layout.ts';
+import { fitTable, labelled, table, truncate, wrap } from '../terminal/layout.ts';
 import type { Stream } from '../terminal/terminal.ts';
 import {
+  earlyStopText,
   field,
   labelWidth,
   limitLines,
@@ -97,7 +98,7 @@ function headline(
     const goal = target === undefined ? 'fits' : `reaches ${rate(target)}`;
     return `${file}: ${style.error(`no plan ${goal}${within}`)}; the original is shown below`;
   }
-  const early = search.stop === 'saturated' ? '' : `; the search stopped early (${search.stop})`;
+  const early = earlyStopText(search.stop);
   if (document.trace.length === 0)
     return `${file}: ${style.strong('no better plan')} was found${early}`;
   const machines = `${counted(plan.machines, 'machine')} (was ${original.machines})`;
@@ -120,7 +121,7 @@ const channelColumnsMin = 20;
 
 function roleTable(document: PlanDocument, { style, columns }: Stream): readonly string[] {
   const roles = roleChanges(document).map((change) => ({
-    name: `${markOf(change, style)} ${changedRole(change).name}`,
+    name: `${markOf(change, style)} ${truncate(changedRole(change).name, Math.floor(columns / 3))}`,
     size: sizeOf(changedRole(change)),
     ...describeRole(change, document),
   }));
@@ -141,7 +142,9 @@ function roleTable(document: PlanDocument, { style, columns }: Stream): readonly
       ? [[name, size, fitNames(verb, channels, roomBeside), origin]]
       : [
           [name, size, fitNames(verb, channels, room), ''],
-          ...(origin === '' ? [] : wrap(origin, room).map((line) => ['', '', line, ''])),
+          ...(origin === ''
+            ? []
+            : wrap(origin, room).map((line) => ['', '', truncate(line, room), ''])),
         ],
   );
   return table([head, ...rows], [], gap).map((line) => ' '.repeat(indent) + line);
@@ -152,7 +155,7 @@ function fitNames(verb: string, names: readonly string[], columns: number): stri
   for (let count = names.length; ; count--) {
     const shown = count < names.length ? [...names.slice(0, count), '...'] : names;
     const text = `${verb} ${shown.join(', ')}`.trimEnd();
-    if (text.length <= columns || count <= 1) return text;
+    if (text.length <= columns || count <= 1) return truncate(text, columns);
   }
 }
 

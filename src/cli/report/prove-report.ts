@@ -42,7 +42,9 @@ export function proveReport(
     ? invariantsSentence(obligations)
     : obligationsSentence(obligations);
   const unproved = (which: CheckedObligation['verdict']): readonly string[] =>
-    obligations.filter((each) => each.verdict === which).map(obligationText);
+    obligations
+      .filter((each) => each.verdict === which)
+      .map(isInvariants ? invariantText : obligationText);
   const problems = [
     ...field('Refuted', unproved('refuted'), columns),
     ...field('Not proved', unproved('unknown'), columns),
@@ -52,6 +54,7 @@ export function proveReport(
     ...verdictLines(verdict === 'proved' ? 'ok' : verdict, tone, sentence, stream),
     ...(verbose ? [] : limitLines(problems, isInvariants ? 30 : 13)),
     ...(isInvariants ? invariantLines(obligations, columns) : evidenceLines(obligations, columns)),
+    ...field('Next', isInvariants && verdict === 'unknown' ? [lemmaAdvice] : [], columns),
     ...field('Scripts', folder === null ? [] : [scripts], columns),
     ...(verbose ? detailLines(obligations, stream) : []),
   ]);
@@ -80,7 +83,16 @@ function invariantsSentence(obligations: readonly CheckedObligation[]): string {
   if (refuted > 0) return `${refuted} of ${total} ${be(refuted)} violated in a run.`;
   const proved = countVerdict(obligations, 'proved');
   const rest = proved === obligations.length ? '' : ', and none is refuted';
-  return `${proved} of ${total} ${be(proved)} proved for every run${rest}.`;
+  return `${proved} of ${total} ${be(obligations.length === 1 ? 1 : proved)} proved for every run${rest}.`;
+}
+
+const lemmaAdvice =
+  'Add `lemma` declarations that state what the proof needs (docs/language.md, "Lemmas").';
+
+/** A refuted invariant needs only its counterexample, and not the reason why induction failed. */
+function invariantText({ lemma, claim, reason, verdict }: CheckedObligation): string {
+  const why = verdict === 'refuted' || reason === undefined ? '' : `; ${reason}`;
+  return `${lemma}: ${claim}${why}`;
 }
 
 function countVerdict(

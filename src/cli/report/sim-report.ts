@@ -4,6 +4,7 @@ import type { Simulation } from '../../api/simulate.ts';
 import { counted, grouped } from '../../base/counted.ts';
 import type { Program } from '../../ir/program.ts';
 import { describeBrokenDependency } from '../../sim/dependency-monitor.ts';
+import { printBodyFact, type Violation } from '../../sim/invariant-monitor.ts';
 import type { LinearizabilityVerdict } from '../../verify/history/linearizability.ts';
 import type { Stream } from '../terminal/terminal.ts';
 import {
@@ -63,6 +64,7 @@ export function simulationReport(view: SimulationView, output: Stream): string {
       ].join(', '),
     ),
     ...row('Invariants', ...invariantTexts(invariants, invariants.length)),
+    ...row('Violated by', ...result.violations.map(violationText)),
     ...(linearizable === null ? [] : row('Registers', registersText(linearizable))),
     ...row('Declared', ...dependencies.map(violatedDependencyText)),
     ...(fault === null ? [] : row('Error', fault.message)),
@@ -87,10 +89,22 @@ function conclusion({ file, result }: SimulationView): [tone: Tone, sentence: st
     case 'stalls':
       return ['bad', `${file} left ${pending} unanswered although there was no fault.`];
     case 'violated':
-      return ['bad', `${file} violated one of its declarations.`];
+      return ['bad', `${file} ${whatWasViolated(result)}.`];
     case 'failed':
       return ['bad', `${file} failed with an evaluation error.`];
   }
+}
+
+function whatWasViolated({ violations, brokenDependencies }: Simulation): string {
+  const [violation] = violations;
+  if (violation !== undefined) return `violated the invariant ${violation.invariant}`;
+  return brokenDependencies.length > 0
+    ? 'violated a declared key or dependency'
+    : 'produced a history that is not linearizable';
+}
+
+function violationText({ invariant, facts }: Violation): string {
+  return `${invariant}: ${facts.map(printBodyFact).join(', ')}`;
 }
 
 const stopTexts: Readonly<Record<Simulation['stop'], string>> = {

@@ -4,7 +4,7 @@
  */
 
 import { FILE_HEADERS_ONLY, formatPatch, structuredPatch } from 'diff';
-import { provedRules, rules } from '../../../rules/index.ts';
+import { defaultRules, rules } from '../../../rules/index.ts';
 import { counted } from '../../base/counted.ts';
 import type { ProofRecord, RejectedRewrite } from '../../base/search-record.ts';
 import type { PlanDocument, TraceStep } from '../../plan/document.ts';
@@ -35,7 +35,12 @@ export function traceReport({ document, original }: TraceView, stream: Stream): 
     briefEvidence(countEvidence(step.obligations)),
   ]);
   const head = ['', 'rewrite', 'at', 'predicted', 'machines', 'obligations'];
+  const [before, after] = [document.original, document.plan].map(
+    ({ predicted, machines }) => `${rate(predicted.throughput)} on ${counted(machines, 'machine')}`,
+  );
+  const summary = `${document.program.name}: ${counted(trace.length, 'rewrite')}, from a predicted ${before} to ${after}.`;
   const lines = [
+    ...wrap(summary, stream.columns, 2),
     ...foldTable(rows, stream.columns - 2, head).map((line) => `  ${line}`),
     ...wrap(rejectedCount(document), stream.columns - 2).map((line) => `  ${line}`),
     ...trace.flatMap((_, at) => [
@@ -145,7 +150,7 @@ export function whyNotReport(
     return `${usedText.map((line) => `${line}\n`).join('')}${rejectedReport(declined, stream)}`;
   }
   if (used.length > 0) return `${usedText.join('\n')}\n`;
-  const isOptIn = rules.some((each) => each.name === rule && !provedRules.includes(each));
+  const isOptIn = rules.some((each) => each.name === rule && !defaultRules.includes(each));
   if (isOptIn) {
     const text = `${rule} was not rejected. It is an opt-in rule (\`--rules all,${rule}\`); if it was enabled, it matched nothing${where}.`;
     return `${wrap(text, stream.columns).join('\n')}\n`;

@@ -7,7 +7,7 @@ import { counted, grouped } from '../../base/counted.ts';
 import type { Counterexample } from '../../verify/counterexample.ts';
 import { defaultScope } from '../../verify/model/scope.ts';
 import type { VerificationResult } from '../../verify/verify.ts';
-import { labelled, truncate } from '../terminal/layout.ts';
+import { labelled, truncate, wrap } from '../terminal/layout.ts';
 import type { Stream } from '../terminal/terminal.ts';
 import {
   field,
@@ -37,6 +37,7 @@ export function verifyReport(result: VerificationResult, view: VerifyView, outpu
   const { columns } = stream;
   const { exhaustive, random, invariants, counterexample, verdict } = result;
   const { verbose } = view;
+  const isStopped = !verbose && counterexample !== null && counterexample.replay.seed === undefined;
   const declared = field(
     'Declared',
     (random?.brokenDependencies ?? []).map(violatedDependencyText),
@@ -48,7 +49,11 @@ export function verifyReport(result: VerificationResult, view: VerifyView, outpu
     ...field('Bounds', exhaustive === null ? [] : [boundsText(exhaustive)], columns),
     ...field(
       'Model check',
-      exhaustive === null ? [] : modelCheckTexts(exhaustive, verbose),
+      exhaustive === null
+        ? []
+        : isStopped
+          ? ['stopped at the counterexample below']
+          : modelCheckTexts(exhaustive, verbose),
       columns,
     ),
     ...field(
@@ -69,7 +74,7 @@ export function verifyReport(result: VerificationResult, view: VerifyView, outpu
 }
 
 function conclusion(
-  { verdict, exhaustive }: VerificationResult,
+  { verdict, exhaustive, counterexample }: VerificationResult,
   original: string,
 ): [tag: string, tone: Tone, sentence: string] {
   switch (verdict) {
@@ -95,11 +100,7 @@ function conclusion(
         `The plan violates liveness: it stops where ${original} makes progress.`,
       ];
     case 'violated':
-      return [
-        verdict,
-        'bad',
-        `A run is impossible in ${original} or violates one of its declarations.`,
-      ];
+      return [verdict, 'bad', counterexample?.claim ?? `The plan does not refine ${original}.`];
   }
 }
 
@@ -172,16 +173,20 @@ const diagramColumnsMax = 200;
 
 /** Formats a counterexample in `room` lines. A list that does not fit loses its beginning. */
 function counterexampleLines(
-  { claim, history, events, diagram, replay }: Counterexample,
+  { kind, claim, history, events, diagram, replay }: Counterexample,
   { file, verbose }: VerifyView,
   room: number,
   { columns, isTerminal }: Stream,
 ): readonly string[] {
   const { commands, faults, seed, flags, of } = replay;
-  const setup = `${commands.join(', ')}; faults: ${faults}${seed === undefined ? '' : `; seed ${seed}`}`;
+  // The model checker's configuration `none` still allows a lost message.
+  const injected =
+    faults === 'none' && seed === undefined ? 'no crash or duplication' : `faults: ${faults}`;
+  const setup = `${commands.join(', ')}; ${injected}${seed === undefined ? '' : `; seed ${seed}`}`;
   const brief = (lines: readonly string[], max: number, indent?: number): readonly string[] =>
     verbose ? lines : limitLines(lines, max, indent);
-  const opening = brief(labelled('', claim, columns, 2), 4, 2);
+  // The claim of a violation is already the verdict sentence.
+  const opening = kind === 'violated' ? [] : [...brief(labelled('', claim, columns, 2), 4, 2), ''];
   const closing = [
     ...brief(field('Found with', [setup], columns), 2),
     // Not wrapped, so that it can be copied.
@@ -198,11 +203,15 @@ function counterexampleLines(
   // A diagram is unreadable if it wraps or loses its heading, so it is shown whole or not at all.
   const width = verbose && !isTerminal ? diagramColumnsMax : columns - 4;
   const fits = diagram.length <= eventRoom && diagram.every((line) => stringWidth(line) <= width);
-  const run = diagram.length > 0 && fits ? diagram : lastLines(events, eventRoom);
+  const wrapped = (line: string): readonly string[] =>
+    stringWidth(line) <= columns - 4 ? [line] : wrap(line, columns - 4, 3);
+  const run =
+    diagram.length > 0 && fits
+      ? diagram
+      : lastLines(verbose ? events : events.flatMap(wrapped), eventRoom);
   const indent = (line: string): string => `    ${verbose ? line : truncate(line, columns - 4)}`;
   return [
     ...opening,
-    '',
     '  Client history',
     ...historyLines.map(indent),
     '',

@@ -1,6 +1,10 @@
 /**
  * Emits the functions that evaluate one clause, according to its strategy (plan/clause-plan.ts):
- * one function for a full evaluation, or one delta join per relation in the body.
+ * one function for a full evaluation, or one delta join per relation in the body (semi-naive
+ * evaluation with counting).
+ *
+ * A *slot* is the index of a relation, channel or timer in its role. ADR 6 explains the short names
+ * in the generated code, such as `AT` and `sg`.
  */
 import { defined } from '../../base/assert.ts';
 import { printClause } from '../../ir/print/clause.ts';
@@ -108,8 +112,8 @@ export function emitCanFire(
   pending: PendingInsertions = () => undefined,
 ): string {
   const slots =
-    plan.overs.length > 0
-      ? plan.overs.map((over) => over.slot)
+    plan.defaultDomains.length > 0
+      ? plan.defaultDomains.map((over) => over.slot)
       : plan.goals.flatMap((goal) => (goal.kind === 'match' ? [goal.slot] : []));
   const tables = [...new Set(slots)].map((slot) => {
     const votes = context.join.tableOf(slot).options.virtualCount?.votes;
@@ -206,7 +210,7 @@ function emitFullAggregate(
       ]),
     ];
   }
-  const fallbacks = plan.overs.map(({ slot, args }, at) => {
+  const fallbacks = plan.defaultDomains.map(({ slot, args }, at) => {
     const over = new JoinWriter(context.join);
     over.goal({ goal: { kind: 'match', slot, args }, mode: 'n' });
     const fallback = defined(plan.head.fallbacks[at], 'an `over` belongs to a default');
@@ -215,12 +219,12 @@ function emitFullAggregate(
     const found = indent(over.text([`over${at}.push(${list(values)});`]));
     return [`const over${at} = [];`, '{', ...found, '}'];
   });
-  const overs = list(plan.overs.map((_, at) => `over${at}`));
+  const domainRows = list(plan.defaultDomains.map((_, at) => `over${at}`));
   return emitJoinFunction(name, '', context.join, [
     'const rows = [];',
     ...writer.text([`rows.push(${row});`]),
     ...fallbacks.flat(),
-    ...block(`for (const f of heads(HEADS[${plan.index}], rows, ${overs}))`, [
+    ...block(`for (const f of heads(HEADS[${plan.index}], rows, ${domainRows}))`, [
       ...emitDerivation(context, plan, valuesOf('f', headWidth(context, plan)), counting),
     ]),
   ]);
@@ -310,7 +314,7 @@ export function emitDeltaJoins(
 
 /**
  * Emits the join with the derivation of a head fact innermost. If the join reads the table that it
- * writes, the facts are buffered first, because a growing table relinks its records.
+ * writes, the facts are buffered first, because an insertion can rehash the table during the scan.
  */
 export function emitRows(
   context: ModuleContext,
@@ -358,7 +362,10 @@ function headWidth(context: ModuleContext, plan: ClausePlan): number {
   return defined(table, 'a channel that the role sends').arity;
 }
 
-/** Emits a block that runs `found` for each solution that the goals have on an idle machine. */
+/**
+ * Emits a block that runs `found` for each solution that the goals have in an idle tick, which is a
+ * tick without input (plan/idle-tick.ts).
+ */
 export function emitIdleJoin(
   context: ModuleContext,
   writer: JoinWriter,

@@ -187,7 +187,7 @@ function isOnlyScanned({ clauses, layout, isSmall }: RolePlan, slot: number): bo
     [...layout.channels.values()].includes(slot) &&
     layout.columns[slot]?.length !== 0 &&
     layout.sites.every(({ source }) => source !== slot) &&
-    clauses.every(({ overs }) => overs.every((over) => over.slot !== slot)) &&
+    clauses.every(({ defaultDomains: overs }) => overs.every((over) => over.slot !== slot)) &&
     accesses.every(({ args, known, isAbsent }) =>
       isAbsent ? known.length === 0 : probedColumns(args, known).length === 0,
     )

@@ -1,6 +1,6 @@
 /** When `normalize/ask-quorum` applies, and how its unproved condition is reported. */
 import { afterAll, expect, test } from 'vitest';
-import { provedRules, rules } from '../../../rules/index.ts';
+import { defaultRules, rules } from '../../../rules/index.ts';
 import { askQuorum } from '../../../rules/normalize/ask-quorum/rule.ts';
 import { defined } from '../../../src/base/assert.ts';
 import { readRules } from '../../../src/cli/options/optimizer.ts';
@@ -59,7 +59,7 @@ test('a condition tested by simulation is not reported as proved, and its rule i
     const read = readRules(flag);
     return read.kind === 'ok' && read.value.includes(askQuorum);
   };
-  expect(rules.filter((rule) => !provedRules.includes(rule)).map(({ name }) => name)).toEqual([
+  expect(rules.filter((rule) => !defaultRules.includes(rule)).map(({ name }) => name)).toEqual([
     'normalize/grid-quorums',
     'normalize/flexible-quorums',
     'normalize/batch-messages',

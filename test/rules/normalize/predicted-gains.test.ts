@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { throughputModel } from '../../../cost-models/index.ts';
-import { provedRules as rules } from '../../../rules/index.ts';
+import { defaultRules as rules } from '../../../rules/index.ts';
 import { batchMessages } from '../../../rules/normalize/batch-messages/rule.ts';
 import { optimize } from '../../../src/optimize.ts';
 import { planProblems } from '../../../src/plan/check.ts';

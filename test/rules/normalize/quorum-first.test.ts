@@ -22,11 +22,11 @@ function rewritten(program: Program, facts: ProgramFacts): Promise<Normalized> {
 function measured(program: Program): ProgramFacts {
   const profile = measureLoad(program, defaultLoadOptions);
   if (profile.kind === 'err') throw new Error('the program is measured');
-  const slowRate: ProgramFacts['slowRate'] = (after, role, clause) => {
+  const slowRate: ProgramFacts['rateWithTimeouts'] = (after, role, clause) => {
     const slowly = measureAtLowRate(after, { seed: 0, functions: {} });
     return slowly === null ? null : rateOf(slowly, role, clause);
   };
-  return { ...NO_FACTS, ...factsOf(profile.value), slowRate };
+  return { ...NO_FACTS, ...factsOf(profile.value), rateWithTimeouts: slowRate };
 }
 
 const [example] = quorumFirst.examples.fires;

@@ -1,10 +1,16 @@
-/** Side conditions for replacing majorities by another quorum system (ADR 16). */
+/**
+ * Side conditions for replacing majorities by another quorum system (ADR 16).
+ *
+ * The protocol has two phases. Every command runs the *common* phase, like voting in Paxos. The
+ * *rare* phase, like leader election, must learn the outcome of every common phase.
+ */
 
 import { defined } from '../../../../src/base/assert.ts';
 import { atomOf, headVariables, type Literal, variablesIn } from '../../../../src/ir/clause.ts';
 import type { Program } from '../../../../src/ir/program.ts';
 import { channelExposing } from '../../../../src/ir/schema.ts';
 import type { ConditionResult } from '../../../../src/prove/condition-result.ts';
+import { no, yes } from '../../../../src/prove/condition-result.ts';
 import { quorumIntersectionName } from '../../../../src/prove/invariants/axioms.ts';
 import {
   type InvariantProof,
@@ -15,9 +21,8 @@ import * as smt from '../../../../src/smt/build.ts';
 import type { Formula } from '../../../../src/smt/formula.ts';
 import { obligation } from '../../../../src/smt/obligation.ts';
 import type { Solver } from '../../../../src/smt/solver.ts';
-import { takesGroups } from '../../channel/channel-use.ts';
+import { isDefaultDomain } from '../../channel/channel-use.ts';
 import { hasMachines, sentOften, unwatched } from '../../channel/conditions.ts';
-import { no, yes } from '../../conditions.ts';
 import { flag, shown } from '../../model/runs.ts';
 import {
   maybeLost,
@@ -88,7 +93,7 @@ function otherUse(program: Program, tally: Tally, faults: number): string | unde
     onlyWaits(waitsIn(program, literals, tally, faults), literals, tally, others);
   const reader = role.clauses.find(
     (each) =>
-      !isWait(each.body, headVariables(each)) || takesGroups({ role, clause: each }, relation),
+      !isWait(each.body, headVariables(each)) || isDefaultDomain({ role, clause: each }, relation),
   );
   // An invariant refers to the relations of this name in all roles.
   const isShared = program.roles.some(

@@ -33,7 +33,7 @@ function extremumOf({ head }: ClausePlan): {
 
 /** Whether the clause's only aggregate is an extremum without a default. */
 export function isExtremum(plan: ClausePlan): boolean {
-  return plan.overs.length === 0 && extremumOf(plan) !== null;
+  return plan.defaultDomains.length === 0 && extremumOf(plan) !== null;
 }
 
 /** Emits the condition that row `a` strictly precedes row `b` in the extremum's order. */
@@ -74,7 +74,7 @@ export function emitBeatsExtremum(
  */
 export function extremumKind(context: ModuleContext, plan: ClausePlan): GroupKind | null {
   const extremum = extremumOf(plan);
-  if (extremum === null || plan.overs.length > 0) return null;
+  if (extremum === null || plan.defaultDomains.length > 0) return null;
   const { width, column, first } = extremum;
   const types = targetOf(context, plan).options.types.slice(column, column + width);
   const columns = range(width);

@@ -142,7 +142,7 @@ export class FastPathWriter {
     const isRecomputed = plan.strategy === 'recompute';
     if (
       isRecomputed ||
-      plan.overs.length > 0 ||
+      plan.defaultDomains.length > 0 ||
       (plan.strategy === 'delta' && this.#negatesLocalFact(plan))
     ) {
       this.#bailOutIfReached(plan, isRecomputed ? ` && ${this.#canFire(plan)}` : '');

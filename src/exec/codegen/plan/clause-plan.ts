@@ -25,13 +25,19 @@ export interface ClausePlan {
   /** Every slot that the body or a `default` reads. */
   readonly reads: readonly number[];
   /** For each `default`, the slot and the arguments of its `over`. */
-  readonly overs: readonly { readonly slot: number; readonly args: readonly Expression[] }[];
+  readonly defaultDomains: readonly {
+    readonly slot: number;
+    readonly args: readonly Expression[];
+  }[];
 }
 
 /** Returns the distinct slots that the goals and the `over` atoms read. */
-export function readsOf(goals: readonly Goal[], overs: ClausePlan['overs']): readonly number[] {
+export function readsOf(
+  goals: readonly Goal[],
+  defaultDomains: ClausePlan['defaultDomains'],
+): readonly number[] {
   const read = goals.flatMap((goal) =>
     goal.kind === 'match' || goal.kind === 'absent' ? [goal.slot] : [],
   );
-  return [...new Set([...read, ...overs.map(({ slot }) => slot)])];
+  return [...new Set([...read, ...defaultDomains.map(({ slot }) => slot)])];
 }

@@ -206,7 +206,7 @@ function planClause(clause: Clause, index: number, site: ClauseSite): ClausePlan
             'the checker resolves every relation name',
           ),
     reads: readsOf(goals, overs),
-    overs,
+    defaultDomains: overs,
   };
 }
 

@@ -21,7 +21,7 @@ export function countsSolutions(plan: ClausePlan): boolean {
   const aggregates = plan.head.parts.filter((part) => part.kind !== 'plain');
   const [count] = aggregates;
   if (aggregates.length !== 1 || count?.kind !== 'aggregate') return false;
-  return count.aggregate === 'count' && plan.overs.length === 0 && solutionsDiffer(plan);
+  return count.aggregate === 'count' && plan.defaultDomains.length === 0 && solutionsDiffer(plan);
 }
 
 /** Whether the head's arguments are the same variables as the goal's. */

@@ -106,7 +106,7 @@ function staysTransient(
     writers.every((plan) => plan.clause.kind === 'now' && isRecomputed(plan)) &&
     readers.every((plan) => {
       const isPositive = plan.goals.some((goal) => goal.kind === 'match' && goal.slot === slot);
-      if (plan.overs.some((over) => over.slot === slot)) return false;
+      if (plan.defaultDomains.some((over) => over.slot === slot)) return false;
       return (
         !isPositive ||
         plan.clause.kind === 'send' ||

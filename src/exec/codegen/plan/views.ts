@@ -59,7 +59,7 @@ function withoutViews(
   isTotalFunction: (name: string) => boolean,
 ): ClausePlan | null {
   const slot = views[0]?.slot;
-  if (plan.overs.some((over) => over.slot === slot)) return null;
+  if (plan.defaultDomains.some((over) => over.slot === slot)) return null;
   const goals: Goal[] = [];
   for (const [at, goal] of plan.goals.entries()) {
     if ((goal.kind !== 'match' && goal.kind !== 'absent') || goal.slot !== slot) {
@@ -75,7 +75,7 @@ function withoutViews(
       goals.push(negated);
     }
   }
-  return { ...plan, goals, reads: readsOf(goals, plan.overs) };
+  return { ...plan, goals, reads: readsOf(goals, plan.defaultDomains) };
 }
 
 /**

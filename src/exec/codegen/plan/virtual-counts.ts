@@ -53,7 +53,7 @@ export function virtualCountOf(plan: RolePlan, slot: number): VirtualCount | nul
     (reader) =>
       reader.strategy === 'event' &&
       !plan.transient.clauses.has(reader.index) &&
-      reader.overs.every((over) => over.slot !== slot) &&
+      reader.defaultDomains.every((over) => over.slot !== slot) &&
       accessesOf(reader, (other) => plan.isSmall[other] === true)
         .filter((reading) => reading.slot === slot)
         .every(({ known }) => columns.every((column) => known.includes(column))),

@@ -3,7 +3,7 @@ import { type QuorumExample, quorumExample } from '../../../../rules/shared/quor
 import type { PassMutant } from './mutant.ts';
 
 const example = (parts: Partial<QuorumExample>): string =>
-  quorumExample({ stores: 3, least: 1, ...parts });
+  quorumExample({ stores: 3, threshold: 1, ...parts });
 
 export const askQuorumMutants: readonly PassMutant[] = [
   {

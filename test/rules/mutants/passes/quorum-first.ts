@@ -7,7 +7,7 @@ const has = 'channel has(x: int): store -> client';
 const rule = 'normalize/quorum-first';
 
 const example = (parts: Partial<QuorumExample>): string =>
-  quorumExample({ stores: 2, least: 0, ...parts });
+  quorumExample({ stores: 2, threshold: 0, ...parts });
 
 export const quorumFirstMutants: readonly PassMutant[] = [
   {
