@@ -130,6 +130,7 @@ function combineIntegers(
 function safeInteger(value: number): Result<Constant, ConstantError> {
   return Number.isSafeInteger(value) ? ok(value + 0) : err('it is too large');
 }
+
 /**
  * The value of an expression that the checker requires to be constant, such as the size of a role.
  */

@@ -26,6 +26,7 @@ export type ConditionResult =
        */
       readonly assumed?: readonly string[];
     };
+
 /**
  * A proof procedure whose later queries depend on earlier verdicts, such as an induction. It runs
  * only if no syntactic condition has rejected the match.
@@ -37,10 +38,12 @@ export interface ProofProcedure {
     signal: AbortSignal | undefined,
   ) => Promise<readonly ConditionResult[]>;
 }
+
 /** The result of a condition that holds syntactically, under the given assumptions. */
 export function yes(claim: string, hypotheses: readonly string[] = []): ConditionResult {
   return { kind: 'yes', claim, hypotheses };
 }
+
 /** The result of a condition that fails. `counterexample` lists facts that show the failure. */
 export function no(reason: string, counterexample: readonly string[] = []): ConditionResult {
   return { kind: 'no', reason, counterexample };

@@ -59,6 +59,7 @@ test('under random rules, short proofs replay and are never longer than plain on
   );
   expect(shorter).toBeGreaterThan(100);
 });
+
 /**
  * The proof lengths of each goal: plain, short, and short in egg 0.11 (measured by
  * `bench/egraph/proof-lengths.ts`).

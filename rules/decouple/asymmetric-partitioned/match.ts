@@ -200,6 +200,7 @@ function keyColumnsOf(
 function typesOf(columns: readonly Column[]): string {
   return canonicalJson(columns.map(({ type }) => type));
 }
+
 /** Returns the split in which every channel is keyed and nothing is replicated. */
 function fullyPartitioned(view: ComponentView): Split {
   const none = {

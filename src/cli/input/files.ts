@@ -212,6 +212,7 @@ function namesIn(folder: string): readonly string[] {
     return [];
   }
 }
+
 export function noteShipped({ err }: Terminal, file: string): void {
   const text = `using the shipped ${shippedFolder}/${file}`;
   err.write(`${wrap(text, err.columns, 2).join('\n')}\n`);

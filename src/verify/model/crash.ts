@@ -45,6 +45,7 @@ export function dropUndeliverable(system: System, state: GlobalState): GlobalSta
   if (!state.nodes.includes(stopped)) return state;
   return { ...state, flight: state.flight.filter(alive), queued: state.queued.filter(alive) };
 }
+
 /** The processes that crash together: one process, or a whole member. */
 export interface CrashTarget {
   readonly processes: readonly number[];

@@ -32,6 +32,7 @@ export function isWithin(some: ArrayLike<number>, all: ArrayLike<number>): boole
   }
   return true;
 }
+
 export function sameNumbers(a: readonly number[], b: readonly number[]): boolean {
   return a.length === b.length && a.every((item, at) => item === b[at]);
 }

@@ -54,6 +54,7 @@ fs.openSync = (file, ...rest) => {
   files.set(handle, String(file));
   return handle;
 };
+
 function ordered() {
   try {
     return readFileSync(${JSON.stringify(faultFile)}, 'utf8');
@@ -62,6 +63,7 @@ function ordered() {
     throw error;
   }
 }
+
 function faultAt(call, handle) {
   const fault = JSON.parse(ordered());
   if (fault === null) return null;
