@@ -22,6 +22,7 @@ import type { NodeInput } from '../../src/exec/node-state.ts';
 import type { Clause } from '../../src/ir/clause.ts';
 import type { Program } from '../../src/ir/program.ts';
 import { codeOf, printOutgoing, type Runner, runnerOf } from '../exec/role-runner.ts';
+import { soak } from '../support/tiers.ts';
 import { type Batches, randomBatches, randomProgram, withClauses } from './random-programs.ts';
 import { whole } from './support.ts';
 
@@ -74,7 +75,7 @@ function expectFunction(facts: readonly string[], from: readonly number[], to: n
   }
 }
 
-test('inferred dependencies hold within their scope', () => {
+test('inferred dependencies hold within their scope', soak, () => {
   checkProperty((program, batches) => {
     const dependencies = inferDependencies(program, 'environment');
     const ticks = history(program, batches);
@@ -204,7 +205,7 @@ function asBags(program: Program): Component {
   return whole({ ...program, channels });
 }
 
-test('the partitions of a policy together send the same messages as one process', () => {
+test('the partitions of a policy together send the same messages as one process', soak, () => {
   checkProperty((random, batches) => {
     let found = 0;
     for (const program of variants(random)) {

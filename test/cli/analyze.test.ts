@@ -6,16 +6,20 @@ import { expect, test } from 'vitest';
 import { soak } from '../support/tiers.ts';
 import { expectOneScreen, freshFolder, run } from './support.ts';
 
-test('each legal rule is listed with its roles, and each rejected rule with its reason', async () => {
-  freshFolder();
-  const { status, out } = await run('analyze', 'voting.ir', '--verbose');
-  expect(status).toBe(0);
-  expect(out).toMatch(/\n {2}legal: partition\/co-hashing on participant \(\d+ ways\), leader/);
-  expect(out).toContain(
-    'rejected: decouple/monotonic on leader (not-applicable): inputs-last: `done`',
-  );
-  expect(out).not.toContain('stopped early');
-});
+test(
+  'each legal rule is listed with its roles, and each rejected rule with its reason',
+  soak,
+  async () => {
+    freshFolder();
+    const { status, out } = await run('analyze', 'voting.ir', '--verbose');
+    expect(status).toBe(0);
+    expect(out).toMatch(/\n {2}legal: partition\/co-hashing on participant \(\d+ ways\), leader/);
+    expect(out).toContain(
+      'rejected: decouple/monotonic on leader (not-applicable): inputs-last: `done`',
+    );
+    expect(out).not.toContain('stopped early');
+  },
+);
 
 test('the JSON document lists the same rewrites and why the search stopped', async () => {
   freshFolder();

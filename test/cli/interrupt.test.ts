@@ -8,6 +8,7 @@ import { expect, test } from 'vitest';
 import type { PlanDocument } from '../../src/plan/document.ts';
 import { compiledPath } from '../support/compiled.ts';
 import { root } from '../support/files.ts';
+import { soak } from '../support/tiers.ts';
 
 const script = join(root, 'test/cli/interrupt-at.mjs');
 const modules = ['src/cli/run-cli.ts', 'src/cli/terminal/terminal.ts'].map((path) =>
@@ -42,17 +43,21 @@ test.each([
   // The Pareto front may have only one point at this time.
   { phase: 'prove', at: '1 iteration', isOriginal: false, cutsFront: false },
   { phase: 'extract', at: 'the plan for', isOriginal: false, cutsFront: true },
-])('Ctrl-C in $phase prints and saves the best plan so far', ({ at, isOriginal, cutsFront }) => {
-  const { status, document, err, saved } = interruptedAt(at);
-  expect(err).toContain('interrupted: finishing with the best plan so far');
-  expect(status).toBe(130);
-  expect(document.search.stop).toBe('interrupted');
-  expect(saved).toEqual(document);
-  const { original, plan, trace } = document;
-  if (isOriginal) expect(trace).toEqual([]);
-  expect(plan.predicted.throughput).toBeGreaterThanOrEqual(original.predicted.throughput);
-  // The partial Pareto front begins with the original and contains the plan.
-  expect(document.frontier[0]?.machines).toBe(original.machines);
-  expect(document.frontier.map(({ machines }) => machines)).toContain(plan.machines);
-  if (cutsFront) expect(document.search.cutOff).toHaveProperty('parts of the front');
-});
+])(
+  'Ctrl-C in $phase prints and saves the best plan so far',
+  soak,
+  ({ at, isOriginal, cutsFront }) => {
+    const { status, document, err, saved } = interruptedAt(at);
+    expect(err).toContain('interrupted: finishing with the best plan so far');
+    expect(status).toBe(130);
+    expect(document.search.stop).toBe('interrupted');
+    expect(saved).toEqual(document);
+    const { original, plan, trace } = document;
+    if (isOriginal) expect(trace).toEqual([]);
+    expect(plan.predicted.throughput).toBeGreaterThanOrEqual(original.predicted.throughput);
+    // The partial Pareto front begins with the original and contains the plan.
+    expect(document.frontier[0]?.machines).toBe(original.machines);
+    expect(document.frontier.map(({ machines }) => machines)).toContain(plan.machines);
+    if (cutsFront) expect(document.search.cutOff).toHaveProperty('parts of the front');
+  },
+);

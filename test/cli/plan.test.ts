@@ -180,7 +180,7 @@ test('proofs identify clauses by source line', async () => {
   expect(out).toContain('the facts of each derivation by voting.ir:16');
 });
 
-test('a forged obligation is refuted', async () => {
+test('a forged obligation is refuted', soak, async () => {
   const [first, ...rest] = document.trace;
   const forged = first?.obligations.map((each) => ({
     ...each,
@@ -312,12 +312,16 @@ test('the default machine limit is three times the original', async () => {
   expect(out).toContain('limit 24, three times the original 8; set another with --machines N');
 });
 
-test.skipIf(!existsSync('/dev/full'))('the plan is still printed if the disk is full', async () => {
-  const { status, out, err } = await run('voting.ir', '--no-save', '--out', '/dev/full');
-  expect(status).toBe(4);
-  expect(err).toContain('/dev/full cannot be written: the disk is full');
-  expect(out).toMatch(/^voting\.ir: \S+ predicted throughput /);
-});
+test.skipIf(!existsSync('/dev/full'))(
+  'the plan is still printed if the disk is full',
+  soak,
+  async () => {
+    const { status, out, err } = await run('voting.ir', '--no-save', '--out', '/dev/full');
+    expect(status).toBe(4);
+    expect(err).toContain('/dev/full cannot be written: the disk is full');
+    expect(out).toMatch(/^voting\.ir: \S+ predicted throughput /);
+  },
+);
 
 test('a run that cannot be saved is a warning', soak, async () => {
   const here = process.cwd();

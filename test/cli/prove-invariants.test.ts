@@ -45,7 +45,7 @@ test(
   },
 );
 
-test('the text report begins with the verdict and lists what is not proved', async () => {
+test('the text report begins with the verdict and lists what is not proved', soak, async () => {
   freshFolder();
   writeFileSync('told.ir', program);
   const { out } = await runProcess(['prove', 'told.ir', '--invariants']);

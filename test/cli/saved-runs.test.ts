@@ -15,6 +15,7 @@ import { join } from 'node:path';
 import { beforeAll, beforeEach, expect, test } from 'vitest';
 import { latestPlan } from '../../src/cli/input/saved-runs.ts';
 import { shippedSource } from '../support/protocols.ts';
+import { soak } from '../support/tiers.ts';
 import { freshFolder, run } from './support.ts';
 
 let plan = '';
@@ -63,7 +64,7 @@ test('`latest` is an error without a saved run', async () => {
   );
 });
 
-test('concurrent runs are saved completely under distinct names', async () => {
+test('concurrent runs are saved completely under distinct names', soak, async () => {
   const all = await Promise.all(
     [1, 2, 3].map(() => run('voting.ir', '--machines', '4', '--limit-iterations', '1')),
   );

@@ -78,7 +78,7 @@ test(
   },
 );
 
-test('--send selects the commands of the model check and their receivers', async () => {
+test('--send selects the commands of the model check and their receivers', soak, async () => {
   const flags = ['verify', 'wrong.json', '--exhaustive', '--seeds', '0', '--faults', 'none'];
   const puts = await runProcess([...flags, '--send', 'put@0,put']);
   expect(puts.status).toBe(0);

@@ -182,7 +182,7 @@ test('the fast path agrees with full ticks when messages move a bound', soak, ()
   expect(taken).toBeGreaterThan(1000);
 });
 
-test('the fast path agrees with full ticks on random roles', () => {
+test('the fast path agrees with full ticks on random roles', soak, () => {
   let taken = 0;
   const property = fc.property(randomRole, ({ text, ticks }) => {
     const loaded = loadProgram({ name: 'random.ir', text });

@@ -3,6 +3,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Machine } from '../../src/exec/machine.ts';
 import type { NodeInput } from '../../src/exec/node-state.ts';
+import { soak } from '../support/tiers.ts';
 import { codeOf, programOf } from './role-runner.ts';
 import { compareWithReference } from './support/compare-reference.ts';
 import { logInput, logOf } from './support/log-role.ts';
@@ -16,7 +17,7 @@ test.each([
     'with a send clause that negates a transient relation',
     'seen@o(s) :~ next(s), !run(_, _), other(o)',
   ],
-])('a log executed slot by slot agrees with the reference, %s', (_, extra) => {
+])('a log executed slot by slot agrees with the reference, %s', soak, (_, extra) => {
   const property = fc.property(ticks, (runs) => compareWithReference(logOf(extra), runs));
   fc.assert(property, { seed: 20261123, numRuns: 40 });
 });

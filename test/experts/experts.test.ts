@@ -10,7 +10,7 @@ import { compareWithExperts, expertsCases, publishedRatio } from '../../bench/re
 import { expertsCells } from '../../bench/results/tables.ts';
 import { throughputModel } from '../../cost-models/index.ts';
 import { timeOf } from '../../src/extract/cost-model.ts';
-import { soakUnless } from '../support/tiers.ts';
+import { soak } from '../support/tiers.ts';
 
 const resultsPage = readFileSync(new URL('../../docs/results.md', import.meta.url), 'utf8');
 
@@ -33,7 +33,7 @@ const expectedResults = [
 for (const { label, ratio, experts, used } of expectedResults) {
   test(
     `${label}: the plan is at least as good as the experts' plan for the same program`,
-    soakUnless(label === 'voting'),
+    soak,
     async () => {
       const found = await compareWithExperts(caseOf(label));
       expect(found.ratio).toBeGreaterThanOrEqual(found.experts.ratio * rounding);

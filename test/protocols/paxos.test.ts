@@ -10,6 +10,7 @@ import {
 } from '../../src/sim/simulate.ts';
 import { checkLinearizable } from '../../src/verify/history/linearizability.ts';
 import { shipped } from '../support/protocols.ts';
+import { soak } from '../support/tiers.ts';
 import { operationsOf, watch } from '../support/watch.ts';
 
 const paxos = shipped('paxos');
@@ -69,7 +70,7 @@ test('the leader changes, and commands are answered before and after', () => {
   expect(changed.length).toBeGreaterThan(1);
 });
 
-test('a leader that crashes permanently is replaced, and no answered command is lost', () => {
+test('a leader that crashes permanently is replaced, and no answered command is lost', soak, () => {
   // One of the eight members crashes permanently. With some seeds it is the leader.
   const replaced = [0, 1, 2, 3, 4, 5, 6, 7, 8, 9].filter((seed) => {
     const rates = { ...slow, betweenUs: 1_000_000 };
@@ -83,7 +84,7 @@ test('a leader that crashes permanently is replaced, and no answered command is 
   expect(replaced.length).toBeGreaterThan(0);
 });
 
-test('with f = 2 Paxos stays safe and live under crashes and message loss', () => {
+test('with f = 2 Paxos stays safe and live under crashes and message loss', soak, () => {
   const program = shipped('paxos', { set: { f: 2 } });
   for (const seed of [1, 2]) {
     const rates = { ...defaultFaultRates, betweenUs: 300_000 };

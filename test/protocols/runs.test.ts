@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 import type { FaultName } from '../../src/sim/faults.ts';
 import { checkLinearizable } from '../../src/verify/history/linearizability.ts';
 import { shipped, shippedNames } from '../support/protocols.ts';
+import { soak } from '../support/tiers.ts';
 import { operationsOf, watch } from '../support/watch.ts';
 
 const network: readonly FaultName[] = ['loss', 'duplicate', 'reorder'];
@@ -47,7 +48,7 @@ test.each(names)('%s answers every command in a run without faults', (name) => {
   }
 });
 
-test.each(names)('%s answers every command under the faults that it tolerates', (name) => {
+test.each(names)('%s answers every command under the faults that it tolerates', soak, (name) => {
   for (const seed of seeds) {
     const run = watch(shipped(name), { seed, commands: 40, faults: toleratedFaults[name] ?? [] });
     expect({ seed, fault: run.fault, stop: run.stop, violated: run.violated }).toEqual({
@@ -59,7 +60,7 @@ test.each(names)('%s answers every command under the faults that it tolerates', 
   }
 });
 
-test.each(names)('%s keeps its invariants under every fault', (name) => {
+test.each(names)('%s keeps its invariants under every fault', soak, (name) => {
   for (const seed of seeds) {
     const run = watch(shipped(name), { seed, commands: 30, faults: safeUnder });
     expect({ seed, fault: run.fault, violated: run.violated }).toEqual({

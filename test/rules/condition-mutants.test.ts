@@ -12,11 +12,7 @@ import { refinementMutants } from './mutants/refinements.ts';
 import { weakened, worstVerdict } from './mutants/verdict.ts';
 
 const solver = createSolver({ workersMax: 1 });
-const table: string[] = [];
-afterAll(async () => {
-  await solver.dispose();
-  process.stdout.write(`rule | without | what happens\n${table.join('\n')}\n`);
-});
+afterAll(() => solver.dispose());
 
 const refinements = rules.filter((rule) => rule.kind === 'refinement');
 
@@ -32,10 +28,9 @@ async function outcomeOf(mutant: ConditionMutant, without: readonly string[]): P
 for (const mutant of refinementMutants) {
   test(
     `${mutant.rule} without ${mutant.without}: ${mutant.outcome}`,
-    soakUnless(mutant === refinementMutants.find(({ rule }) => rule === mutant.rule)),
+    soakUnless(mutant.rule === 'partition/co-hashing'),
     async () => {
       const found = await outcomeOf(mutant, [mutant.without]);
-      table.push(`${mutant.rule} | ${mutant.without} | ${found}`);
       expect(found).toBe(mutant.outcome);
       expect(mutant.because !== undefined).toBe(mutant.outcome === 'refines');
       const unmutated = await outcomeOf(mutant, []);

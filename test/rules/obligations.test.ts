@@ -28,7 +28,7 @@ import {
 import { createSolver } from '../../src/smt/solver.ts';
 import { loadProgram } from '../../src/syntax/load.ts';
 import { shipped } from '../support/protocols.ts';
-import { integration } from '../support/tiers.ts';
+import { integration, soak } from '../support/tiers.ts';
 import { conditions, unmodelled } from './support/bounded-conditions.ts';
 
 const solver = createSolver();
@@ -59,17 +59,21 @@ test('every bounded obligation is proved, and its unsat core contains every cond
   }
 });
 
-test('without any one condition, the solver finds a history that the original lacks', async () => {
-  for (const obligation of obligations) {
-    const found = await checkNecessity(solver, obligation);
-    expect(found.map(({ condition, withoutIt }) => [condition, withoutIt.kind])).toEqual(
-      obligation.conditions.map((condition) => [condition, 'refuted']),
-    );
-    for (const { withoutIt } of found) {
-      expect(withoutIt.kind === 'refuted' ? withoutIt.values.length : 0).toBeGreaterThan(5);
+test(
+  'without any one condition, the solver finds a history that the original lacks',
+  soak,
+  async () => {
+    for (const obligation of obligations) {
+      const found = await checkNecessity(solver, obligation);
+      expect(found.map(({ condition, withoutIt }) => [condition, withoutIt.kind])).toEqual(
+        obligation.conditions.map((condition) => [condition, 'refuted']),
+      );
+      for (const { withoutIt } of found) {
+        expect(withoutIt.kind === 'refuted' ? withoutIt.values.length : 0).toBeGreaterThan(5);
+      }
     }
-  }
-});
+  },
+);
 
 test.each([
   ['decouple/asymmetric', batching],

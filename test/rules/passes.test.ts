@@ -195,8 +195,11 @@ const reasons: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
 };
 
-/** Model checking the examples of these passes takes 30 to 60 seconds each. */
+/** Model checking the examples of these passes takes up to a minute each. */
 const slowToCheck = [
+  'normalize/broadcast-tree',
+  'normalize/ask-quorum',
+  'normalize/quorum-first',
   'normalize/grid-quorums',
   'normalize/flexible-quorums',
   'normalize/share-proxies',

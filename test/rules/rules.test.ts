@@ -9,6 +9,7 @@ import type { Saturated } from '../../src/rewrite/saturate.ts';
 import { createSolver } from '../../src/smt/solver.ts';
 import { compiledPath } from '../support/compiled.ts';
 import { filesUnder, root } from '../support/files.ts';
+import { soakUnless } from '../support/tiers.ts';
 import { load } from '../verify/support.ts';
 import { pairsOf, search, verifyTiny } from './support/apply-rules.ts';
 import { choosing, planProgram } from './support/choose-plan.ts';
@@ -195,35 +196,47 @@ const expectedReasons: Readonly<Record<string, Readonly<Record<string, string>>>
   },
 };
 
+/** The default tier applies these rules in their tests under decouple/ and partition/ instead. */
+const slowToCheck = [
+  'decouple/state-machine',
+  'decouple/asymmetric',
+  'decouple/asymmetric-partitioned',
+  'partition/partial',
+];
+
 for (const rule of refinements) {
-  test(`${rule.name} applies to its examples, and the resulting plans refine them`, async () => {
-    expect(rule.examples.fires.length).toBeGreaterThan(0);
-    const summaries: string[] = [];
-    for (const { program, role } of rule.examples.fires) {
-      const base = load(program);
-      const saturated = await saturateWith(base, rule);
-      const own = [...saturated.applications].filter(
-        ([, each]) => each.match.site.component.role === role,
-      );
-      expect(own.length).toBeGreaterThan(0);
-      for (const [node, { match, siblings: beside }] of own) {
-        summaries.push(match.proposal.summary);
-        const plan = planProgram(saturated, choosing(saturated, node));
-        expect(
-          plan.roles.length + plan.roles.filter((each) => each.parts !== null).length,
-        ).toBeGreaterThan(base.roles.length);
-        // The e-nodes of one match yield the same plan.
-        if (beside.some((each) => each < node)) continue;
-        for (const fault of [{}, { crashes: 1 }, { losses: 1 }]) {
-          for (const pair of pairsOf(base)) {
-            const { verdict } = verifyTiny(base, plan, [pair], { ...roomy, ...fault });
-            expect(verdict).toBe('refines');
+  test(
+    `${rule.name} applies to its examples, and the resulting plans refine them`,
+    soakUnless(!slowToCheck.includes(rule.name)),
+    async () => {
+      expect(rule.examples.fires.length).toBeGreaterThan(0);
+      const summaries: string[] = [];
+      for (const { program, role } of rule.examples.fires) {
+        const base = load(program);
+        const saturated = await saturateWith(base, rule);
+        const own = [...saturated.applications].filter(
+          ([, each]) => each.match.site.component.role === role,
+        );
+        expect(own.length).toBeGreaterThan(0);
+        for (const [node, { match, siblings: beside }] of own) {
+          summaries.push(match.proposal.summary);
+          const plan = planProgram(saturated, choosing(saturated, node));
+          expect(
+            plan.roles.length + plan.roles.filter((each) => each.parts !== null).length,
+          ).toBeGreaterThan(base.roles.length);
+          // The e-nodes of one match yield the same plan.
+          if (beside.some((each) => each < node)) continue;
+          for (const fault of [{}, { crashes: 1 }, { losses: 1 }]) {
+            for (const pair of pairsOf(base)) {
+              const { verdict } = verifyTiny(base, plan, [pair], { ...roomy, ...fault });
+              expect(verdict).toBe('refines');
+            }
           }
         }
       }
-    }
-    expect(summaries).toEqual(expectedSummaries[rule.name]);
-  });
+      expect(summaries).toEqual(expectedSummaries[rule.name]);
+    },
+  );
 
   test(`${rule.name} rejects each counterexample by the intended condition`, async () => {
     const actual: Record<string, string> = {};

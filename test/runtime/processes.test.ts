@@ -10,7 +10,7 @@ import type { DeploymentOptions } from '../../src/runtime/supervisor/deployment-
 import { systemClock } from '../../src/runtime/transport/sockets.ts';
 import { compiledPath } from '../support/compiled.ts';
 import { root } from '../support/files.ts';
-import { soak } from '../support/tiers.ts';
+import { soak, soakUnless } from '../support/tiers.ts';
 import { isAlive, TestCluster } from './support/cluster.ts';
 import { programOf } from './support/values.ts';
 
@@ -57,56 +57,66 @@ describe.each([
   ['voting over Unix sockets', 'protocols/voting.ir', { transport: 'unix' }],
   ['a plan of voting', 'test/data/runtime/voting.plan.ir', {}],
   ['a plan of voting, unbatched', 'test/data/runtime/voting.plan.ir', { batching: 'none' }],
-] as const)('%s', (_, path, options) => {
-  test('answers, survives a killed process, and stops', async () => {
-    const cluster = await started(source(path), options);
-    const before = await Promise.all(Array.from({ length: 20 }, () => vote(cluster)));
-    expect(before.map(([, text]) => text)).toEqual(before.map(([id]) => `payload ${id}`));
-    const target = cluster.supervisor.nodes.find(({ identity }) => identity.role === 'participant');
-    const name = target?.identity.name ?? '';
-    const pid = cluster.pidOf(name);
-    process.kill(pid, 'SIGKILL');
-    await cluster.until((nodes) =>
-      nodes.every(
-        (node) => node.phase === 'up' && (node.identity.name !== name || node.pid !== pid),
-      ),
-    );
-    // Whatever was lost with the process, later commands get through.
-    const after = await Promise.all(Array.from({ length: 10 }, () => vote(cluster)));
-    expect(after).toHaveLength(10);
-    await expectNothingLeft(cluster);
-    const sockets = cluster.supervisor.addresses.flatMap((each) =>
-      each?.kind === 'unix' ? [each.path] : [],
-    );
-    expect(sockets.filter((file) => existsSync(file))).toEqual([]);
-  });
+] as const)('%s', (name, path, options) => {
+  test(
+    'answers, survives a killed process, and stops',
+    soakUnless(name === 'a plan of voting'),
+    async () => {
+      const cluster = await started(source(path), options);
+      const before = await Promise.all(Array.from({ length: 20 }, () => vote(cluster)));
+      expect(before.map(([, text]) => text)).toEqual(before.map(([id]) => `payload ${id}`));
+      const target = cluster.supervisor.nodes.find(
+        ({ identity }) => identity.role === 'participant',
+      );
+      const name = target?.identity.name ?? '';
+      const pid = cluster.pidOf(name);
+      process.kill(pid, 'SIGKILL');
+      await cluster.until((nodes) =>
+        nodes.every(
+          (node) => node.phase === 'up' && (node.identity.name !== name || node.pid !== pid),
+        ),
+      );
+      // Whatever was lost with the process, later commands get through.
+      const after = await Promise.all(Array.from({ length: 10 }, () => vote(cluster)));
+      expect(after).toHaveLength(10);
+      await expectNothingLeft(cluster);
+      const sockets = cluster.supervisor.addresses.flatMap((each) =>
+        each?.kind === 'unix' ? [each.path] : [],
+      );
+      expect(sockets.filter((file) => existsSync(file))).toEqual([]);
+    },
+  );
 });
 
-test('a stateless process restarts alone, and takes its member down if it keeps failing', async () => {
-  const cluster = await started(source('test/data/runtime/voting.plan.ir'), {
-    restartsAlone: (role) => role === 'participant',
-    restart: { backoffMs: 10, backoffMaxMs: 20, soloRestartsMax: 1, healthyMs: 60_000 },
-  });
-  const parts = (): readonly (readonly [number | null, number])[] =>
-    cluster.supervisor.nodes
-      .filter(({ identity }) => identity.role === 'participant' && identity.member === 1)
-      .map(({ pid, incarnation }) => [pid, incarnation]);
-  const [first, second] = parts();
-  process.kill(cluster.pidOf('participant:1/0'), 'SIGKILL');
-  await cluster.until(
-    (nodes) => nodes.every(({ phase }) => phase === 'up') && parts()[0]?.[0] !== first?.[0],
-  );
-  expect(parts()[1]).toEqual(second);
-  expect(parts().map(([, incarnation]) => incarnation)).toEqual([0, 0]);
-  await vote(cluster);
-  process.kill(cluster.pidOf('participant:1/0'), 'SIGKILL');
-  await cluster.until(
-    (nodes) => nodes.every(({ phase }) => phase === 'up') && parts()[1]?.[0] !== second?.[0],
-  );
-  expect(parts().map(([, incarnation]) => incarnation)).toEqual([1, 1]);
-  await vote(cluster);
-  await expectNothingLeft(cluster);
-});
+test(
+  'a stateless process restarts alone, and takes its member down if it keeps failing',
+  soak,
+  async () => {
+    const cluster = await started(source('test/data/runtime/voting.plan.ir'), {
+      restartsAlone: (role) => role === 'participant',
+      restart: { backoffMs: 10, backoffMaxMs: 20, soloRestartsMax: 1, healthyMs: 60_000 },
+    });
+    const parts = (): readonly (readonly [number | null, number])[] =>
+      cluster.supervisor.nodes
+        .filter(({ identity }) => identity.role === 'participant' && identity.member === 1)
+        .map(({ pid, incarnation }) => [pid, incarnation]);
+    const [first, second] = parts();
+    process.kill(cluster.pidOf('participant:1/0'), 'SIGKILL');
+    await cluster.until(
+      (nodes) => nodes.every(({ phase }) => phase === 'up') && parts()[0]?.[0] !== first?.[0],
+    );
+    expect(parts()[1]).toEqual(second);
+    expect(parts().map(([, incarnation]) => incarnation)).toEqual([0, 0]);
+    await vote(cluster);
+    process.kill(cluster.pidOf('participant:1/0'), 'SIGKILL');
+    await cluster.until(
+      (nodes) => nodes.every(({ phase }) => phase === 'up') && parts()[1]?.[0] !== second?.[0],
+    );
+    expect(parts().map(([, incarnation]) => incarnation)).toEqual([1, 1]);
+    await vote(cluster);
+    await expectNothingLeft(cluster);
+  },
+);
 
 async function put(cluster: TestCluster, key: number, value: string): Promise<void> {
   ids += 1;

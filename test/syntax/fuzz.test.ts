@@ -129,7 +129,7 @@ test('formatting is idempotent and preserves comments and diagnostics', soak, ()
   expect(formatted).toBeGreaterThan(100);
 });
 
-test('every program that loads survives a round trip through the printer', () => {
+test('every program that loads survives a round trip through the printer', soak, () => {
   let printed = 0;
   fc.assert(
     fc.property(fc.oneof(mutated, commented), (text) => {

@@ -1,20 +1,18 @@
 /** The model checker rejects every mutant plan and accepts its correct counterpart. */
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
+import { soak } from '../support/tiers.ts';
 import { mutantCases } from './mutants.ts';
 import { checkPlan } from './support.ts';
-
-const table: string[] = ['plan | verdict | states | histories'];
 
 for (const each of mutantCases) {
   test(`${each.name}: the mutant gets the verdict ${each.verdict}`, () => {
     const scope = { ...each.scope, ...each.wrongScope };
-    const { verdict, report, counterexample } = checkPlan(
+    const { verdict, counterexample } = checkPlan(
       each.original,
       each.wrong,
       each.commandSets,
       scope,
     );
-    table.push(`${each.name}, wrong | ${verdict} | ${report.states} | ${report.histories}`);
     expect(verdict).toBe(each.verdict);
     expect(counterexample?.events.length).toBeGreaterThan(0);
     expect(counterexample?.diagram.length).toBe((counterexample?.events.length ?? 0) + 1);
@@ -22,7 +20,6 @@ for (const each of mutantCases) {
 
   test(`${each.name}: the correct plan refines the original`, () => {
     const { verdict, report } = checkPlan(each.original, each.right, each.commandSets, each.scope);
-    table.push(`${each.name}, right | ${verdict} | ${report.states} | ${report.histories}`);
     expect(verdict).toBe('refines');
     expect(report.complete).toBe(true);
   });
@@ -31,7 +28,7 @@ for (const each of mutantCases) {
     ['without reductions', 'none'],
     ['with ample sets', 'eager'],
     ['with the compositional search', 'members'],
-  ] as const)(`${each.name}: the verdicts are the same %s`, (_, reductions) => {
+  ] as const)(`${each.name}: the verdicts are the same %s`, soak, (_, reductions) => {
     const scope = { ...each.scope, reductions };
     const wrong = checkPlan(each.original, each.wrong, each.commandSets, {
       ...scope,
@@ -41,7 +38,3 @@ for (const each of mutantCases) {
     expect(checkPlan(each.original, each.right, each.commandSets, scope).verdict).toBe('refines');
   });
 }
-
-afterAll(() => {
-  process.stdout.write(`${table.join('\n')}\n`);
-});

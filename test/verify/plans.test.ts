@@ -15,7 +15,7 @@ function changed(text: string, from: string, to: string): string {
   return text.replace(from, to);
 }
 
-test('voting on 26 machines refines voting', () => {
+test('voting on 26 machines refines voting', soak, () => {
   const { verdict, report } = checkPlan(program('voting'), plan('voting-partitioned'), null, {
     retries: 0,
   });

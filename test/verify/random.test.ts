@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { defaultScope } from '../../src/verify/model/scope.ts';
 import { type RandomOptions, testRandomly } from '../../src/verify/random/random-testing.ts';
 import { defaultVerifyOptions, verify } from '../../src/verify/verify.ts';
-import { soakUnless } from '../support/tiers.ts';
+import { soak } from '../support/tiers.ts';
 import { load } from './support.ts';
 
 const text = (name: string): string =>
@@ -81,17 +81,13 @@ const bugs: readonly (readonly [string, string, string, number, 'violated' | 'st
 ];
 
 for (const [name, from, to, seed, kind] of bugs) {
-  test(
-    `a Paxos that ${name} gets the verdict ${kind}`,
-    soakUnless(name === 'routes a batch by its first slot'),
-    () => {
-      expect(paxos).toContain(from);
-      const wrong = load(paxos.replace(from, to));
-      const { finding } = testRandomly(load(paxos), wrong, { ...options, seed });
-      expect(finding?.kind).toBe(kind);
-      expect(finding?.task.run.commands).toBeLessThanOrEqual(options.commands);
-    },
-  );
+  test(`a Paxos that ${name} gets the verdict ${kind}`, soak, () => {
+    expect(paxos).toContain(from);
+    const wrong = load(paxos.replace(from, to));
+    const { finding } = testRandomly(load(paxos), wrong, { ...options, seed });
+    expect(finding?.kind).toBe(kind);
+    expect(finding?.task.run.commands).toBeLessThanOrEqual(options.commands);
+  });
 }
 
 test('Paxos itself passes, and its histories are linearizable', () => {

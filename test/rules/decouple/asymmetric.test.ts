@@ -6,17 +6,14 @@ import { afterAll, expect, test } from 'vitest';
 import { rules } from '../../../rules/index.ts';
 import { defined } from '../../../src/base/assert.ts';
 import { createSolver } from '../../../src/smt/solver.ts';
+import { soak } from '../../support/tiers.ts';
 import { checkPlan, commandSet, load } from '../../verify/support.ts';
 import { asks, broken, program, votes } from '../broken-plans/asymmetric.ts';
 import { applyChanges, planBy } from '../broken-plans/plan.ts';
 import { search } from '../support/apply-rules.ts';
 
 const solver = createSolver({ workersMax: 1 });
-const table: string[] = [];
-afterAll(async () => {
-  await solver.dispose();
-  process.stdout.write(`mutant | verdict\n${table.join('\n')}\n`);
-});
+afterAll(() => solver.dispose());
 
 const scope = { retries: 0, losses: 0, duplicates: 0, crashes: 0 };
 
@@ -50,13 +47,12 @@ test('holding messages back on a reliable channel loses them in a crash, so the 
   expect(await rejectingConditions(original)).toEqual(['may-be-held-back']);
 });
 
-test.each(broken)('the mutant is caught: %s', async (what, changes, commands, verdict) => {
+test.each(broken)('the mutant is caught: %s', soak, async (_, changes, commands, verdict) => {
   const found = checkPlan(
     program,
     applyChanges(await plan(), changes),
     [commandSet(...commands)],
     scope,
   ).verdict;
-  table.push(`${what} | ${found}`);
   expect(found).toBe(verdict);
 });

@@ -6,16 +6,13 @@ import { afterAll, expect, test } from 'vitest';
 import { rules } from '../../../rules/index.ts';
 import { defined } from '../../../src/base/assert.ts';
 import { createSolver } from '../../../src/smt/solver.ts';
+import { soak } from '../../support/tiers.ts';
 import { checkPlan, commandSet } from '../../verify/support.ts';
 import { applyChanges, planBy } from '../broken-plans/plan.ts';
 import { asks, broken, program, votes } from '../broken-plans/state-machine.ts';
 
 const solver = createSolver({ workersMax: 1 });
-const table: string[] = [];
-afterAll(async () => {
-  await solver.dispose();
-  process.stdout.write(`mutant | verdict\n${table.join('\n')}\n`);
-});
+afterAll(() => solver.dispose());
 
 const scope = { retries: 0, losses: 0, duplicates: 0, crashes: 0 };
 
@@ -35,13 +32,12 @@ test('the plan refines the original, with and without a crash', async () => {
   }
 });
 
-test.each(broken)('the mutant is caught: %s', async (what, changes, commands, verdict) => {
+test.each(broken)('the mutant is caught: %s', soak, async (_, changes, commands, verdict) => {
   const found = checkPlan(
     program,
     applyChanges(await plan(), changes),
     [commandSet(...commands)],
     scope,
   ).verdict;
-  table.push(`${what} | ${found}`);
   expect(found).toBe(verdict);
 });

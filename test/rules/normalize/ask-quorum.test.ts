@@ -12,6 +12,7 @@ import type { ProgramFacts } from '../../../src/rewrite/program-facts.ts';
 import { defaultLoadOptions, measureLoad } from '../../../src/sim/profile/profiler.ts';
 import { createSolver } from '../../../src/smt/solver.ts';
 import { shipped } from '../../support/protocols.ts';
+import { soak } from '../../support/tiers.ts';
 import { load } from '../../verify/support.ts';
 import { runFacts } from '../support/apply-rules.ts';
 
@@ -25,28 +26,32 @@ function rewritten(program: Program, facts: ProgramFacts): Promise<Normalized> {
 const [example] = askQuorum.examples.fires;
 const { program } = defined(example, 'the rule has an example');
 
-test('Paxos sends to f + 1 acceptors, round-robin by slot, unless the objective is latency', async () => {
-  const paxos = shipped('paxos');
-  const load = measureLoad(paxos, defaultLoadOptions);
-  if (load.kind === 'err') throw new Error('Paxos is measured');
-  const facts = { ...runFacts, ...factsOf(load.value) };
-  const { steps, program: after } = await rewritten(paxos, facts);
-  expect(steps.map((each) => each.summary)).toEqual([
-    'sends `p2a` to 2 of 3 members, round-robin by `s`, and to all after a retransmission',
-  ]);
-  expect(printProgram(after)).toContain(
-    'p2a@a(me, x, s, n) :~ propose(x, s, n), acceptor(a), (ordinal(a) + (s + s / 3)) % 3 < 2\n',
-  );
-  const forLatency = await rewritten(paxos, { ...facts, optimizesLatency: true });
-  expect(forLatency.steps).toEqual([]);
-  const reasons = forLatency.declined.map(({ condition, reason }) => `${condition}: ${reason}`);
-  expect(reasons).toContain(
-    'may-take-longer: a command would wait for the slowest member of the quorum',
-  );
-  expect(reasons).toContain(
-    'takes-turns: `n` has the same value in too many messages to balance load',
-  );
-});
+test(
+  'Paxos sends to f + 1 acceptors, round-robin by slot, unless the objective is latency',
+  soak,
+  async () => {
+    const paxos = shipped('paxos');
+    const load = measureLoad(paxos, defaultLoadOptions);
+    if (load.kind === 'err') throw new Error('Paxos is measured');
+    const facts = { ...runFacts, ...factsOf(load.value) };
+    const { steps, program: after } = await rewritten(paxos, facts);
+    expect(steps.map((each) => each.summary)).toEqual([
+      'sends `p2a` to 2 of 3 members, round-robin by `s`, and to all after a retransmission',
+    ]);
+    expect(printProgram(after)).toContain(
+      'p2a@a(me, x, s, n) :~ propose(x, s, n), acceptor(a), (ordinal(a) + (s + s / 3)) % 3 < 2\n',
+    );
+    const forLatency = await rewritten(paxos, { ...facts, optimizesLatency: true });
+    expect(forLatency.steps).toEqual([]);
+    const reasons = forLatency.declined.map(({ condition, reason }) => `${condition}: ${reason}`);
+    expect(reasons).toContain(
+      'may-take-longer: a command would wait for the slowest member of the quorum',
+    );
+    expect(reasons).toContain(
+      'takes-turns: `n` has the same value in too many messages to balance load',
+    );
+  },
+);
 
 test('a condition tested by simulation is not reported as proved, and its rule is opt-in', async () => {
   const { steps } = await rewritten(load(program), runFacts);

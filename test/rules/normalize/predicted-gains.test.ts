@@ -87,7 +87,7 @@ test('values that the reader only sums are summed before they are sent', soak, a
   expect(gain(plan)).toBeGreaterThan(1.4 * gain(plain));
 });
 
-test('an aggregate is not pushed when partitioning the role gains more', async () => {
+test('an aggregate is not pushed when partitioning the role gains more', soak, async () => {
   const plan = await compiled('few-offers');
   expect(stepsOf(plan)).not.toContain('normalize/push-aggregation');
   expect(plan.declined.at(-1)).toMatchObject({
@@ -259,17 +259,21 @@ test('a badly cut pipeline is fused and then cut again', soak, async () => {
   expect(gain(await compiled('pipeline', without('normalize/fuse-roles'), undefined, 4))).toBe(1);
 });
 
-test('the parts of a kit are sent as one batch, and a single message is not batched', async () => {
-  const plan = await compiled('picking', [batchMessages]);
-  expect(stepsOf(plan)).toEqual(['normalize/batch-messages']);
-  expect(gain(plan)).toBeGreaterThan(1.25);
-  const single = await compiled('picking', [batchMessages], (text) =>
-    text.replace('packer(p)', 'packer(p), part < 2'),
-  );
-  expect(single.declined.map(({ condition }) => condition)).toEqual(['sent-often']);
-});
+test(
+  'the parts of a kit are sent as one batch, and a single message is not batched',
+  soak,
+  async () => {
+    const plan = await compiled('picking', [batchMessages]);
+    expect(stepsOf(plan)).toEqual(['normalize/batch-messages']);
+    expect(gain(plan)).toBeGreaterThan(1.25);
+    const single = await compiled('picking', [batchMessages], (text) =>
+      text.replace('packer(p)', 'packer(p), part < 2'),
+    );
+    expect(single.declined.map(({ condition }) => condition)).toEqual(['sent-often']);
+  },
+);
 
-test('a role that is already partitioned is not cut', async () => {
+test('a role that is already partitioned is not cut', soak, async () => {
   const partitioned = (text: string): string =>
     text.replace('role shop', 'role shop parts 2').replace('key (c, id)', 'key (c, id) by (id)');
   const plan = await compiled('picking', rules, partitioned);

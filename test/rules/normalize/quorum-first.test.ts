@@ -10,6 +10,7 @@ import { measureAtLowRate } from '../../../src/sim/profile/measure-workload.ts';
 import { defaultLoadOptions, measureLoad } from '../../../src/sim/profile/profiler.ts';
 import { createSolver } from '../../../src/smt/solver.ts';
 import { shipped } from '../../support/protocols.ts';
+import { soak } from '../../support/tiers.ts';
 import { load } from '../../verify/support.ts';
 
 const solver = createSolver({ workersMax: 1 });
@@ -32,19 +33,23 @@ function measured(program: Program): ProgramFacts {
 const [example] = quorumFirst.examples.fires;
 const { program: text } = defined(example, 'the rule has an example');
 
-test('Paxos defers proposals, which become obsolete, but stores that always reply do not defer', async () => {
-  const paxos = shipped('paxos');
-  const facts = measured(paxos);
-  const { steps } = await rewritten(paxos, facts);
-  expect(steps.map((each) => each.summary)).toEqual([
-    '`acceptor` processes `p2a` immediately at 2 of 3 members, round-robin by `s`, and a second later at the others',
-  ]);
-  const forLatency = await rewritten(paxos, { ...facts, optimizesLatency: true });
-  expect(forLatency.steps).toEqual([]);
-  const stores = load(text);
-  const { steps: none, declined } = await rewritten(stores, measured(stores));
-  expect(none).toEqual([]);
-  expect(declined.map(({ condition, reason }) => `${condition}: ${reason}`)).toContain(
-    'useless-later: `copy` is still answered after the delay',
-  );
-});
+test(
+  'Paxos defers proposals, which become obsolete, but stores that always reply do not defer',
+  soak,
+  async () => {
+    const paxos = shipped('paxos');
+    const facts = measured(paxos);
+    const { steps } = await rewritten(paxos, facts);
+    expect(steps.map((each) => each.summary)).toEqual([
+      '`acceptor` processes `p2a` immediately at 2 of 3 members, round-robin by `s`, and a second later at the others',
+    ]);
+    const forLatency = await rewritten(paxos, { ...facts, optimizesLatency: true });
+    expect(forLatency.steps).toEqual([]);
+    const stores = load(text);
+    const { steps: none, declined } = await rewritten(stores, measured(stores));
+    expect(none).toEqual([]);
+    expect(declined.map(({ condition, reason }) => `${condition}: ${reason}`)).toContain(
+      'useless-later: `copy` is still answered after the delay',
+    );
+  },
+);

@@ -84,6 +84,7 @@ test('the proof lists the lemmas it uses and the intersection of quorums', async
 
 test.each([/^invariant .*/m, /^lemma oneAnswer.*/m])(
   'without %s the rewrite is rejected, because no invariant is proved from the quorums',
+  soak,
   async (line) => {
     const { declined } = await rewritten(orders.replace(line, ''), flexibleQuorums);
     expect(declined).toMatchObject([

@@ -16,11 +16,7 @@ import { search } from '../support/apply-rules.ts';
 import { choosing, planProgram } from '../support/choose-plan.ts';
 
 const solver = createSolver({ workersMax: 1 });
-const table: string[] = [];
-afterAll(async () => {
-  await solver.dispose();
-  process.stdout.write(`mutant | verdict\n${table.join('\n')}\n`);
-});
+afterAll(() => solver.dispose());
 
 const scope = {
   retries: 0,
@@ -86,18 +82,16 @@ test(
       ...scope,
       crashes: 1,
     }).verdict;
-    table.push(`a partition restarts with only the initial facts | ${found}`);
     expect(found).toBe('violated');
   },
 );
 
-test.each(broken)('the mutant is caught: %s', soak, async (what, changes, commands, verdict) => {
+test.each(broken)('the mutant is caught: %s', soak, async (_, changes, commands, verdict) => {
   const found = checkPlan(
     program,
     applyChanges(await plan(), changes),
     [commandSet(...commands)],
     scope,
   ).verdict;
-  table.push(`${what} | ${found}`);
   expect(found).toBe(verdict);
 });

@@ -58,24 +58,28 @@ async function expectNoReplies(cluster: FaultCluster): Promise<void> {
 const failed = (cluster: FaultCluster, name: string) => (): boolean =>
   cluster.node(name).phase === 'failed';
 
-test(`a failing or full disk stops its node, which acknowledges nothing that is not durable (seed ${seed})`, async () => {
-  const cluster = await started(disk.entry, {});
-  disk.fail({ match: 'data/acceptor-0/', call: 'fdatasync', code: 'EIO' });
-  await cluster.until(failed(cluster, 'acceptor:0'));
-  await cluster.progress();
-  disk.fail({ match: 'data/acceptor-1/', call: 'write', code: 'ENOSPC' });
-  await cluster.until(failed(cluster, 'acceptor:1'));
-  await expectNoReplies(cluster);
-  expect(cluster.supervisor.failures).toEqual([
-    { kind: 'disk', message: 'writing to disk failed: EIO: the disk failed' },
-    { kind: 'disk', message: 'writing to disk failed: ENOSPC: the disk failed' },
-  ]);
-  // Once the disks work again, every acknowledged write is still there.
-  disk.heal();
-  await cluster.restartAll();
-  await cluster.progress();
-  expect(await cluster.finish()).toEqual([]);
-});
+test(
+  `a failing or full disk stops its node, which acknowledges nothing that is not durable (seed ${seed})`,
+  soak,
+  async () => {
+    const cluster = await started(disk.entry, {});
+    disk.fail({ match: 'data/acceptor-0/', call: 'fdatasync', code: 'EIO' });
+    await cluster.until(failed(cluster, 'acceptor:0'));
+    await cluster.progress();
+    disk.fail({ match: 'data/acceptor-1/', call: 'write', code: 'ENOSPC' });
+    await cluster.until(failed(cluster, 'acceptor:1'));
+    await expectNoReplies(cluster);
+    expect(cluster.supervisor.failures).toEqual([
+      { kind: 'disk', message: 'writing to disk failed: EIO: the disk failed' },
+      { kind: 'disk', message: 'writing to disk failed: ENOSPC: the disk failed' },
+    ]);
+    // Once the disks work again, every acknowledged write is still there.
+    disk.heal();
+    await cluster.restartAll();
+    await cluster.progress();
+    expect(await cluster.finish()).toEqual([]);
+  },
+);
 
 test(
   `no vote counts before it is on disk, and losing f replicas loses no acknowledged write (seed ${seed})`,

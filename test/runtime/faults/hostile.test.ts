@@ -173,31 +173,35 @@ function clientsOf(
   });
 }
 
-test(`a request is executed once, even if it is resent with different contents (seed ${seed})`, async () => {
-  const cluster = await started();
-  const answers = new Map<number, string>();
-  const clients = clientsOf(cluster, 40, 1, (_, id, value) => answers.set(id, value));
-  await clients.ready();
-  const request = async (channel: string, id: number, ...rest: readonly (string | number)[]) => {
-    answers.delete(id);
-    for (let attempt = 0; !answers.has(id); attempt++) {
-      clients.send(channel, attempt % 2, [40, id, ...rest]);
-      for (let waits = 0; waits < 30 && !answers.has(id); waits++) await pause(10);
+test(
+  `a request is executed once, even if it is resent with different contents (seed ${seed})`,
+  soak,
+  async () => {
+    const cluster = await started();
+    const answers = new Map<number, string>();
+    const clients = clientsOf(cluster, 40, 1, (_, id, value) => answers.set(id, value));
+    await clients.ready();
+    const request = async (channel: string, id: number, ...rest: readonly (string | number)[]) => {
+      answers.delete(id);
+      for (let attempt = 0; !answers.has(id); attempt++) {
+        clients.send(channel, attempt % 2, [40, id, ...rest]);
+        for (let waits = 0; waits < 30 && !answers.has(id); waits++) await pause(10);
+      }
+      return answers.get(id);
+    };
+    await request('put', 1, 900, 'first');
+    // Resend the request id with other values to every proposer, along with an older id.
+    for (let time = 0; time < 20; time++) {
+      clients.send('put', time % 2, [40, 1, 900, `forged ${time}`]);
+      clients.send('put', time % 2, [40, 0, 900, `older ${time}`]);
     }
-    return answers.get(id);
-  };
-  await request('put', 1, 900, 'first');
-  // Resend the request id with other values to every proposer, along with an older id.
-  for (let time = 0; time < 20; time++) {
-    clients.send('put', time % 2, [40, 1, 900, `forged ${time}`]);
-    clients.send('put', time % 2, [40, 0, 900, `older ${time}`]);
-  }
-  expect(await request('get', 2, 900)).toBe('first');
-  expect(await request('put', 2, 900, 'the id of a read')).toBe('first');
-  expect(await request('get', 3, 900)).toBe('first');
-  clients.close();
-  expect(await cluster.finish()).toEqual([]);
-});
+    expect(await request('get', 2, 900)).toBe('first');
+    expect(await request('put', 2, 900, 'the id of a read')).toBe('first');
+    expect(await request('get', 3, 900)).toBe('first');
+    clients.close();
+    expect(await cluster.finish()).toEqual([]);
+  },
+);
 
 test(
   `huge values and a client that never reads do not affect other clients (seed ${seed})`,

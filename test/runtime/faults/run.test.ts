@@ -65,25 +65,29 @@ async function started(): Promise<Run> {
   return current;
 }
 
-test('reports that a killed process exits and restarts, and leaves no process behind', async () => {
-  const run = await started();
-  const [, victim = -1] = run.pids();
-  process.kill(victim, 'SIGKILL');
-  await run.until(() => run.err.includes('participant:0 up: at incarnation 1'));
-  expect(run.err).toContain('participant:0 exited: SIGKILL');
-  expect(run.err).toMatch(/participant:0 restarting: with its whole member, in \d+ ms/);
-  const after = run.err.length;
-  await run.until(() => run.err.slice(after).includes('2 of 2 up'));
-  run.child.kill('SIGINT');
-  await run.until(() => run.end !== null);
-  expect(run.end).toBe(0);
-  const { measured, nodes } = JSON.parse(run.out);
-  expect(measured.nodes.map(({ restarts }: { restarts: number }) => restarts)).toEqual([0, 1]);
-  expect(nodes.map(({ incarnation }: { incarnation: number }) => incarnation)).toEqual([0, 1]);
-  const events = measured.events.map(({ kind }: { kind: string }) => kind);
-  expect(events).toEqual(['exited', 'restarting', 'up']);
-  expect(run.pids().filter(isAlive)).toEqual([]);
-});
+test(
+  'reports that a killed process exits and restarts, and leaves no process behind',
+  soak,
+  async () => {
+    const run = await started();
+    const [, victim = -1] = run.pids();
+    process.kill(victim, 'SIGKILL');
+    await run.until(() => run.err.includes('participant:0 up: at incarnation 1'));
+    expect(run.err).toContain('participant:0 exited: SIGKILL');
+    expect(run.err).toMatch(/participant:0 restarting: with its whole member, in \d+ ms/);
+    const after = run.err.length;
+    await run.until(() => run.err.slice(after).includes('2 of 2 up'));
+    run.child.kill('SIGINT');
+    await run.until(() => run.end !== null);
+    expect(run.end).toBe(0);
+    const { measured, nodes } = JSON.parse(run.out);
+    expect(measured.nodes.map(({ restarts }: { restarts: number }) => restarts)).toEqual([0, 1]);
+    expect(nodes.map(({ incarnation }: { incarnation: number }) => incarnation)).toEqual([0, 1]);
+    const events = measured.events.map(({ kind }: { kind: string }) => kind);
+    expect(events).toEqual(['exited', 'restarting', 'up']);
+    expect(run.pids().filter(isAlive)).toEqual([]);
+  },
+);
 
 describe.each([
   ['kill -9 of the supervisor', 'SIGKILL'],
