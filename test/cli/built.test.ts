@@ -15,7 +15,11 @@ const folder = mkdtempSync(join(tmpdir(), 'compart-'));
 
 function built(...argv: readonly string[]): string {
   const command = join(root, 'dist/src/cli/main.js');
-  return execFileSync(process.execPath, [command, ...argv], { cwd: folder, encoding: 'utf8' });
+  return execFileSync(process.execPath, [command, ...argv], {
+    cwd: folder,
+    encoding: 'utf8',
+    stdio: 'pipe',
+  });
 }
 
 beforeAll(() => {
