@@ -4,7 +4,7 @@
  *     node --import tsx bench/histories.ts [OPERATIONS]
  */
 import { Prng } from '../src/base/prng.ts';
-import type { ClientOperation, ClientValue } from '../src/verify/history/client-history.ts';
+import type { ClientOperation } from '../src/verify/history/client-history.ts';
 import { checkLinearizable } from '../src/verify/history/linearizability.ts';
 
 interface Shape {
@@ -33,7 +33,7 @@ const shapes: readonly Shape[] = [
  */
 function history(operations: number, { keys, clients, lost }: Shape): readonly ClientOperation[] {
   const prng = Prng.fromSeed(1);
-  const store = new Map<number, ClientValue>();
+  const store = new Map<number, number>();
   const free = Array.from({ length: clients }, () => 0);
   const drawn = Array.from({ length: operations }, (_, id) => {
     const client = id % clients;

@@ -4,7 +4,8 @@
  *     npm run results                  all sections, in about 30 minutes
  *     npm run results -- plans summary only these sections
  *
- * The section `measured` needs an otherwise idle machine. All others are deterministic.
+ * The section `measured` needs an otherwise idle machine. All others are deterministic, except for
+ * the seconds in `certificates` and `coverage`.
  */
 
 import { writeFileSync } from 'node:fs';

@@ -1,5 +1,5 @@
 /**
- * Measures the time that each rule takes in a search with all proved rules, and reports what the
+ * Measures the time that each rule takes in a search with the default rules, and reports what the
  * search bounds left out.
  *
  *     npx tsx bench/rules.ts [PROGRAM] [--machines N] [--json]
@@ -12,12 +12,7 @@
 import { parseArgs } from 'node:util';
 import { defaultRules } from '../rules/index.ts';
 import type { Program } from '../src/ir/program.ts';
-import {
-  boundedObligationsOf,
-  type ConditionalRule,
-  type Rule,
-  type Site,
-} from '../src/rewrite/rule.ts';
+import { type ConditionalRule, type Rule, type Site } from '../src/rewrite/rule.ts';
 import { saturate, searchLimits } from '../src/rewrite/saturate.ts';
 import type { Obligation } from '../src/smt/obligation.ts';
 import { createSolver } from '../src/smt/solver.ts';
@@ -60,21 +55,17 @@ class RuleTimings {
     }));
   }
 
-  recordQueries(obligations: readonly Obligation[]): readonly Obligation[] {
+  recordQueries(obligations: readonly Obligation[]): void {
     for (const each of obligations) this.questions.set(each.id, each);
-    return obligations;
   }
 }
 
 function withTimers(rule: Rule, timings: RuleTimings): Rule {
   if (rule.kind === 'equation') return rule;
-  const bounded = (): readonly Obligation[] =>
-    timings.recordQueries(timings.timed('conditions', () => boundedObligationsOf(rule)));
   if (rule.kind === 'program') {
     const where = timings.conditions(rule.where);
     return {
       ...rule,
-      bounded,
       where,
       choose: (program: Program) => timings.proposals(() => rule.choose(program)),
     };
@@ -82,7 +73,6 @@ function withTimers(rule: Rule, timings: RuleTimings): Rule {
   const where = timings.conditions(rule.where);
   return {
     ...rule,
-    bounded,
     where,
     choose: (site: Site) => timings.proposals(() => rule.choose(site)),
   };

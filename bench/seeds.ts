@@ -80,13 +80,12 @@ function rowsOf(
   original: Program,
   subject: Program,
 ): readonly Row[] {
-  const tasks = randomTasks({
+  const tasks = randomTasks(subject, {
     seeds: seedsMax,
     seed: 0,
     commands,
     comparedSeeds: 0,
     comparedCommands: 0,
-    scope: defaultScope,
   }).filter(({ kind }) => kind === 'checked');
   const subjects = { original, plan: subject, functions: {}, scope: defaultScope };
   const total = measureRuns(tasks, {

@@ -12,14 +12,13 @@ import { type Analysis, analyzeWithRules } from './api/analyze.ts';
 import { missingFunctions } from './api/external-functions.ts';
 import { invariantProofs } from './api/invariant-proofs.ts';
 import { type LoadedPlan, loadPlan } from './api/load.ts';
-import { planProofs, replaySettings } from './api/plan-proofs.ts';
-import { type CheckedObligation, overallVerdict, type Proofs, scriptFiles } from './api/proofs.ts';
-import { ruleProofs } from './api/rule-proofs.ts';
+import { type CheckedStep, planProofs } from './api/plan-proofs.ts';
+import { type CheckedObligation, type Proofs, scriptFiles } from './api/proofs.ts';
+import { type CheckedRule, ruleProofs } from './api/rule-proofs.ts';
 import { type SimulateOptions, type Simulation, simulateAndCheck } from './api/simulate.ts';
 import type { Diagnostic } from './base/diagnostic.ts';
 import { err, mapErr, ok, type Result } from './base/result.ts';
 import type { Source } from './base/source.ts';
-import type { ExternalFunctions } from './exec/functions.ts';
 import type { Program } from './ir/program.ts';
 import { type Optimized, type OptimizeRequest, optimize as runOptimizer } from './optimize.ts';
 import type { PlanUse } from './plan/check-document.ts';
@@ -35,6 +34,9 @@ import {
 } from './verify/verify.ts';
 
 export { renderDiagnostics } from './base/diagnostic-text.ts';
+export type { StepCertificate } from './certify/proof.ts';
+export { certifyStep as certify } from './certify/step.ts';
+export { parseWitness, type Witness } from './certify/witness.ts';
 export { diagramOf } from './emit/diagram.ts';
 export { printDot } from './emit/dot.ts';
 export { printMermaid } from './emit/mermaid.ts';
@@ -50,6 +52,8 @@ export type {
   Analysis,
   Checked,
   CheckedObligation,
+  CheckedRule,
+  CheckedStep,
   Diagnostic,
   LoadOptions,
   Optimized,
@@ -83,7 +87,8 @@ export type OptimizeOptions = Partial<Omit<OptimizeRequest, 'source'>>;
 /**
  * Searches for the best deployment of a program, by equality saturation (Tate et al., POPL 2009)
  * over the rewrites of Chu et al., "Optimizing Distributed Protocols with Query Rewrites"
- * (SIGMOD 2024). A rewrite is applied only where its side conditions hold.
+ * (SIGMOD 2024). The certificate checker then checks each step of the plan, and
+ * `document.certificate` holds the result. A refuted step is never returned.
  *
  * @param options By default, predicted throughput is maximized with `defaultRules` on at most three
  *   times the machines of the original. `target` is in commands per second. If `signal` aborts, the
@@ -130,9 +135,9 @@ export function analyze(program: Program, options: AnalyzeOptions = {}): Promise
 
 /** The three modes of `prove`. */
 export type ProofGoal =
-  /** The obligations of every step of a plan. Its program is optimized again to rebuild them. */
+  /** The certificate of a plan, from the plan's texts alone. */
   | { readonly plan: PlanDocument }
-  /** The obligations of these rules, on their examples and on random mutations of those. */
+  /** The steps that these rules make on their examples and on random mutations of those. */
   | { readonly rules: readonly Rule[] }
   /**
    * The declared invariants, by induction. Those without a proof are model-checked within bounds.
@@ -140,19 +145,26 @@ export type ProofGoal =
   | { readonly invariants: Program | PlanDocument };
 
 export interface ProveOptions {
-  /** For a plan: the implementations of the program's `extern` functions. */
-  readonly functions?: ExternalFunctions;
   /** For rules: the number of generated programs per rule. The default is 5. */
   readonly programs?: number;
-  /** Ends the job early. Obligations that are still open get the verdict `unknown`. */
+  /** Ends the job early. Steps that are not checked yet are `uncertified`. */
   readonly signal?: AbortSignal;
 }
 
 export interface ProofReport {
   /**
-   * `refuted` if any obligation is refuted, `proved` if all are proved, and otherwise `unknown`.
+   * `proved` if every step is certified or every invariant is proved. `refuted` if one is refuted,
+   * or if a plan does not match its certificate. Otherwise `unknown`.
    */
   readonly verdict: CheckedObligation['verdict'];
+  /** For a plan: the result of each step. */
+  readonly steps?: readonly CheckedStep[];
+  /** For a plan: how it contradicts its certificate. */
+  readonly mismatches?: readonly string[];
+  /** For a plan: the declared facts that it relies on, and that are not proved. */
+  readonly assumptions?: readonly string[];
+  /** For rules: the result of each rule. */
+  readonly rules?: readonly CheckedRule[];
   /** The list that `prove --json` prints. */
   readonly obligations: readonly CheckedObligation[];
   /** An SMT-LIB script per solver query, by file name, as `prove --smt2` writes them. */
@@ -160,21 +172,16 @@ export interface ProofReport {
 }
 
 /**
- * Checks the obligations of a plan, of rules, or of declared invariants with a new Z3 instance.
+ * Checks the certificate of a plan, the steps of rules, or declared invariants with a new Z3
+ * instance (docs/theory.md#what-is-proved). It trusts no result that the plan records.
  *
- * The verdict `proved` is not a machine-checked proof of a plan or rule. Z3 proves side conditions
- * and bounded models, other conditions are checked syntactically, and the step to whole runs is
- * proved on paper (docs/theory.md#what-is-proved). The `kind` of each obligation says which
- * applies.
- *
- * @returns A refuted obligation is a result. The call fails only if a plan is malformed or its
- *   program cannot be optimized.
+ * @returns A refuted step is a result. The call fails only if a plan is malformed.
  */
 export async function prove(
   goal: ProofGoal,
   options: ProveOptions = {},
 ): Promise<Result<ProofReport, Diagnostics>> {
-  const { functions = {}, programs = 5, signal = neverAborted() } = options;
+  const { programs = 5, signal = neverAborted() } = options;
   if ('rules' in goal) return reportOf(await ruleProofs(goal.rules, rules, { programs, signal }));
   if ('invariants' in goal) {
     const program = asProgram(goal.invariants);
@@ -183,13 +190,7 @@ export async function prove(
       : reportOf(await invariantProofs(program.value, signal));
   }
   const plan = checkedPlan(goal.plan, 'trusted');
-  if (plan.kind === 'err') return plan;
-  const missing = missingFunctions(plan.value.original, functions);
-  if (missing !== null) return err([missing]);
-  const { source, ...settings } = replaySettings(goal.plan, rules);
-  const search = await optimize(source, { ...settings, functions, signal });
-  if (search.kind === 'err') return search;
-  return reportOf(await planProofs(goal.plan, search.value.saturated, signal));
+  return plan.kind === 'err' ? plan : reportOf(await planProofs(goal.plan, { signal }));
 }
 
 /**
@@ -242,9 +243,8 @@ function asProgram(subject: Program | PlanDocument): Result<Program, Diagnostics
   return plan.kind === 'ok' ? ok(plan.value.program) : plan;
 }
 
-function reportOf(proofs: Proofs): Result<ProofReport, never> {
-  const { obligations } = proofs;
-  return ok({ verdict: overallVerdict(obligations), obligations, scripts: scriptFiles(proofs) });
+function reportOf({ answered, ...results }: Proofs): Result<ProofReport, never> {
+  return ok({ ...results, scripts: scriptFiles(answered) });
 }
 
 function neverAborted(): AbortSignal {

@@ -1,40 +1,52 @@
 /**
  * The optimizer's pipeline, from source text to a plan document:
  *
- *     load -> measure -> saturate, proving each rewrite -> measure the cuts -> extract -> document
+ *     load -> measure -> saturate -> measure the cuts -> extract -> certify
  *
  * The search is repeated without each applied pass that is marked `if-cheaper`, and the better plan
- * is kept.
+ * is kept. Only that plan is certified. If the checker refuses one of its steps, the step is
+ * excluded and the next best plan is extracted.
  */
 
-import { invariant } from './base/assert.ts';
+import { at, defined, invariant } from './base/assert.ts';
 import { counted } from './base/counted.ts';
 import { type Diagnostic, hasErrors } from './base/diagnostic.ts';
 import { memoized } from './base/memoized.ts';
 import { err, ok, type Result } from './base/result.ts';
 import type { Source } from './base/source.ts';
 import { runTimeSliced } from './base/time-slice.ts';
+import { certifyLink, linksOf, withCertificate } from './certify/chain.ts';
+import type { StepCertificate } from './certify/proof.ts';
 import type { ExternalFunctions } from './exec/functions.ts';
 import { documentOf } from './extract/build-document.ts';
 import type { CostModel } from './extract/cost-model.ts';
+import { CERTIFICATE_CONDITION, Exclusions, requiringWitness } from './extract/exclusions.ts';
 import { extractPlan } from './extract/extract.ts';
 import { onlyIfCheaper } from './extract/if-cheaper.ts';
 import { functionKeys, instrument } from './extract/instrument.ts';
 import { factsOf, rateOf } from './extract/measured-facts.ts';
+import { stepsOf } from './extract/place.ts';
 import { checkedPrediction } from './extract/predict.ts';
 import type { Program } from './ir/program.ts';
 import { machinesOf } from './ir/size.ts';
 import { planProblems } from './plan/check.ts';
-import type { Objective, PlanDocument } from './plan/document.ts';
+import type { Objective, PlanDocument, UncheckedPlan } from './plan/document.ts';
 import { checkLaws } from './prove/lattice-laws.ts';
 import type { Rule } from './rewrite/rule.ts';
-import { type Progress, type Saturated, type SearchLimits, saturate } from './rewrite/saturate.ts';
+import {
+  type Application,
+  type Progress,
+  type Saturated,
+  type SearchLimits,
+  saturate,
+} from './rewrite/saturate.ts';
 import { usedCuts } from './rewrite/used-cuts.ts';
 import { findAnswerDifference } from './sim/compare-answers.ts';
 import { measureAtLowRate, measureEach, measureWorkload } from './sim/profile/measure-workload.ts';
 import type { MeasuredLoad } from './sim/profile/profiler.ts';
 import { createSolver, type Solver } from './smt/solver.ts';
 import { loadProgram } from './syntax/load.ts';
+import { printChecked } from './syntax/round-trip.ts';
 
 export interface OptimizeRequest {
   readonly source: Source;
@@ -50,12 +62,16 @@ export interface OptimizeRequest {
   readonly seed: number;
   readonly limits: SearchLimits;
   readonly functions: ExternalFunctions;
-  /** Aborting the signal stops the search and returns the best plan proved so far. */
+  /** Leaves out every rewrite that the checker does not certify. */
+  readonly certifiedOnly?: boolean;
+  /** Aborting it ends the job with the best plan so far. Unchecked steps are `uncertified`. */
   readonly signal?: AbortSignal;
+  /** Aborting it ends only the search. The best plan so far is still certified. */
+  readonly searchSignal?: AbortSignal;
   readonly onProgress?: (event: OptimizeEvent) => void;
 }
 
-export type Phase = 'load' | 'measure' | 'saturate' | 'extract';
+export type Phase = 'load' | 'measure' | 'saturate' | 'extract' | 'certify';
 
 export type OptimizeEvent =
   | { readonly kind: 'phase'; readonly phase: Phase; readonly text: string }
@@ -66,6 +82,8 @@ export interface Optimized {
   readonly saturated: Saturated;
   /** False if no plan within the machine limit reaches the target throughput. */
   readonly reached: boolean;
+  /** The checker's results, with the queries that `document` only names. */
+  readonly certificates: readonly StepCertificate[];
 }
 
 /**
@@ -76,10 +94,7 @@ export interface Optimized {
 export async function optimize(
   request: OptimizeRequest,
 ): Promise<Result<Optimized, readonly Diagnostic[]>> {
-  const report = (phase: Phase, text: string): void =>
-    request.onProgress?.({ kind: 'phase', phase, text });
-
-  report('load', request.source.name);
+  report(request, 'load', request.source.name);
   const loaded = loadProgram(request.source, { set: request.set ?? {} });
   if (loaded.kind === 'err') return loaded;
   const base = loaded.value.program;
@@ -87,34 +102,137 @@ export async function optimize(
   // The solver takes a second to start, so start it while the program is being measured.
   const solver = createSolver();
   void solver.warm();
-  report('measure', `${base.name} as written`);
-  const original = await measureWorkload(base, request);
-  if (original.kind === 'err') return solver.dispose().then(() => original);
-  const input = { program: base, profile: original.value };
-  const costs = checkedPrediction(input, request.model);
-  if (costs.kind === 'err') return solver.dispose().then(() => costs);
-
-  const laws = await checkLaws(base, solver, loaded.value.spans.node, request.signal);
-  if (hasErrors(laws)) return solver.dispose().then(() => err(laws));
-  const found = await search(input, request, solver);
-  if (found.kind === 'err') return found;
-  const without = (rules: readonly Rule[]): ReturnType<typeof search> =>
-    search(input, { ...request, rules }, createSolver());
-  return ok(await onlyIfCheaper(found.value, request, without));
+  try {
+    report(request, 'measure', `${base.name} as written`);
+    const original = await measureWorkload(base, request);
+    if (original.kind === 'err') return original;
+    const input = { program: base, profile: original.value };
+    const costs = checkedPrediction(input, request.model);
+    if (costs.kind === 'err') return costs;
+    const laws = await checkLaws(base, solver, loaded.value.spans.node, request.signal);
+    return hasErrors(laws) ? err(laws) : await bestCheckedPlan(input, request, solver);
+  } finally {
+    await solver.dispose();
+  }
 }
 
-/** Runs one search with the request's rules. Disposes of the solver after saturation. */
-async function search(
-  input: { readonly program: Program; readonly profile: MeasuredLoad },
-  request: OptimizeRequest,
+function report(request: OptimizeRequest, phase: Phase, text: string): void {
+  request.onProgress?.({ kind: 'phase', phase, text });
+}
+
+/** The original program with its profile. */
+interface Input {
+  readonly program: Program;
+  readonly profile: MeasuredLoad;
+}
+
+/** The best plan of one search, before its steps are checked. */
+interface Candidate {
+  readonly document: UncheckedPlan;
+  readonly saturated: Saturated;
+  readonly reached: boolean;
+  /** The refinements of the plan, which follow the passes in its trace. */
+  readonly refinements: readonly Application[];
+}
+
+/** Extracts the best plan of a finished search. */
+type Extractor = (exclusions: Exclusions) => Promise<Candidate>;
+
+/** Extracts plans until the checker accepts one. Each round excludes a rewrite, so this ends. */
+async function bestCheckedPlan(
+  input: Input,
+  given: OptimizeRequest,
   solver: Solver,
 ): Promise<Result<Optimized, readonly Diagnostic[]>> {
-  const report = (phase: Phase, text: string): void =>
-    request.onProgress?.({ kind: 'phase', phase, text });
-  const { program: base, profile: original } = input;
+  const { certifiedOnly = false, signal, searchSignal } = given;
+  const request = {
+    ...given,
+    rules: certifiedOnly ? given.rules.map(requiringWitness) : given.rules,
+    signal: AbortSignal.any([signal, searchSignal].filter((each) => each !== undefined)),
+  };
+  const exclusions = new Exclusions();
+  const searches = new Map<string, Result<Extractor, readonly Diagnostic[]>>();
+  const bestWith = async (
+    rules: readonly Rule[],
+  ): Promise<Result<Candidate, readonly Diagnostic[]>> => {
+    const key = rules.map(({ name }) => name).join();
+    const searched = searches.get(key) ?? (await search(input, { ...request, rules }, solver));
+    searches.set(key, searched);
+    return searched.kind === 'err' ? searched : ok(await searched.value(exclusions));
+  };
+  for (;;) {
+    const rules = exclusions.rulesLeft(request.rules);
+    const found = await bestWith(rules);
+    if (found.kind === 'err') return found;
+    const best = await onlyIfCheaper(found.value, { ...request, rules }, bestWith);
+    const { trace } = best.document;
+    report(request, 'certify', counted(trace.length, 'rewrite'));
+    // After an interrupt, a plan without rewrites is the last resort, so it is always checked.
+    const stop = trace.length === 0 ? undefined : signal;
+    const links = linksOf(best.document);
+    const results = await Promise.all(links.map((link) => certifyLink(link, solver, stop)));
+    const refusals = exclusions.rejected.length;
+    for (const [index, step] of trace.entries()) {
+      const { status, problems } = at(results, index);
+      if (status === 'certified' || (status === 'uncertified' && !certifiedOnly)) continue;
+      exclusions.add(
+        {
+          rule: step.rule,
+          at: step.at,
+          condition: CERTIFICATE_CONDITION,
+          reason: `${step.summary}: ${problems.join('; ')}`,
+          verdict: status === 'refuted' ? status : 'unknown',
+          counterexample: [],
+        },
+        best.refinements[index - best.saturated.normalized.steps.length] ?? null,
+      );
+    }
+    if (exclusions.rejected.length > refusals) continue;
 
+    const { after } = at(links, links.length - 1);
+    const isRefuted = results.some(({ status }) => status === 'refuted');
+    invariant(after.kind === 'ok' && !isRefuted, 'printing a program keeps its meaning');
+    const [problem] = planProblems(input.program, after.value);
+    invariant(problem === undefined, problem ?? '');
+    const { declined, search: stopped } = best.document;
+    const plan: UncheckedPlan = {
+      ...best.document,
+      declined: [...exclusions.rejected, ...declined],
+      search: signal?.aborted === true ? { ...stopped, stop: 'interrupted' } : stopped,
+    };
+    const document = withCertificate(plan, results, solver.engine, assumedBy(best, results));
+    const { saturated, reached } = best;
+    return ok({ document, saturated, reached, certificates: results });
+  }
+}
+
+/**
+ * Lists what the side conditions of uncertified steps assume. The analyses do not record which
+ * declared dependencies they use, so all unproved ones are listed.
+ */
+function assumedBy(
+  { saturated, refinements }: Candidate,
+  results: readonly StepCertificate[],
+): readonly string[] {
+  const open = [...saturated.normalized.steps, ...refinements].filter(
+    (_, index) => at(results, index).status !== 'certified',
+  );
+  if (open.length === 0) return [];
+  const declared = saturated.dependencies
+    .filter(({ standing }) => standing === 'given' || standing === 'monitored')
+    .map(({ text, relation, role }) => `\`${text}\` of \`${relation}\` at \`${role}\``);
+  return [...open.flatMap(({ assumed }) => assumed), ...declared];
+}
+
+/** Saturates with the request's rules, and measures the cuts that were found. */
+async function search(
+  input: Input,
+  request: OptimizeRequest,
+  solver: Solver,
+): Promise<Result<Extractor, readonly Diagnostic[]>> {
+  const { program: base, profile: original } = input;
   const slowProfile = memoized((changed: Program) => measureAtLowRate(changed, request));
-  report('saturate', `${request.rules.length} rules`);
+  report(request, 'saturate', `${request.rules.length} rules`);
   const saturated = await saturate(base, {
     rules: request.rules,
     solver,
@@ -132,10 +250,10 @@ async function search(
     },
     ...(request.signal === undefined ? {} : { signal: request.signal }),
     onProgress: (progress) => request.onProgress?.({ kind: 'progress', progress }),
-  }).finally(() => solver.dispose());
+  });
 
   const { forwards, constructions } = usedCuts(saturated.space, saturated.applications.values());
-  report('measure', counted(forwards.length + constructions.length, 'possible cut'));
+  report(request, 'measure', counted(forwards.length + constructions.length, 'possible cut'));
   const { program, steps } = saturated.normalized;
   const keys = functionKeys(saturated.applications.values());
   const observed = instrument(program, forwards, constructions, saturated.space.introduced, keys);
@@ -149,23 +267,25 @@ async function search(
   );
   if (intermediate.kind === 'err') return intermediate;
 
-  report('extract', `the plan for ${request.objective}`);
   const roots = [...saturated.roots].map(([role, plan]) => ({ role, plan }));
-  const searched = { base: program, space: saturated.space, roots };
   const measured = { program, profile: profile.value };
-  const extracted = await runTimeSliced(
-    extractPlan(searched, measured, input, request),
-    request.signal,
-  );
-  const document = documentOf(extracted, saturated, {
-    source: request.source,
-    seed: request.seed,
-    run: original,
-    before: steps.length === 0 ? [] : [input, ...intermediate.value],
+  return ok(async (exclusions) => {
+    report(request, 'extract', `the plan for ${request.objective}`);
+    const searched = { base: program, space: exclusions.spaceLeft(saturated), roots };
+    const extracted = await runTimeSliced(
+      extractPlan(searched, measured, input, request),
+      request.signal,
+    );
+    const document = documentOf(extracted, saturated, {
+      source: request.source,
+      seed: request.seed,
+      print: printChecked,
+      run: original,
+      before: steps.length === 0 ? [] : [input, ...intermediate.value],
+    });
+    const refinements = stepsOf(extracted.forest).map(({ node }) =>
+      defined(saturated.applications.get(node), 'every step has an application'),
+    );
+    return { document, saturated, reached: extracted.reached, refinements };
   });
-  const reloaded = loadProgram({ name: `${base.name}.plan.ir`, text: document.ir });
-  invariant(reloaded.kind === 'ok', 'the printed plan loads');
-  const [problem] = planProblems(base, reloaded.value.program);
-  invariant(problem === undefined, problem ?? '');
-  return ok({ document, saturated, reached: extracted.reached });
 }

@@ -14,10 +14,11 @@ const libraryLayers: Readonly<Record<string, readonly string[]>> = {
   'src/syntax': inSrc('base ir'),
   'src/analysis': inSrc('base ir'),
   'src/prove': inSrc('base ir analysis smt'),
-  'src/rewrite': inSrc('base ir egraph analysis smt prove'),
-  rules: inSrc('base ir egraph analysis smt prove rewrite'),
+  'src/certify': inSrc('base ir syntax smt prove plan'),
+  'src/rewrite': inSrc('base ir egraph analysis smt prove certify'),
+  rules: inSrc('base ir egraph analysis smt prove certify rewrite'),
   'src/plan': inSrc('base ir analysis'),
-  'src/extract': inSrc('base ir egraph rewrite plan'),
+  'src/extract': inSrc('base ir egraph prove certify rewrite plan'),
   'cost-models': inSrc('base ir extract'),
   'src/emit': inSrc('base ir plan'),
   'src/exec': inSrc('base ir plan'),
@@ -227,6 +228,32 @@ test('the checks below cover the whole project', () => {
 
 test('imports go down the layers only', () => {
   expect(sources.flatMap(layerViolations)).toEqual([]);
+});
+
+/** Returns every project file that the given files import, directly or indirectly. */
+function importClosure(starts: readonly string[]): readonly string[] {
+  const imports = new Map(sources.map((file) => [file.path, file.imports]));
+  const reached = new Set(starts);
+  for (const path of reached) {
+    for (const target of imports.get(path) ?? []) if (imports.has(target)) reached.add(target);
+  }
+  return [...reached];
+}
+
+test('the certificate checker depends on no analysis, no rule and nothing of the search', () => {
+  const searchFolders = [...inSrc('analysis/ rewrite/ egraph/ extract/'), 'rules/'];
+  const searchCode = (starts: readonly string[]): readonly string[] =>
+    importClosure(starts).filter((path) => isUnder(path, searchFolders));
+  expect(searchCode(filesUnder('src/certify', ['.ts']))).toEqual([]);
+  // This file reaches the analyses only through others.
+  expect(searchCode(['src/optimize.ts'])).toContain('src/analysis/component.ts');
+});
+
+test('rules and the search know only the witnesses of the certificate checker', () => {
+  const used = sources
+    .filter(({ path }) => isUnder(path, ['rules/', 'src/rewrite/', 'src/extract/']))
+    .flatMap(({ imports }) => imports.filter((target) => target.startsWith('src/certify/')));
+  expect([...new Set(used)]).toEqual(['src/certify/witness.ts']);
 });
 
 test('packages with effects are imported only by their owners', () => {

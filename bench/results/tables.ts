@@ -6,9 +6,11 @@ import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { throughputModel } from '../../cost-models/index.ts';
+import { planProofs } from '../../src/api/plan-proofs.ts';
+import { ruleProofs } from '../../src/api/rule-proofs.ts';
 import { defined } from '../../src/base/assert.ts';
 import { memoized } from '../../src/base/memoized.ts';
-import { type PlanDocument, verify, writePlan } from '../../src/index.ts';
+import { type PlanDocument, rules, verify, writePlan } from '../../src/index.ts';
 import { defaultScope, type Scope } from '../../src/verify/model/scope.ts';
 import { compareWithPublished } from '../cost-model/comparison.ts';
 import { fitCosts } from '../cost-model/fit.ts';
@@ -89,7 +91,7 @@ function plans(): Promise<string> {
   const header = ['Protocol', 'File', 'Limit', 'Machines', 'Predicted', 'Bottleneck', 'Rules used'];
   return table(header, protocols, async (protocol) => {
     const document = await planOf(protocol);
-    const rules = [...new Set(document.trace.map(({ rule }) => rule))];
+    const used = [...new Set(document.trace.map(({ rule }) => rule))];
     return [
       protocol.title,
       `\`${protocol.name}.ir\``,
@@ -97,9 +99,40 @@ function plans(): Promise<string> {
       machinesOf(document),
       gainOf(document),
       document.plan.predicted.bottleneck,
-      rules.join(', ') || 'none applies',
+      used.join(', ') || 'none applies',
     ];
   });
+}
+
+const timed = { signal: new AbortController().signal, clock: () => performance.now() };
+const seconds = (elapsedMs = 0): string => (elapsedMs / 1000).toFixed(2);
+const total = (values: readonly number[]): number => values.reduce((a, b) => a + b, 0);
+
+function certificates(): Promise<string> {
+  const header = ['Protocol', 'Rewrites certified', 'Assumptions', 'Queries', 'Seconds'];
+  return table(header, protocols, async (protocol) => {
+    const { steps, assumptions } = await planProofs(await planOf(protocol), timed);
+    const rewrites = steps.filter(({ step }) => step > 0);
+    return [
+      protocol.title,
+      `${rewrites.filter(({ status }) => status === 'certified').length} of ${rewrites.length}`,
+      assumptions.length,
+      total(steps.map(({ queries }) => queries)),
+      seconds(total(steps.map(({ elapsedMs = 0 }) => elapsedMs))),
+    ];
+  });
+}
+
+async function coverage(): Promise<string> {
+  const header = ['Rule', 'Status', 'Steps certified', 'Queries', 'Seconds'];
+  const proofs = await ruleProofs(rules, rules, { ...timed, programs: 5 });
+  return table(header, proofs.rules, ({ rule, status, steps, certified, queries, elapsedMs }) => [
+    `\`${rule}\``,
+    status,
+    `${certified} of ${steps}`,
+    queries,
+    seconds(elapsedMs),
+  ]);
 }
 
 function published(): Promise<string> {
@@ -201,9 +234,15 @@ export interface Section {
 export const sections: readonly Section[] = [
   { name: 'summary', document: 'README.md', compute: summary },
   { name: 'picture', document: 'README.md', compute: picture },
-  ...Object.entries({ plans, published, experts, verification, measured }).map(
-    ([name, compute]) => ({ name, document: 'docs/results.md', compute }),
-  ),
+  ...Object.entries({
+    plans,
+    certificates,
+    coverage,
+    published,
+    experts,
+    verification,
+    measured,
+  }).map(([name, compute]) => ({ name, document: 'docs/results.md', compute })),
 ];
 
 /** Splits a document around a section. Throws if the section's markers are missing. */

@@ -10,7 +10,6 @@ import { memoized } from '../../src/base/memoized.ts';
 import { atomsOf, type Clause } from '../../src/ir/clause.ts';
 import type { Channel, Program, Role } from '../../src/ir/program.ts';
 import { no, yes } from '../../src/prove/condition-result.ts';
-import type { DependenciesOf } from '../../src/prove/encode/clause.ts';
 import { fromFinding } from '../../src/prove/questions.ts';
 import { type ComponentView, externalInputs } from '../../src/rewrite/component-view.ts';
 import type { Condition, Match } from '../../src/rewrite/rule.ts';
@@ -25,14 +24,10 @@ import { asComponent } from './cut.ts';
 export const stutterInsensitivity: Condition = {
   name: 'stutter-insensitive',
   holds: (match) =>
-    fromFinding(
-      stutterInsensitive(asComponent(match.site)),
-      'the number of ticks is unobservable',
-      {
-        ...match,
-        program: match.site.program,
-      },
-    ),
+    fromFinding(stutterInsensitive(asComponent(match.site)), {
+      ...match,
+      program: match.site.program,
+    }),
 };
 
 /** No sender outside the program has to learn a new address. */
@@ -40,8 +35,7 @@ export const redirectable: Condition = {
   name: 'redirectable',
   holds: ({ move }) => {
     const [external] = externalInputs(move);
-    if (external === undefined)
-      return yes('every sender to the moved component is inside the program');
+    if (external === undefined) return yes();
     return no(`clients send \`${external}\` and cannot be redirected`);
   },
 };
@@ -56,8 +50,7 @@ export const mutualIndependence: Condition = {
   holds: (match) => {
     const [stay, move] = bothSides(match);
     const verdict = mutuallyIndependent(stay, move);
-    if (verdict.kind === 'independent')
-      return yes('neither component reads what the other reads or derives');
+    if (verdict.kind === 'independent') return yes();
     return no(describeSharing(verdict.shared, verdict.consumed));
   },
 };
@@ -70,8 +63,7 @@ export const stayIndependent: Condition = {
   holds: (match) => {
     const [stay, move] = bothSides(match);
     const verdict = independent(stay, move);
-    if (verdict.kind === 'independent')
-      return yes('the staying component does not depend on the moved one');
+    if (verdict.kind === 'independent') return yes();
     return no(describeSharing(verdict.shared, verdict.consumed));
   },
 };
@@ -94,7 +86,7 @@ export const keepsOrder: Condition = {
           (sends(move, channel) && sends(stay, channel)) ||
           (cutsThrough(proposal) && lateSends(match).some((c) => c.head.relation === channel.name)),
     );
-    if (touched === undefined) return yes('no ordered channel is split');
+    if (touched === undefined) return yes();
     return no(
       `\`${touched.name}\` is declared \`ordered\`, but separate processes have no common order`,
     );
@@ -105,14 +97,14 @@ export const keepsOrder: Condition = {
 export const ownsState: Condition = {
   name: 'owns-its-state',
   holds: ({ stay, move, site, proposal }) => {
-    if (proposal.kind === 'partition') return yes('the component is not cut');
+    if (proposal.kind === 'partition') return yes();
     const own = new Set(site.role.relations.map((relation) => relation.name));
     const derived = new Set(stay.component.clauses.map((clause) => clause.head.relation));
     const both = move.component.clauses.find(
       ({ head }) =>
         derived.has(head.relation) && own.has(head.relation) && isRead(site, head.relation),
     );
-    if (both === undefined) return yes('no relation that is read is derived in two places');
+    if (both === undefined) return yes();
     return no(`\`${both.head.relation}\` would be derived in two places`);
   },
 };
@@ -120,24 +112,17 @@ export const ownsState: Condition = {
 /**
  * Late messages go on lossy channels, because a crash loses the forwards in flight. A client could
  * otherwise receive the staying `stored@c(x) :~ put(c, x)` but never the moved
- * `told@c(x) :~ known(x)`. Forwards that are read from disk are exempt, because they are sent again
- * after a restart.
+ * `told@c(x) :~ known(x)`. Forwarding from disk does not help: the fact may have been deleted, and
+ * the member may never restart.
  */
 export const lateSendsMayBeLost: Condition = {
   name: 'may-be-lost',
   holds: (match) => {
-    const { site, stay, proposal } = match;
     const sent = new Set(lateSends(match).map(({ head }) => head.relation));
-    const reliable = site.program.channels.find(
+    const reliable = match.site.program.channels.find(
       ({ name, flags }) => sent.has(name) && !flags.lossy,
     );
-    if (reliable === undefined) return yes('the delayed messages go on lossy channels');
-    const forwards = new Set(
-      (proposal.kind === 'decouple' ? proposal.forwards : []).map(({ name }) => name),
-    );
-    const forwarding = stay.component.clauses.filter(({ head }) => forwards.has(head.relation));
-    const isOnDisk = forwarding.every(({ body }) => body.every(({ kind }) => kind === 'stable'));
-    if (isOnDisk) return yes('the forwarded facts are on disk, and are sent again after a crash');
+    if (reliable === undefined) return yes();
     return no(`\`${reliable.name}\` is reliable, but a crash could lose its messages`);
   },
 };
@@ -202,7 +187,7 @@ function sends(view: ComponentView, channel: Channel): boolean {
 }
 
 /** Checks whether some clause of the view mentions the relation or channel in an atom. */
-export function isRead(view: ComponentView, relation: string): boolean {
+function isRead(view: ComponentView, relation: string): boolean {
   return view.component.clauses.some((clause) =>
     atomsOf(clause).some((atom) => atom.relation === relation),
   );
@@ -266,8 +251,6 @@ function downstreamClauses(component: Component, names: readonly string[]): read
   }
   return component.clauses.filter((clause) => found.has(clause));
 }
-
-export const noDependencies: DependenciesOf = () => [];
 
 const lemmaCache = new WeakMap<Clause, Map<string, readonly Obligation[]>>();
 

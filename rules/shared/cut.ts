@@ -7,17 +7,18 @@ import { type Component, referencesOf } from '../../src/analysis/component.ts';
 import { groupBy, groupByEach } from '../../src/base/collections.ts';
 import { memoized } from '../../src/base/memoized.ts';
 import { compareNumbers, sorted } from '../../src/base/order.ts';
-import { unusedName } from '../../src/base/unused-name.ts';
+import type { Argument } from '../../src/certify/witness.ts';
 import { type Term, term } from '../../src/egraph/term.ts';
 import { volatile } from '../../src/ir/build.ts';
 import { type Clause, readsOf } from '../../src/ir/clause.ts';
 import { ME, variable } from '../../src/ir/expression.ts';
+import { distinctNames } from '../../src/ir/names.ts';
 import type { Relation } from '../../src/ir/program.ts';
 import { channelNamed, isStatic, visibleIn } from '../../src/ir/schema.ts';
 import type { Column } from '../../src/ir/type.ts';
 import type { ComponentView } from '../../src/rewrite/component-view.ts';
 import { type Forward, type Payload, termClause } from '../../src/rewrite/language.ts';
-import type { Construction, DraftClause, Site, Tail } from '../../src/rewrite/rule.ts';
+import type { Construction, DraftClause, Match, Site, Tail } from '../../src/rewrite/rule.ts';
 
 /** A clause of a site, with its e-class. */
 export type KnownClause = Site['clauses'][number];
@@ -115,12 +116,8 @@ export function relation(name: string, columns: readonly Column[]): Relation {
 
 /** Renames columns so that their names are distinct. */
 export function withDistinctNames(columns: readonly Column[]): readonly Column[] {
-  const taken = new Set<string>();
-  return columns.map((column) => {
-    const name = unusedName(column.name, taken);
-    taken.add(name);
-    return { ...column, name };
-  });
+  const names = distinctNames(columns.map(({ name }) => name));
+  return columns.map((column, at) => ({ ...column, name: names[at] ?? column.name }));
 }
 
 /**
@@ -166,4 +163,9 @@ function nonStaticReads(view: ComponentView, clause: Clause): readonly string[] 
     const kind = visible.get(name)?.kind;
     return kind === undefined || !isStatic(kind);
   });
+}
+
+/** The witness of a cut whose proposal names its generated protocol. */
+export function protocolWitness({ proposal }: Match): Argument {
+  return (proposal.kind === 'decouple' ? proposal.protocol : undefined) ?? { kind: 'none' };
 }

@@ -9,8 +9,6 @@ import { functional } from '../../src/analysis/functional.ts';
 import { readsOf } from '../../src/ir/clause.ts';
 import { channelNamed } from '../../src/ir/schema.ts';
 import { no, yes } from '../../src/prove/condition-result.ts';
-import { encodeClause } from '../../src/prove/encode/clause.ts';
-import { functional as functionalObligation } from '../../src/prove/lemmas/non-interference.ts';
 import { fromFinding } from '../../src/prove/questions.ts';
 import type { ComponentView } from '../../src/rewrite/component-view.ts';
 import type { Forward, ScanPayload } from '../../src/rewrite/language.ts';
@@ -22,7 +20,7 @@ import {
   type Site,
   type Tail,
 } from '../../src/rewrite/rule.ts';
-import { noDependencies, sendersOf, wholeProgram } from './conditions.ts';
+import { sendersOf, wholeProgram } from './conditions.ts';
 import {
   asComponent,
   draftOf,
@@ -109,7 +107,7 @@ export const oneDelivery: Condition = {
     const read = new Set(stay.component.clauses.flatMap(readsOf));
     const channels = move.program.channels.map((channel) => channel.name);
     const twice = channels.find((name) => read.has(name) && readsName(move, name));
-    if (twice === undefined) return yes('every channel is delivered to only one component');
+    if (twice === undefined) return yes();
     return no(`\`${twice}\` would be delivered to both components`);
   },
 };
@@ -123,11 +121,7 @@ function readsName(view: ComponentView, name: string): boolean {
  */
 export const moveFunctional: Condition = {
   name: 'functional(move)',
-  holds: (match) =>
-    fromFinding(
-      functional(asComponent(match.move)),
-      'each fact that is sent comes from one fact that is received',
-    ),
+  holds: (match) => fromFinding(functional(asComponent(match.move))),
 };
 
 /**
@@ -164,20 +158,6 @@ export const repeatsHarmless: Condition = {
         `\`${channel.name}\` is not declared \`duplicating\`, its reader is sensitive to duplicates, and several forwarded facts may send the same message`,
       );
     }
-    const claim =
-      'each message determines its forwarded fact, or its reader is insensitive to duplicates';
-    return fromFinding(finding([], questions), claim, { program: base, declared });
+    return fromFinding(finding([], questions), { program: base, declared });
   },
-};
-
-/** The solver confirms that a forwarded fact yields the same messages in any tick and any state. */
-export const functionalLemma: Condition = {
-  name: 'functional',
-  holds: ({ move }) => ({
-    kind: 'ask',
-    claim: 'the same forwarded fact gives the same messages in any two ticks',
-    obligations: move.component.clauses.map((clause) =>
-      functionalObligation('decouple/functional', encodeClause(move, clause, noDependencies)),
-    ),
-  }),
 };

@@ -1,18 +1,12 @@
 /** The side conditions shared by `decouple/monotonic` and `decouple/monotonic-parts`. */
 
-import type { Component } from '../../src/analysis/component.ts';
 import { duplicateInsensitive } from '../../src/analysis/delivery.ts';
 import { finding, type Question } from '../../src/analysis/finding.ts';
 import { readsOf } from '../../src/ir/clause.ts';
 import { no } from '../../src/prove/condition-result.ts';
-import { encodeClauses } from '../../src/prove/encode/clause.ts';
-import { dependenciesIn } from '../../src/prove/encode/dependencies.ts';
-import { inferGrowth } from '../../src/prove/encode/growth.ts';
 import { lawsNeeded } from '../../src/prove/lattice-laws.ts';
-import { monotonic } from '../../src/prove/lemmas/monotonic.ts';
 import { fromFinding } from '../../src/prove/questions.ts';
-import type { Condition, Match } from '../../src/rewrite/rule.ts';
-import type { Obligation } from '../../src/smt/obligation.ts';
+import type { Condition } from '../../src/rewrite/rule.ts';
 import { lateComponents, lateSends, sendersOf, wholeProgram } from './conditions.ts';
 
 /**
@@ -43,48 +37,28 @@ export const singleSender: Condition = {
         `\`${clause.id}\` and \`${others.join('`, `')}\` may send one \`${channel.name}\` in one tick, which its reader would get twice`,
       );
     }
-    const claim =
-      'no other clause sends these messages, or their reader is insensitive to duplicates';
-    return fromFinding(finding([], questions), claim, { program: base, declared });
+    return fromFinding(finding([], questions), { program: base, declared });
   },
 };
 
-/** The solver confirms that every delayed clause derives at least as much from more facts. */
-export const monotonicLemma: Condition = {
-  name: 'monotonic',
+/**
+ * The lattices that late facts are merged in obey their laws. Otherwise the order of arrival would
+ * decide the merged value.
+ */
+export const latticesLawful: Condition = {
+  name: 'lattice-laws',
   holds: (match) => {
-    const late = lateComponents(match).map((component) =>
-      monotonicityObligations(component, match),
-    );
+    const laws = lateComponents(match).map(({ program, role, clauses }) => {
+      const touched = new Set(clauses.flatMap((each) => [...readsOf(each), each.head.relation]));
+      const types = [...role.relations, ...program.channels]
+        .filter(({ name }) => touched.has(name))
+        .flatMap(({ columns }) => columns.map((column) => column.type));
+      return lawsNeeded(program, types);
+    });
     return {
       kind: 'ask',
-      claim: 'each delayed clause derives at least as much from more facts',
-      obligations: late.flatMap((each) => each.obligations),
-      assumed: late.flatMap((each) => each.assumed),
+      obligations: laws.flatMap((each) => each.obligations),
+      assumed: laws.flatMap((each) => each.assumed),
     };
   },
 };
-
-function monotonicityObligations(
-  component: Component,
-  { declared }: Match,
-): { readonly obligations: readonly Obligation[]; readonly assumed: readonly string[] } {
-  const { program, role, clauses } = component;
-  const dependencies = dependenciesIn(component, declared);
-  const touched = new Set(clauses.flatMap((each) => [...readsOf(each), each.head.relation]));
-  const types = [...role.relations, ...program.channels]
-    .filter(({ name }) => touched.has(name))
-    .flatMap(({ columns }) => columns.map((column) => column.type));
-  const laws = lawsNeeded(program, types);
-  // The growing columns are a guess. Proving every clause under it makes the proof an induction.
-  const encoded = inferGrowth(
-    clauses.flatMap((clause) => encodeClauses(component, clause, dependencies)),
-  );
-  return {
-    obligations: [
-      ...laws.obligations,
-      ...encoded.map((clause) => monotonic({ rule: 'decouple/monotonic', clause })),
-    ],
-    assumed: laws.assumed,
-  };
-}

@@ -9,6 +9,7 @@ import { duplicateInsensitive } from '../../src/analysis/delivery.ts';
 import { inferDependencies } from '../../src/analysis/dependencies/inference.ts';
 import type { Finding } from '../../src/analysis/finding.ts';
 import { messagesFollowKey } from '../../src/analysis/partitioning/duplicate-sends.ts';
+import type { Argument } from '../../src/certify/witness.ts';
 import { type Clause, readsOf } from '../../src/ir/clause.ts';
 import { printKeys } from '../../src/ir/partition-key.ts';
 import type { Channel } from '../../src/ir/program.ts';
@@ -29,7 +30,7 @@ import {
 import { fromFinding } from '../../src/prove/questions.ts';
 import { type ComponentView, externalInputs } from '../../src/rewrite/component-view.ts';
 import type { Policy } from '../../src/rewrite/language.ts';
-import type { Condition } from '../../src/rewrite/rule.ts';
+import type { Condition, Match } from '../../src/rewrite/rule.ts';
 import { cachedLemmas, wholeProgram } from './conditions.ts';
 import { asComponent } from './cut.ts';
 
@@ -75,7 +76,7 @@ export const keyedInputs: Condition = {
       (name) => policy[name] === undefined,
     );
     if (missing !== undefined) return no(`\`${missing}\` has no key`);
-    return yes('every fact that the component reads has a key');
+    return yes();
   },
 };
 
@@ -93,14 +94,10 @@ export const messagesCarryKey: Condition = {
     const component = asComponent(site);
     const dependencies = inferDependencies(component.program);
     const found = messagesFollowKey(component, policy, dependencies, absorbed);
-    return fromFinding(
-      found,
-      'two partitions never send the same message, unless duplicates are harmless',
-      {
-        program: base,
-        declared,
-      },
-    );
+    return fromFinding(found, {
+      program: base,
+      declared,
+    });
   },
 };
 
@@ -113,7 +110,6 @@ export const coHashLemma: Condition = {
     const dependencies = dependenciesIn(asComponent(site), declared);
     return {
       kind: 'ask',
-      claim: `facts that meet have the same key: ${printPolicy(site, policy)}`,
       obligations: site.component.clauses.flatMap((clause) =>
         cachedLemmas(clause, `co-hashed ${lemmaCacheKey(clause, policy, dependencies)}`, () =>
           encodeClauses(site, clause, dependencies).map((each) =>
@@ -163,4 +159,9 @@ export function lemmaCacheKey(
 ): string {
   const names = [...readsOf(clause), clause.head.relation];
   return JSON.stringify(names.map((name) => [name, policy[name] ?? null, dependencies(name)]));
+}
+
+/** The witness of a partitioning: the key of each relation. */
+export function partitionWitness({ proposal }: Match): Argument {
+  return { kind: 'partition', keys: proposal.kind === 'partition' ? proposal.policy : {} };
 }

@@ -31,6 +31,7 @@ export interface BoundedResult {
   readonly verdict: 'refuted' | 'unknown';
   /** A sentence that describes the violation, or the runs that had none. */
   readonly text: string;
+  /** Null if no run was searched. */
   readonly searched: SearchedRuns | null;
 }
 
@@ -108,6 +109,10 @@ function violated(claim: string | undefined, searched: SearchedRuns): BoundedRes
 
 function held(searched: SearchedRuns): BoundedResult {
   const { parameters, commands, faults, states, complete, delays } = searched;
+  if (commands === 0 || states === 0) {
+    const text = 'not model-checked, because the search ran no command';
+    return { verdict: 'unknown', text, searched: null };
+  }
   const sizes = Object.entries(parameters).map(([name, value]) => `${name} = ${value}`);
   const bound = [...sizes, counted(commands, 'command'), counted(faults, 'fault')].join(', ');
   const within =

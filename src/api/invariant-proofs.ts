@@ -7,7 +7,7 @@ import { counted } from '../base/counted.ts';
 import type { Program } from '../ir/program.ts';
 import { type InvariantProof, proveInvariants } from '../prove/invariants/prove-invariants.ts';
 import { type BoundedResult, modelCheckInvariants } from './bounded-invariants.ts';
-import type { CheckedObligation, Proofs } from './proofs.ts';
+import { type CheckedObligation, overallVerdict, type Proofs } from './proofs.ts';
 import { withSolver } from './with-solver.ts';
 
 /** Checks every declared invariant and lemma. Only invariants fall back to model checking. */
@@ -17,8 +17,10 @@ export async function invariantProofs(program: Program, signal: AbortSignal): Pr
     outcome.kind === 'not shown' && program.invariants.includes(invariant) ? [invariant] : [],
   );
   const bounded = await modelCheckInvariants(program, open, signal);
+  const obligations = proofs.map((each) => toObligation(each, bounded.get(each.invariant) ?? null));
   return {
-    obligations: proofs.map((each) => toObligation(each, bounded.get(each.invariant) ?? null)),
+    verdict: overallVerdict(obligations),
+    obligations,
     answered: proofs.flatMap(({ outcome }) => (outcome.kind === 'proved' ? outcome.answered : [])),
   };
 }
@@ -28,11 +30,12 @@ function toObligation(
   bounded: BoundedResult | null,
 ): CheckedObligation {
   const { name } = invariant;
-  const about = { id: name, rule: 'invariants', lemma: name, loadBearing: [] } as const;
+  const about = { id: name, rule: 'invariants', lemma: name } as const;
   if (outcome.kind === 'not shown') {
     const { reason } = outcome;
-    if (bounded === null) {
-      const claim = 'not proved for every run';
+    // Only a search that took place makes an obligation one of the kind `run`.
+    if (bounded === null || bounded.searched === null) {
+      const claim = bounded?.text ?? 'not proved for every run';
       return { ...about, kind: 'instance', verdict: 'unknown', claim, at: 'declared', reason };
     }
     const { verdict, text, searched } = bounded;
@@ -43,7 +46,7 @@ function toObligation(
       claim: text,
       at: 'bounded',
       reason: `not proved for every run: ${reason}`,
-      ...(searched === null ? {} : { searched }),
+      searched,
     };
   }
   const others = outcome.restsOn.length;

@@ -1,82 +1,67 @@
 /**
- * Checks the obligations of a plan from scratch.
- *
- * The verdicts recorded in the plan are not trusted. Its program is optimized again, each step is
- * looked up in that search, and the step's obligations go to a new solver. A step that a complete
- * search does not find with the same obligations is refuted.
+ * Checks the certificate of a plan from scratch. Only the plan's texts and witnesses are used. The
+ * optimizer does not run, and the recorded results are compared but not trusted.
  */
 
-import { isProof, type ProofRecord, type StopReason } from '../base/search-record.ts';
-import type { OptimizeRequest } from '../optimize.ts';
+import { findEdit, linksOf, unfoundedClaims } from '../certify/chain.ts';
+import type { StepCertificate } from '../certify/proof.ts';
 import type { PlanDocument } from '../plan/document.ts';
-import type { Rule } from '../rewrite/rule.ts';
-import type { Saturated } from '../rewrite/saturate.ts';
-import { planObligations } from './plan-obligations.ts';
-import { type CheckedObligation, checkObligations, type Proofs } from './proofs.ts';
+import { type CheckedLink, checkLink, type ProofOptions, type Proofs, proofsOf } from './proofs.ts';
 import { withSolver } from './with-solver.ts';
 
-/** Returns the optimizer settings that repeat the search behind a plan. */
-export function replaySettings(
-  { program, search, declined, seed }: PlanDocument,
-  allRules: readonly Rule[],
-): Pick<OptimizeRequest, 'source' | 'set' | 'rules' | 'seed'> {
-  // A rule that the plan does not mention may have been disabled in its search.
-  const mentioned = new Set([...Object.keys(search.rules), ...declined.map(({ rule }) => rule)]);
-  return {
-    source: { name: `${program.name}.ir`, text: program.text },
-    set: program.parameters,
-    rules: allRules.filter((rule) => rule.kind === 'equation' || mentioned.has(rule.name)),
-    seed,
-  };
+/** The result for one step, as listed in `prove --json`. */
+export interface CheckedStep extends Pick<StepCertificate, 'status' | 'problems'> {
+  /** The step's number, from 1. Step 0 compares a plan that has no rewrite with its program. */
+  readonly step: number;
+  readonly rule: string;
+  readonly queries: number;
+  /** The time for encoding and solving the queries. */
+  readonly elapsedMs?: number;
 }
 
-/** Checks every step of a plan against `saturated`, a new search of the plan's program. */
+export interface PlanProofs extends Proofs {
+  /** Empty if the plan was edited, because its certificate is then about other texts. */
+  readonly steps: readonly CheckedStep[];
+  /** How the plan contradicts its certificate. Any entry makes the verdict `refuted`. */
+  readonly mismatches: readonly string[];
+  readonly assumptions: readonly string[];
+}
+
+/** Checks every link from the plan's program to its `ir` with a new solver. */
 export async function planProofs(
   document: PlanDocument,
-  saturated: Saturated,
-  signal: AbortSignal,
-): Promise<Proofs> {
-  const steps = planObligations(document, saturated).map((each, index) => ({
-    ...each,
-    at: `step ${index + 1}`,
-  }));
-  const queries = steps.flatMap(({ obligations, at }) =>
-    obligations.map((obligation) => ({ at, obligation })),
-  );
-  const withoutSolver = steps.flatMap(({ step, isFound, at }) =>
-    isFound
-      ? step.obligations
-          .filter((each) => each.kind === 'syntactic' || !isProof(each))
-          .map((each) => fromRecord(each, step.rule, at))
-      : [missingStep(step.rule, at, saturated.report.stop)],
-  );
-  const proofs = await withSolver((solver) => checkObligations(solver, queries, signal));
-  return { ...proofs, obligations: [...proofs.obligations, ...withoutSolver] };
-}
-
-/** Converts an obligation that needs no solver, and that the new search has produced again. */
-function fromRecord(
-  { id, kind, lemma, claim, verdict }: ProofRecord,
-  rule: string,
-  at: string,
-): CheckedObligation {
-  return { id, rule, kind, lemma, verdict, claim, at, loadBearing: [] };
-}
-
-/** A search that stopped early might have found the step later, so the verdict is then unknown. */
-function missingStep(rule: string, at: string, stop: StopReason): CheckedObligation {
-  const isComplete = stop === 'saturated';
+  options: ProofOptions,
+): Promise<PlanProofs> {
+  const edit = findEdit(document);
+  if (edit !== null) {
+    return { ...proofsOf([]), verdict: 'refuted', steps: [], mismatches: [edit], assumptions: [] };
+  }
+  const { trace, certificate } = document;
+  const first = trace.length === 0 ? 0 : 1;
+  const links = await withSolver(async (solver) => {
+    // The start of the solver is not part of any step's time.
+    if (trace.length > 0) await solver.warm();
+    const checked: CheckedLink[] = [];
+    for (const [index, link] of linksOf(document).entries()) {
+      const place = { rule: trace[index]?.rule ?? 'no rewrite', at: `step ${first + index}` };
+      checked.push(await checkLink(link, place, solver, options));
+    }
+    return checked;
+  });
+  const mismatches = options.signal.aborted ? [] : unfoundedClaims(document, links);
+  const assumptions = [...certificate.assumptions, ...links.flatMap((each) => each.assumptions)];
   return {
-    id: at,
-    rule,
-    kind: 'instance',
-    lemma: rule,
-    verdict: isComplete ? 'refuted' : 'unknown',
-    claim: `${at} of the plan`,
-    at,
-    reason: isComplete
-      ? 'a search of the same program does not find this step with these obligations'
-      : `a search of the same program stopped early (${stop}) before it found this step`,
-    loadBearing: [],
+    ...proofsOf(links),
+    ...(mismatches.length === 0 ? {} : { verdict: 'refuted' }),
+    steps: links.map(({ rule, status, checks, problems, elapsedMs }, index) => ({
+      step: first + index,
+      rule,
+      status,
+      queries: checks.length,
+      problems,
+      ...(elapsedMs === undefined ? {} : { elapsedMs }),
+    })),
+    mismatches,
+    assumptions: [...new Set(assumptions)],
   };
 }

@@ -1,13 +1,10 @@
-/**
- * The results of `prove`, and the step that all its modes share: checking obligations with the
- * solver.
- */
+/** The results that all modes of `prove` share. */
 
-import { checkNecessity } from '../smt/necessity.ts';
-import type { Obligation } from '../smt/obligation.ts';
-import { type ObligationResult, smtFile, smtFileName } from '../smt/recheck.ts';
+import type { ObligationVerdict } from '../base/search-record.ts';
+import { certifyLink, type Link } from '../certify/chain.ts';
+import type { StepCertificate } from '../certify/proof.ts';
+import { type QueryResult, smtFile, smtFileName } from '../smt/recheck.ts';
 import type { Solver } from '../smt/solver.ts';
-import { describeVerdict, type Verdict, verdictWord } from '../smt/verdict.ts';
 import type { SearchedRuns } from './bounded-invariants.ts';
 
 export const PROOFS_SCHEMA = 'compart/proofs@1';
@@ -16,103 +13,86 @@ export const PROOFS_SCHEMA = 'compart/proofs@1';
 export interface CheckedObligation {
   readonly id: string;
   readonly rule: string;
-  /**
-   * How it is decided. `instance`: by the solver, for this program. `bounded`: by the solver, on a
-   * bounded model of the rule. `syntactic`: without a solver. `argued`: on paper. `run`: by
-   * simulation or bounded model checking, which is not a proof.
-   */
-  readonly kind: 'instance' | 'bounded' | 'syntactic' | 'argued' | 'run';
+  /** `instance`: decided by the solver. `run`: by bounded model checking, which is not a proof. */
+  readonly kind: 'instance' | 'run';
   readonly lemma: string;
-  readonly verdict: 'proved' | 'refuted' | 'unknown';
+  readonly verdict: ObligationVerdict;
   readonly claim: string;
   /** The origin of the obligation, such as a step of a plan or an example of a rule. */
   readonly at: string;
-  /** The reason why it is not proved. Absent if it is proved. */
+  /** The reason why an invariant is not proved. */
   readonly reason?: string;
   /** True if the hypotheses are consistent. Absent if the solver did not decide this. */
   readonly satisfiable?: boolean;
-  /** The verdict without each hypothesis. A necessary hypothesis gives `refuted`. */
-  readonly loadBearing: readonly { readonly condition: string; readonly withoutIt: string }[];
   /** The bounds of the search, for a model-checked invariant. */
   readonly searched?: SearchedRuns;
 }
 
 export interface Proofs {
+  /** `proved` if every step is certified, or every invariant is proved. */
+  readonly verdict: ObligationVerdict;
   readonly obligations: readonly CheckedObligation[];
   /** The solver queries with their results, from which SMT-LIB scripts are written. */
-  readonly answered: readonly ObligationResult[];
+  readonly answered: readonly QueryResult[];
 }
 
-/** Checks each obligation, and checks each proved one again without each of its conditions. */
-export async function checkObligations(
+export interface ProofOptions {
+  readonly signal: AbortSignal;
+  /** Returns the time in milliseconds. Without it, results have no `elapsedMs`. */
+  readonly clock?: () => number;
+}
+
+/** A step's certificate, and the place that reports name for it. */
+export interface CheckedLink extends StepCertificate {
+  readonly rule: string;
+  readonly at: string;
+  readonly elapsedMs?: number;
+}
+
+/** Checks and times one link. */
+export async function checkLink(
+  link: Link,
+  place: Pick<CheckedLink, 'rule' | 'at'>,
   solver: Solver,
-  cases: readonly { readonly at: string; readonly obligation: Obligation }[],
-  signal: AbortSignal,
-): Promise<Proofs> {
-  const verdicts = await solver.checkMany(
-    cases.map((each) => each.obligation),
-    { signal },
-  );
-  const obligations: CheckedObligation[] = [];
-  const answered: ObligationResult[] = [];
-  for (const [index, { at, obligation }] of cases.entries()) {
-    const verdict = verdicts[index] ?? { kind: 'unknown', reason: 'not checked' };
-    answered.push({ obligation, verdict });
-    const bearing =
-      verdict.kind === 'proved' ? await checkNecessity(solver, obligation, { signal }) : [];
-    obligations.push({
-      ...toChecked(obligation, at, verdict),
-      loadBearing: bearing.map(({ condition, withoutIt }) => ({
-        condition,
-        withoutIt: verdictWord(withoutIt),
-      })),
-    });
-  }
-  return { obligations, answered };
+  { signal, clock }: ProofOptions,
+): Promise<CheckedLink> {
+  const started = clock?.() ?? 0;
+  const certificate = await certifyLink(link, solver, signal);
+  const timing = clock === undefined ? {} : { elapsedMs: Math.round(clock() - started) };
+  return { ...certificate, ...place, ...timing };
 }
 
-function toChecked(
-  obligation: Obligation,
-  at: string,
-  verdict: Verdict,
-): Omit<CheckedObligation, 'loadBearing'> {
-  const { id, rule, kind, lemma, title } = obligation;
+const linkVerdicts = { certified: 'proved', uncertified: 'unknown', refuted: 'refuted' } as const;
+
+/** Collects the queries of checked links. */
+export function proofsOf(links: readonly CheckedLink[]): Proofs {
   return {
-    id,
-    rule,
-    kind,
-    lemma,
-    verdict: verdictWord(verdict),
-    claim: title,
-    at,
-    ...(verdict.kind === 'proved' ? {} : { reason: describeVerdict(verdict) }),
-    ...satisfiable(verdict),
+    verdict: overallVerdict(links.map(({ status }) => ({ verdict: linkVerdicts[status] }))),
+    obligations: links.flatMap(({ checks, rule, at }) =>
+      checks.map(({ obligation: { id, lemma, title }, verdict }): CheckedObligation => {
+        return { id, rule, kind: 'instance', lemma, verdict, claim: title, at };
+      }),
+    ),
+    answered: answeredIn(links),
   };
 }
 
-function satisfiable({ kind }: Verdict): { readonly satisfiable?: boolean } {
-  if (kind === 'proved' || kind === 'refuted') return { satisfiable: true };
-  return kind === 'vacuous' ? { satisfiable: false } : {};
+/** Returns the queries behind certificates, with their results. */
+export function answeredIn(results: readonly StepCertificate[]): readonly QueryResult[] {
+  return results.flatMap(({ checks }) =>
+    checks.map(({ obligation, verdict }) => ({ obligation, verdict: { kind: verdict } })),
+  );
 }
 
 /** Returns SMT-LIB scripts by file name. Identical obligations share a file. */
-export function scriptFiles({ answered }: Proofs): ReadonlyMap<string, string> {
+export function scriptFiles(answered: readonly QueryResult[]): ReadonlyMap<string, string> {
   return new Map(answered.map((each) => [smtFileName(each.obligation), smtFile(each)]));
 }
 
-/**
- * Returns `refuted` if any obligation is refuted, `proved` if all are proved, and else `unknown`.
- */
+/** Returns `refuted` if any result is refuted, `proved` if all are proved, and else `unknown`. */
 export function overallVerdict(
-  obligations: readonly CheckedObligation[],
-): CheckedObligation['verdict'] {
-  if (obligations.some(({ verdict }) => verdict === 'refuted')) return 'refuted';
-  return obligations.every(({ verdict }) => verdict === 'proved') ? 'proved' : 'unknown';
-}
-
-export function concatProofs(all: readonly Proofs[]): Proofs {
-  return {
-    obligations: all.flatMap((each) => each.obligations),
-    answered: all.flatMap((each) => each.answered),
-  };
+  results: readonly { readonly verdict: ObligationVerdict }[],
+): ObligationVerdict {
+  if (results.some(({ verdict }) => verdict === 'refuted')) return 'refuted';
+  return results.every(({ verdict }) => verdict === 'proved') ? 'proved' : 'unknown';
 }

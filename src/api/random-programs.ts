@@ -1,15 +1,39 @@
 /**
  * A mutation-based program generator, which tests rules on programs that their authors did not
  * write. Mutations add, remove or change clauses, literals, columns, channel flags and persistence.
- * They respect column types only, and a result that fails to load is discarded.
+ * Others add what rules easily overlook: clashing names, guarded divisions, outboxes on disk,
+ * initial facts and further client channels. Mutations respect column types only, and a result that
+ * fails to load is discarded.
  */
+
 import { defined } from '../base/assert.ts';
 import type { Prng } from '../base/prng.ts';
-import type { Atom, Clause, Head, HeadArgument, Literal } from '../ir/clause.ts';
+import {
+  atom,
+  binary,
+  holds,
+  is,
+  lacks,
+  now,
+  persistWhile,
+  send,
+  volatile,
+  wildcardsFor,
+} from '../ir/build.ts';
+import {
+  type Atom,
+  type Clause,
+  type Head,
+  type HeadArgument,
+  type Literal,
+  readsOf,
+} from '../ir/clause.ts';
+import { persistClause, renameInClause, replaceClause } from '../ir/edit.ts';
 import { type Expression, int, variable, WILDCARD } from '../ir/expression.ts';
+import { freshName, namesIn, withoutCapture } from '../ir/names.ts';
 import { printProgram } from '../ir/print/program.ts';
 import type { Channel, Program, Relation, Role } from '../ir/program.ts';
-import { outboundChannels, type Visible, visibleIn } from '../ir/schema.ts';
+import { outboundChannels, roleNamed, type Visible, visibleIn } from '../ir/schema.ts';
 import { type Column, INT, printType, type Type } from '../ir/type.ts';
 import { loadProgram } from '../syntax/load.ts';
 
@@ -193,6 +217,134 @@ const aggregate: Edit = (program, prng) =>
     return { ...clause, head: { ...clause.head, args }, written: 'clause' };
   });
 
+/** Suffixes and variables that rules use for the names that they generate. */
+const SUFFIXES = ['Relayed', 'Forward', 'ForwardKept', 'Held', 'Sent', 'News', 'Told', 'Batch'];
+const VARIABLES = ['v1', 'x1', 'k1', 'n1', 'b', 'c', 'p', 'to'];
+
+/** Declares parameters with the names of columns and of generated variables. */
+const clashWithVariables: Edit = (program, prng) => {
+  const declared = [...program.channels, ...program.roles.flatMap((role) => role.relations)];
+  const columns = declared.flatMap((each) => each.columns.map(({ name }) => name));
+  const known = program.parameters.map(({ name }) => name);
+  const added = [...new Set([...columns, ...VARIABLES])]
+    .filter((name) => !known.includes(name) && prng.chance(0.5))
+    .map((name) => ({ name, definition: int(7), value: 7 }));
+  return withoutCapture({ ...program, parameters: [...program.parameters, ...added] });
+};
+
+/** Declares functions with the names that rules would give to channels, relations and roles. */
+const clashWithDeclarations: Edit = (program, prng) => {
+  const declared = [...program.channels, ...program.roles.flatMap((role) => role.relations)];
+  const names = declared.flatMap(({ name }) => [
+    ...SUFFIXES.map((suffix) => `${name}${suffix}`),
+    ...program.roles.map((role) => `${role.name}${name.charAt(0).toUpperCase()}${name.slice(1)}`),
+  ]);
+  const added = [...new Set(names)]
+    .filter((name) => !namesIn(program).has(name) && prng.chance(0.3))
+    .map((name) => ({ name, parameters: [], result: INT, body: int(0), dependencies: [] }));
+  return { ...program, functions: [...program.functions, ...added] };
+};
+
+/**
+ * Adds a division that is undefined for the value 1, and a literal that excludes this value: a
+ * condition, a join with a table, or a negated table.
+ */
+const addGuardedDivision: Edit = (program, prng) => {
+  const table = freshName(program, 'allowed');
+  const guard = prng.pick(['condition', 'join', 'negation'] as const);
+  const rows = guard === 'join' ? [0, 2, 3] : [1];
+  const changed = changeClause(program, prng, (clause, role) => {
+    const scope = new Variables(program, role, clause.body);
+    const numbers = scope.ofType(INT);
+    if (numbers.length === 0) return clause;
+    const x = prng.pick(numbers);
+    const quotient = binary(int(2), '/', binary(x, '-', int(1)));
+    const keyed = role.relations.filter(({ columns }) => columns[0]?.type.kind === 'int');
+    const lookUp = ({ name, columns }: Relation): Literal =>
+      prng.pick([holds, lacks])(name, [quotient, ...wildcardsFor(columns.slice(1))]);
+    const divides =
+      keyed.length > 0 && prng.chance(0.5)
+        ? lookUp(prng.pick(keyed))
+        : is(binary(quotient, '!=', int(5)));
+    const guards = {
+      condition: is(binary(x, '!=', int(1))),
+      join: holds(table, [x]),
+      negation: lacks(table, [x]),
+    };
+    return {
+      ...clause,
+      body: [...clause.body, ...prng.shuffle([divides, guards[guard]])],
+      written: 'clause',
+    };
+  });
+  const columns = [{ name: 'x', type: INT }];
+  const declared = { name: table, columns, dependencies: [], facts: rows.map((x) => [int(x)]) };
+  const roles = changed.roles.map((role) =>
+    role.clauses.flatMap(readsOf).includes(table)
+      ? { ...role, statics: [...role.statics, declared] }
+      : role,
+  );
+  return { ...changed, roles };
+};
+
+/**
+ * Sends a clause's messages reliably from an outbox on disk, which keeps them for ever or only
+ * until they are flushed.
+ */
+const addOutbox: Edit = (program, prng) => {
+  const channel = prng.pick(program.channels);
+  const name = freshName(program, 'outbox');
+  const isEmptied = prng.chance(0.5);
+  const roles = program.roles.map((role): Role => {
+    const clause = role.clauses.find(({ head }) => head.relation === channel.name);
+    if (clause === undefined) return role;
+    const relation = { name, columns: channel.columns, dependencies: [], durable: true };
+    const message = channel.columns.map((_, at) => variable(`m${at}`));
+    const onDisk: Literal = { kind: 'stable', atom: atom(name, message) };
+    const flushed = `${name}Flushed`;
+    const to = variable('receiver');
+    const clauses = [
+      now(name, clause.head.args, clause.body),
+      now(flushed, message, [onDisk]),
+      isEmptied ? persistWhile(name, message, lacks(flushed, message)) : persist(relation),
+      send(channel.name, to, message, [onDisk, holds(channel.to, [to])]),
+    ];
+    return {
+      ...role,
+      relations: [...role.relations, relation, volatile(flushed, channel.columns)],
+      clauses: role.clauses.flatMap((each) => (each === clause ? clauses : each)),
+    };
+  });
+  const reliable = { ...channel, flags: { ...channel.flags, lossy: false, duplicating: false } };
+  return {
+    ...program,
+    roles,
+    channels: program.channels.map((each) => (each === channel ? reliable : each)),
+  };
+};
+
+const addInitialFact: Edit = (program, prng) =>
+  changeRole(program, prng, (role) => {
+    if (role.relations.length === 0) return role;
+    const { name, columns } = prng.pick(role.relations);
+    const fact = { relation: name, args: columns.map(() => int(prng.below(3))) };
+    return { ...role, initial: [...role.initial, fact] };
+  });
+
+/** Copies a client channel and one of its readers. No workload sends on the copy. */
+const addClientChannel: Edit = (program, prng) => {
+  const channel = prng.pick(program.channels);
+  const readers = roleNamed(program, channel.to)?.clauses.filter((each) =>
+    readsOf(each).includes(channel.name),
+  );
+  if (roleNamed(program, channel.from)?.external !== true || !readers?.length) return program;
+  const name = freshName(program, channel.name);
+  const reader = prng.pick(readers);
+  const copy = renameInClause(reader, new Map([[channel.name, name]]), new Map());
+  const changed = replaceClause(program, reader, [reader, copy]);
+  return { ...changed, channels: [...program.channels, { ...channel, name }] };
+};
+
 /** An entry that is repeated is drawn more often. */
 const edits: readonly Edit[] = [
   addClause,
@@ -211,6 +363,13 @@ const edits: readonly Edit[] = [
   toggleChannelFlag,
   addColumn,
   aggregate,
+  clashWithVariables,
+  clashWithDeclarations,
+  addGuardedDivision,
+  addGuardedDivision,
+  addOutbox,
+  addInitialFact,
+  addClientChannel,
 ];
 
 function mapAtom(literal: Literal, change: (atom: Atom) => Atom): Literal {
@@ -218,15 +377,8 @@ function mapAtom(literal: Literal, change: (atom: Atom) => Atom): Literal {
   return { ...literal, atom: change(literal.atom) };
 }
 
-function persist({ name, columns }: Relation): Clause {
-  const args = columns.map((column) => variable(column.name));
-  const head: Head = {
-    relation: name,
-    args: args.map((value) => ({ kind: 'plain', value })),
-    destination: null,
-  };
-  const atom: Atom = { relation: name, args, at: null };
-  return { id: 'new', kind: 'next', head, body: [{ kind: 'atom', atom }], written: 'persist' };
+function persist(relation: Relation): Clause {
+  return persistClause('new', relation.name, relation);
 }
 
 /** The typed variables of a clause body, from which arguments are drawn. */

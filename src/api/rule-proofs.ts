@@ -1,162 +1,159 @@
 /**
- * Checks the rules themselves. Each rule is applied to its examples and to random mutations of
- * them, and the resulting obligations go to the solver. Each of its counterexamples must be
- * rejected by the condition that it names.
+ * Shows which rules the certificate checker covers. Each rule is applied to its examples and to
+ * random mutations of them, and the checker certifies the resulting steps. This tests a rule; it
+ * does not prove it for other programs.
  */
 
-import { groupBy } from '../base/collections.ts';
+import { at } from '../base/assert.ts';
 import { Prng } from '../base/prng.ts';
-import type { RejectedRewrite } from '../base/search-record.ts';
+import { type Link, linksOf } from '../certify/chain.ts';
+import type { StepCertificate } from '../certify/proof.ts';
+import { type SingleStep, singleSteps } from '../extract/single-steps.ts';
 import { printProgram } from '../ir/print/program.ts';
 import type { Program } from '../ir/program.ts';
 import { NO_FACTS, type ProgramFacts } from '../rewrite/program-facts.ts';
-import type { PassRule, RefinementRule, Rule } from '../rewrite/rule.ts';
-import { type Saturated, saturate, searchLimits } from '../rewrite/saturate.ts';
+import type { Rule } from '../rewrite/rule.ts';
+import { saturate, searchLimits } from '../rewrite/saturate.ts';
 import { findAnswerDifference } from '../sim/compare-answers.ts';
-import type { Obligation } from '../smt/obligation.ts';
 import type { Solver } from '../smt/solver.ts';
 import { loadProgram } from '../syntax/load.ts';
-import { appliedRewrites } from './plan-obligations.ts';
-import { type CheckedObligation, checkObligations, concatProofs, type Proofs } from './proofs.ts';
+import { type CheckedLink, checkLink, type ProofOptions, type Proofs, proofsOf } from './proofs.ts';
 import { mutateProgram } from './random-programs.ts';
 import { withSolver } from './with-solver.ts';
 
-interface RuleCase {
-  readonly at: string;
-  readonly obligation: Obligation;
+/** The result for one rule, as listed in `prove --rules --json`. */
+export interface CheckedRule {
+  readonly rule: string;
+  /** The worst status of its steps. */
+  readonly status: StepCertificate['status'];
+  readonly steps: number;
+  readonly certified: number;
+  readonly queries: number;
+  /** The problems of the steps that are not certified, each with its program. */
+  readonly problems: readonly string[];
+  /** The time for encoding and solving the queries. */
+  readonly elapsedMs?: number;
 }
 
-interface RuleCases {
-  readonly queries: readonly RuleCase[];
-  /**
-   * Results that need no further solver query: counterexamples, the theorem, and failed examples.
-   */
-  readonly others: readonly CheckedObligation[];
-  /** The number of generated programs to which the rule applied. */
-  readonly generated: number;
+export interface RuleProofs extends Proofs {
+  readonly rules: readonly CheckedRule[];
 }
 
-/** A rule with side conditions, as opposed to an equation. */
-type ConditionalRule = RefinementRule | PassRule;
-
-export interface RuleProofOptions {
-  /** Generation stops after this many programs have produced a new obligation. */
+export interface RuleProofOptions extends ProofOptions {
+  /** The number of generated programs that each rule should apply to. */
   readonly programs: number;
-  readonly signal: AbortSignal;
-  /** Called per rule with the number of generated programs to which it applied. */
-  readonly onRule?: (name: string, generated: number) => void;
+  /** Called when a rule is done. */
+  readonly onRule?: (result: CheckedRule) => void;
 }
 
-/** Checks `rules` in order. The equations among `allRules` take part in every search. */
+/**
+ * Checks `rules` in order. An equation makes no step of its own. Those among `allRules` take part
+ * in every search, and are checked with the cuts that use them.
+ */
 export function ruleProofs(
   rules: readonly Rule[],
   allRules: readonly Rule[],
   options: RuleProofOptions,
-): Promise<Proofs> {
+): Promise<RuleProofs> {
+  const equations = allRules.filter(({ kind }) => kind === 'equation');
   return withSolver(async (solver) => {
-    const all: Proofs[] = [];
+    await solver.warm();
+    const links: CheckedLink[] = [];
+    const results: CheckedRule[] = [];
     for (const rule of rules) {
-      if (rule.kind === 'equation') {
-        all.push({ obligations: [equationLaw(rule.name, rule.law)], answered: [] });
-        continue;
-      }
-      const { queries, others, generated } = await ruleCases(rule, allRules, solver, options);
-      options.onRule?.(rule.name, generated);
-      all.push(await checkObligations(solver, queries, options.signal));
-      all.push({ obligations: others, answered: [] });
+      if (rule.kind === 'equation') continue;
+      const own = await checkRule(rule, equations, solver, options);
+      links.push(...own);
+      const summary = summaryOf(rule.name, own);
+      results.push(summary);
+      options.onRule?.(summary);
     }
-    return concatProofs(all);
+    return { ...proofsOf(links), rules: results };
   });
 }
 
-/** An equation has no side conditions. It rests on a law that is proved on paper. */
-function equationLaw(name: string, law: string): CheckedObligation {
-  return {
-    id: name,
-    rule: name,
-    kind: 'argued',
-    lemma: name,
-    verdict: 'proved',
-    claim: law,
-    at: 'law',
-    loadBearing: [],
-  };
-}
-
-async function ruleCases(
-  rule: ConditionalRule,
-  all: readonly Rule[],
-  solver: Solver,
-  { programs, signal }: RuleProofOptions,
-): Promise<RuleCases> {
-  const rules = all.filter((each) => each.kind === 'equation' || each.name === rule.name);
-  const facts: ProgramFacts = {
-    ...NO_FACTS,
-    difference: (before, after) => findAnswerDifference(before, after, { seed: 0, functions: {} }),
-  };
-  const search = (program: Program): Promise<Saturated> =>
-    saturate(program, { rules, solver, signal, limits: searchLimits, rate: () => 1, facts });
-  const found: RuleCase[] = [];
-  const others: CheckedObligation[] = [];
-  for (const [index, example] of rule.examples.fires.entries()) {
-    const at = `example ${index + 1}`;
-    const program = programOf(example.program);
-    const saturated = program === null ? null : await search(program);
-    const cases = casesOf(saturated, rule, at);
-    if (cases === null)
-      others.push(failedExample(rule, at, 'the rule does not apply to its own example'));
-    found.push(...(cases ?? []));
-  }
-  let [generated, productive] = [0, 0];
-  for (const program of variantsOf(rule, triesMax * programs)) {
-    if (productive === programs || signal.aborted) break;
-    const cases = casesOf(await search(program), rule, `generated ${generated + 1}`);
-    if (cases === null) continue;
-    generated += 1;
-    if (hasNewObligation(cases, found)) productive += 1;
-    found.push(...cases);
-  }
-
-  for (const [index, example] of rule.examples.rejects.entries()) {
-    const at = `counterexample ${index + 1}`;
-    const program = programOf(example.program);
-    const saturated = program === null ? null : await search(program);
-    const rejected = saturated?.declined.find(
-      (each) => each.rule === rule.name && each.condition === example.condition,
-    );
-    others.push(
-      rejected === undefined
-        ? failedExample(rule, at, `\`${example.condition}\` does not reject the counterexample`)
-        : {
-            ...exampleObligation(rule, at, kindOf(rejected), example.condition),
-            verdict: 'proved',
-          },
-    );
-  }
-  others.push({
-    ...exampleObligation(rule, 'theorem', 'argued', rule.name),
-    claim: rule.theorem,
-    verdict: 'proved',
-  });
-  return { queries: distinct(found), others, generated };
-}
-
-/**
- * Tests whether a generated program produced a new obligation. Most mutations touch clauses that no
- * lemma reads. For a rule with only syntactic conditions, every program counts.
- */
-function hasNewObligation(cases: readonly RuleCase[], known: readonly RuleCase[]): boolean {
-  if (known.every(({ obligation }) => obligation.kind === 'bounded')) return true;
-  const queries = new Set(known.map(({ obligation }) => obligation.id));
-  return cases.some(({ obligation }) => !queries.has(obligation.id));
-}
+/** The steps checked per program. A rule's further matches mostly repeat these. */
+const stepsMax = 3;
 
 /** The attempts per wanted program. Most mutations remove the match or violate a condition. */
 const triesMax = 10;
 
-/** Generates distinct mutations of the rule's examples, from a fixed seed. */
-function* variantsOf({ examples }: ConditionalRule, tries: number): Iterable<Program> {
-  const starts = examples.fires.flatMap(({ program }) => programOf(program) ?? []);
+const facts: ProgramFacts = {
+  ...NO_FACTS,
+  difference: (before, after) => findAnswerDifference(before, after, { seed: 0, functions: {} }),
+};
+
+async function checkRule(
+  rule: Rule,
+  equations: readonly Rule[],
+  solver: Solver,
+  options: RuleProofOptions,
+): Promise<readonly CheckedLink[]> {
+  const { programs, signal } = options;
+  const links: CheckedLink[] = [];
+  /** Checks the rule's steps on a program, and returns false if there are none. */
+  const checkOn = async (program: Program, place: string): Promise<boolean> => {
+    // Only rewrites of whole roles are checked, so the search need not cut any component.
+    const limits = { ...searchLimits, componentsMax: program.roles.length };
+    const search = { rules: [...equations, rule], solver, signal, limits, rate: () => 1, facts };
+    const steps = [...singleSteps(await saturate(program, search))].slice(0, stepsMax);
+    for (const step of steps) {
+      links.push(await checkLink(linkOf(step), { rule: rule.name, at: place }, solver, options));
+    }
+    return steps.length > 0;
+  };
+
+  const examples = rule.examples.fires.map(({ program }) => programOf(program));
+  for (const [index, program] of examples.entries()) {
+    const place = `example ${index + 1}`;
+    if (program !== null && (await checkOn(program, place))) continue;
+    const [status, problem] = signal.aborted
+      ? (['uncertified', 'the check was interrupted'] as const)
+      : (['refuted', 'the rule does not apply to its own example'] as const);
+    const failed = { status, checks: [], assumptions: [], problems: [problem] };
+    links.push({ ...failed, rule: rule.name, at: place });
+  }
+  let generated = 0;
+  const starts = examples.filter((each) => each !== null);
+  for (const program of variantsOf(starts, triesMax * programs)) {
+    if (generated === programs || signal.aborted) break;
+    if (await checkOn(program, `generated ${generated + 1}`)) generated += 1;
+  }
+  return links;
+}
+
+/** Passes a step through its texts, as a plan does. */
+function linkOf({ before, after, witness }: SingleStep): Link {
+  const program = { name: before.name, text: printProgram(before), parameters: {} };
+  const ir = printProgram(after);
+  return at(linksOf({ program, trace: [{ witness, ir }], ir }), 0);
+}
+
+function summaryOf(rule: string, links: readonly CheckedLink[]): CheckedRule {
+  const count = (status: CheckedLink['status']): number =>
+    links.filter((each) => each.status === status).length;
+  const total = (values: readonly number[]): number => values.reduce((a, b) => a + b, 0);
+  const times = links.flatMap(({ elapsedMs }) => elapsedMs ?? []);
+  const worst = count('refuted') > 0 ? 'refuted' : 'uncertified';
+  return {
+    rule,
+    status: count('certified') === links.length ? 'certified' : worst,
+    steps: links.length,
+    certified: count('certified'),
+    queries: total(links.map(({ checks }) => checks.length)),
+    problems: [
+      ...new Set(
+        links
+          .filter(({ status }) => status === worst)
+          .flatMap((link) => link.problems.map((problem) => `${link.at}: ${problem}`)),
+      ),
+    ],
+    ...(times.length === 0 ? {} : { elapsedMs: total(times) }),
+  };
+}
+
+/** Generates distinct mutations of the examples, from a fixed seed. */
+function* variantsOf(starts: readonly Program[], tries: number): Iterable<Program> {
   const seen = new Set(starts.map((program) => printProgram(program)));
   const prng = Prng.fromSeed(0);
   for (let left = starts.length === 0 ? 0 : tries; left > 0; left--) {
@@ -170,48 +167,4 @@ function* variantsOf({ examples }: ConditionalRule, tries: number): Iterable<Pro
 function programOf(text: string): Program | null {
   const loaded = loadProgram({ name: 'example.ir', text });
   return loaded.kind === 'ok' ? loaded.value.program : null;
-}
-
-/** Collects the obligations of every application of the rule, or null if it did not apply. */
-function casesOf(
-  saturated: Saturated | null,
-  rule: ConditionalRule,
-  at: string,
-): readonly RuleCase[] | null {
-  if (saturated === null) return null;
-  const applications = appliedRewrites(saturated).filter((each) => each.rule.name === rule.name);
-  if (applications.length === 0) return null;
-  return applications.flatMap(({ solverObligations }) =>
-    solverObligations().map((obligation) => ({ at, obligation })),
-  );
-}
-
-function distinct(cases: readonly RuleCase[]): readonly RuleCase[] {
-  return [...groupBy(cases, ({ obligation }) => obligation.id).values()].flatMap((same) =>
-    same.slice(0, 1),
-  );
-}
-
-/** A counterexample is rejected either by the solver or syntactically. */
-function kindOf({ verdict }: RejectedRewrite): 'instance' | 'syntactic' {
-  return verdict === 'refuted' ? 'instance' : 'syntactic';
-}
-
-function exampleObligation(
-  rule: ConditionalRule,
-  at: string,
-  kind: CheckedObligation['kind'],
-  lemma: string,
-): Omit<CheckedObligation, 'verdict'> {
-  const claim = `\`${lemma}\` rejects a counterexample to ${rule.name}`;
-  return { id: `${rule.name}/${at}`, rule: rule.name, kind, lemma, claim, at, loadBearing: [] };
-}
-
-function failedExample(rule: ConditionalRule, at: string, reason: string): CheckedObligation {
-  return {
-    ...exampleObligation(rule, at, 'syntactic', rule.name),
-    claim: 'the example of the rule',
-    verdict: 'refuted',
-    reason,
-  };
 }

@@ -23,7 +23,8 @@ import { observedOperations } from '../verify/random/observed-history.ts';
 /**
  * - `ok`: every command was answered and nothing was violated.
  * - `unanswered`: commands are pending after injected faults, which is not a violation.
- * - `unfinished`: the tick limit or a signal ended the run while commands were pending.
+ * - `unfinished`: a tick limit ended the run, or a signal did while commands were pending.
+ * - `unknown`: every command was answered, but the search for a linearization reached its limit.
  * - `stalls`: commands are pending although no fault was injected, a liveness violation.
  * - `violated`: an invariant, a declared dependency or linearizability does not hold.
  * - `failed`: evaluating the program raised an error.
@@ -32,6 +33,7 @@ export type SimulationVerdict =
   | 'ok'
   | 'unanswered'
   | 'unfinished'
+  | 'unknown'
   | 'stalls'
   | 'violated'
   | 'failed';
@@ -44,6 +46,8 @@ export interface Simulation extends SimulationResult {
 
 export interface SimulateOptions extends Partial<Omit<SimulationOptions, 'limits'>> {
   readonly limits?: Partial<SimulationLimits>;
+  /** The ticks that a process may take without input. It also raises the budget of the run. */
+  readonly limitTicks?: number | null;
   /** The maximum number of distinct keys in the workload. By default, as many as it declares. */
   readonly keys?: number | null;
   /** Ends the run early. The result then describes the run so far. */
@@ -56,13 +60,21 @@ const ticksPerCommand = 50;
 /** Simulates a program. All its `extern` functions must be in `options.functions`. */
 export async function simulateAndCheck(
   program: Program,
-  { limits, keys = null, signal, ...overrides }: SimulateOptions,
+  { limits, limitTicks = null, keys = null, signal, ...overrides }: SimulateOptions,
 ): Promise<Simulation> {
   const options = { ...defaultSimulationOptions, ...overrides };
-  const ticksMax = Math.max(defaultSimulationLimits.ticksMax, ticksPerCommand * options.commands);
+  const exec = {
+    ...defaultSimulationLimits.exec,
+    settleTicksMax: limitTicks ?? defaultSimulationLimits.exec.settleTicksMax,
+  };
+  const ticksMax = Math.max(
+    defaultSimulationLimits.ticksMax,
+    ticksPerCommand * options.commands,
+    limitTicks ?? 0,
+  );
   const run = simulateTimeSliced(keys === null ? program : withFewerKeys(program, keys), {
     ...options,
-    limits: { ...defaultSimulationLimits, ticksMax, ...limits },
+    limits: { ...defaultSimulationLimits, exec, ticksMax, ...limits },
   });
   const result = await runTimeSliced(run, signal);
   const linearizable = linearizability(program, result);
@@ -79,9 +91,12 @@ function verdictOf(
   const breaksInvariant = result.invariants.some((each) => each.verdict === 'violated');
   const breaksDependency = result.brokenDependencies.length > 0;
   if (breaksInvariant || breaksDependency || linearizable?.kind === 'violated') return 'violated';
-  if (result.unanswered.length === 0) return 'ok';
-  // A run that was cut off shows nothing about the commands still pending.
-  if (result.stop === 'ticks' || result.stop === 'interrupted') return 'unfinished';
+  // A process that is still busy at the limit has not finished, even if every command is answered.
+  if (result.stop === 'ticks') return 'unfinished';
+  // A run that was cut off shows nothing about the commands still pending or not yet issued.
+  const { answered, commands } = result.figures;
+  if (result.stop === 'interrupted' && answered < commands) return 'unfinished';
+  if (result.unanswered.length === 0) return linearizable?.kind === 'unknown' ? 'unknown' : 'ok';
   return faults.length === 0 ? 'stalls' : 'unanswered';
 }
 

@@ -1,14 +1,15 @@
 /**
- * Runs verification on a pool of worker processes. One worker model-checks the plan while the
- * others take simulation runs. Results are merged in run order, so they do not depend on the number
- * of workers.
+ * Runs verification on a pool of worker processes. The random runs start first, so that an
+ * interrupted job has checked something. A second worker model-checks the plan meanwhile, and a
+ * single worker does so afterwards. Results are merged in run order, so they do not depend on the
+ * number of workers.
  */
 import { defined } from '../base/assert.ts';
 import type { ExternalFunctions } from '../exec/functions.ts';
 import type { Counterexample } from '../verify/counterexample.ts';
 import { randomCounterexample } from '../verify/random/random-counterexample.ts';
-import type { RandomOutcome, RandomTask } from '../verify/random/random-run.ts';
-import { mergeOutcomes, randomTasks } from '../verify/random/random-testing.ts';
+import type { RandomTask } from '../verify/random/random-run.ts';
+import { mergeOutcomes, randomTasks, type TaskOutcome } from '../verify/random/random-testing.ts';
 import type { ModelCheckResult } from '../verify/search/model-check.ts';
 import { combineResults, type VerificationResult } from '../verify/verify.ts';
 import {
@@ -66,7 +67,7 @@ class WorkerPool {
   readonly #options: PoolOptions;
   readonly #settlers: Settlers;
   readonly #tasks: readonly RandomTask[];
-  readonly #outcomes: (RandomOutcome | undefined)[] = [];
+  readonly #outcomes: (TaskOutcome | undefined)[] = [];
   readonly #workers: WorkerHandle[] = [];
   #next = 0;
   #isSearching = false;
@@ -83,7 +84,7 @@ class WorkerPool {
     this.#request = request;
     this.#options = options;
     this.#settlers = settlers;
-    this.#tasks = randomTasks(request.options);
+    this.#tasks = randomTasks(request.plan, request.options);
     this.#end = this.#tasks.length;
     this.#isSearched = !request.modelCheck;
   }
@@ -138,29 +139,20 @@ class WorkerPool {
 
   #assignJob(at: number): void {
     const worker = defined(this.#workers[at], 'a process of the pool');
-    if (!this.#isSearched && !this.#isSearching) {
-      this.#isSearching = true;
-      worker.send({ kind: 'search' });
-      return;
-    }
-    if (this.#search?.verdict === 'violated' && this.#isSearched) {
-      this.#finish({ kind: 'finished', result: this.#result() });
-      return;
-    }
-    if (this.#next < Math.min(this.#tasks.length, this.#end)) {
-      const index = this.#next++;
-      worker.send({ kind: 'run', index, task: defined(this.#tasks[index], 'a task of the list') });
-      return;
-    }
-    if (!this.#areRunsDone()) return;
-    const found = this.#outcomes[this.#end];
+    const found = this.#areRunsDone() ? this.#outcomes[this.#end] : undefined;
+    const hasRun = this.#next < this.#end;
+    const needsSearch = !this.#isSearched && found?.finding?.kind !== 'violated';
     if (found !== undefined && !this.#isShrinking) {
       this.#isShrinking = true;
       worker.send({ kind: 'shrink', outcome: found });
       this.#report();
-      return;
-    }
-    if (this.#isSearched && (found === undefined || this.#isShrunk)) {
+    } else if (needsSearch && !this.#isSearching && (at > 0 || !hasRun)) {
+      this.#isSearching = true;
+      worker.send({ kind: 'search' });
+    } else if (hasRun) {
+      const index = this.#next++;
+      worker.send({ kind: 'run', index, task: defined(this.#tasks[index], 'a task of the list') });
+    } else if (!needsSearch && this.#areRunsDone() && (found === undefined || this.#isShrunk)) {
       this.#finish({ kind: 'finished', result: this.#result() });
     }
   }
@@ -182,8 +174,9 @@ class WorkerPool {
     const shown =
       this.#counterexample ??
       (found === null || this.#isOver ? null : randomCounterexample(subject, found));
-    const random = this.#tasks.length === 0 ? null : { report: merged.report, shown };
-    return combineResults(this.#search, random);
+    const { seeds, comparedSeeds } = this.#request.options;
+    const random = seeds + comparedSeeds === 0 ? null : { report: merged.report, shown };
+    return combineResults(original, this.#search, random);
   }
 
   #report(): void {

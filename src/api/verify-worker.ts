@@ -10,14 +10,11 @@ import { invariant } from '../base/assert.ts';
 import { ok } from '../base/result.ts';
 import type { Program } from '../ir/program.ts';
 import type { Counterexample } from '../verify/counterexample.ts';
+import { blameModelCheck } from '../verify/culprit.ts';
 import { minimizeFinding } from '../verify/random/minimize.ts';
 import { randomCounterexample } from '../verify/random/random-counterexample.ts';
-import {
-  checkRandomRun,
-  type RandomOutcome,
-  type RandomSubject,
-  type RandomTask,
-} from '../verify/random/random-run.ts';
+import type { RandomOutcome, RandomSubject, RandomTask } from '../verify/random/random-run.ts';
+import { runTask, type TaskOutcome } from '../verify/random/random-testing.ts';
 import { type ModelCheckResult, modelCheck } from '../verify/search/model-check.ts';
 import type { VerifyOptions } from '../verify/verify.ts';
 import { readFunctions } from './external-functions.ts';
@@ -40,7 +37,7 @@ export type WorkerJob =
 export type WorkerReply =
   | { readonly kind: 'searching'; readonly soFar: ModelCheckResult }
   | { readonly kind: 'searched'; readonly result: ModelCheckResult }
-  | { readonly kind: 'ran'; readonly index: number; readonly outcome: RandomOutcome }
+  | { readonly kind: 'ran'; readonly index: number; readonly outcome: TaskOutcome }
   | { readonly kind: 'shrunk'; readonly shown: Counterexample | null }
   | { readonly kind: 'failed'; readonly message: string };
 
@@ -105,12 +102,15 @@ function runJob(
     case 'search': {
       const { original, plan, functions, scope } = subject;
       const { commandSets } = options;
-      const onProgress = (soFar: ModelCheckResult): void => reply({ kind: 'searching', soFar });
+      // A safety violation ends the search, and is reported once its culprit is known.
+      const onProgress = (soFar: ModelCheckResult): void => {
+        if (soFar.verdict !== 'violated') reply({ kind: 'searching', soFar });
+      };
       const result = modelCheck(original, plan, { scope, functions, commandSets, onProgress });
-      return { kind: 'searched', result };
+      return { kind: 'searched', result: blameModelCheck(subject, commandSets, result) };
     }
     case 'run':
-      return { kind: 'ran', index: job.index, outcome: checkRandomRun(subject, job.task) };
+      return { kind: 'ran', index: job.index, outcome: runTask(subject, job.task) };
     case 'shrink': {
       const finding = minimizeFinding(subject, job.outcome);
       return {

@@ -10,6 +10,7 @@ import type { Context } from './context.ts';
 import type { ExitStatus } from './exit-status.ts';
 import { type Failure, inputError, loadFailure, showDiagnostics, sourceError } from './failure.ts';
 import type { Job } from './options/optimizer.ts';
+import { refutedRewriteTexts } from './report/certificate.ts';
 import { violatedDependencyText } from './report/common.ts';
 import { type Interrupt, watchInterrupts } from './terminal/interrupt.ts';
 import { progressView } from './terminal/optimize-progress.ts';
@@ -41,13 +42,17 @@ export async function runJob(
     const result = await optimize({
       ...request,
       source,
-      signal: interrupt.signal,
+      signal: interrupt.userSignal,
+      searchSignal: interrupt.signal,
       onProgress: view.onEvent,
     });
-    view.end(interrupt.signal.aborted);
+    view.end(interrupt.userSignal.aborted);
     if (result.kind === 'err') return err(sourceError(result.error, source));
     for (const broken of result.value.document.brokenDependencies ?? []) {
       terminal.err.write(`warning: ${violatedDependencyText(broken)}\n`);
+    }
+    for (const text of refutedRewriteTexts(result.value.document)) {
+      terminal.err.write(`warning: ${text}\n`);
     }
     const elapsedMs = Math.round(terminal.clock() - started);
     return ok({

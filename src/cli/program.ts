@@ -13,6 +13,7 @@ import type { Context } from './context.ts';
 import type { ExitStatus } from './exit-status.ts';
 import {
   functionsOption,
+  limitTicksOption,
   machinesOption,
   modelOption,
   repeatable,
@@ -117,6 +118,7 @@ only where its side conditions hold.
       'all (except opt-in rules), published, or comma-separated rule names',
       'all',
     )
+    .option('--certified-only', 'use no rewrite that the checker does not certify', false)
     .addOption(modelOption('throughput'))
     .addOption(functionsOption())
     .optionsGroup('Search limits:')
@@ -124,12 +126,12 @@ only where its side conditions hold.
     .option('--limit-nodes <n>', 'e-nodes')
     .option('--limit-matches <n>', 'matches of equations')
     .option('--limit-components <n>', 'components that rules are matched against')
-    .option('--limit-ms <n>', 'time in milliseconds; the result may then vary between runs')
+    .option('--limit-ms <n>', 'search time in milliseconds; the result may then vary between runs')
     .option('--seed <n>', 'seed of the simulation that profiles the workload', '0')
     .optionsGroup('Output:')
     .option('-o, --out <file>', 'write the plan as JSON')
     .option('--json', 'print the plan as JSON', false)
-    .addOption(verboseOption('clauses, theorems and search statistics'))
+    .addOption(verboseOption('clauses and search statistics'))
     .option('--no-save', 'do not save the run under .compart/runs')
     .action(async (file, flags) => {
       const { startEarly } = await import('../smt/z3-thread.ts');
@@ -249,11 +251,11 @@ legal, and which side condition rejects each of the others.
 function defineProve(program: Command, context: Context, record: RecordStatus): void {
   program
     .command('prove')
-    .summary('prove side conditions, rules or invariants with Z3')
+    .summary("check a plan's certificate, or prove invariants")
     .description(
-      `Checks the proof obligations of a plan or of the rules from scratch. Z3 proves side
-conditions and bounded models; the step to whole runs is proved on paper. With --invariants, proves
-the declared invariants of a program for every run and any number of nodes.
+      `Has Z3 prove from the texts in a plan that each of its steps is a refinement. Exit status:
+0 certified, 1 refuted or edited, 3 a step is uncertified. With --invariants, proves the declared
+invariants of a program for every run and any number of nodes.
 
   optimize prove --rules
   optimize prove plan.json
@@ -262,11 +264,11 @@ the declared invariants of a program for every run and any number of nodes.
     )
     .argument('[plan]', 'a plan, a program, or latest; without one, the rules are checked')
     .optionsGroup('What to prove:')
-    .option('--rules', 'the rules, on examples and generated programs', false)
+    .option('--rules', 'the steps of each rule, on examples and generated programs', false)
     .option('--programs <n>', 'generated programs per rule', '5')
     .option('--invariants', 'the invariants that the program declares', false)
-    .option('--smt2 <folder>', 'write the obligations as SMT-LIB scripts')
-    .addOption(verboseOption('every obligation'))
+    .option('--smt2 <folder>', 'write the solver queries as SMT-LIB scripts')
+    .addOption(verboseOption('every solver query'))
     .option('--json', 'print JSON', false)
     .optionsGroup('When the input is a program:')
     .addOption(machinesOption())
@@ -287,16 +289,19 @@ function defineVerificationCommands(
     .command('verify')
     .summary('model-check and simulate a plan against its original')
     .description(
-      `Checks that a plan refines its original, without relying on the optimizer. Model-checks
-all runs within small bounds, then simulates random runs with faults.
+      `Checks that a plan refines its original, without relying on the optimizer. Tests random
+runs with faults and generated commands, then model-checks all runs within small bounds.
+Given a program, it checks the program's own invariants and declarations.
 
   optimize verify plan.json
   optimize verify plan.json --exhaustive
   optimize verify plan.json --exhaustive --commands 1 --faults none
   optimize verify paxos.json --exhaustive --send put@0,get@0 --faults none --retries 0
-  optimize verify latest --seeds 500 --json`,
+  optimize verify latest --seeds 500 --json
+  optimize verify paxos.ir --set f=2`,
     )
-    .argument('<plan>', 'a plan, or latest')
+    .argument('<plan>', 'a plan, latest, or a program')
+    .addOption(setOption())
     .option(
       '--exhaustive',
       'explore all states within the bounds; exit 3 if there are too many',
@@ -319,7 +324,7 @@ all runs within small bounds, then simulates random runs with faults.
       'kinds of the one fault in a model-checked run: loss,duplicate,crash, all or none',
       'all',
     )
-    .option('--seeds <n>', 'number of simulated runs', '60')
+    .option('--seeds <n>', 'number of simulated runs; every 15 add a round of scheduled runs', '60')
     .option('--seed <n>', 'seed of the first simulated run', '0')
     .option('--workers <n>', 'worker processes (default: one per core)')
     .addOption(functionsOption())
@@ -355,6 +360,7 @@ stay unanswered without a fault. Commands that a fault leaves unanswered are not
     .option('--keys <n>', 'maximum number of distinct keys in the workload')
     .option('--rates <name>', 'fault frequency: usual or harsh', 'usual')
     .option('--only <numbers>', 'inject only the faults with these numbers, or none')
+    .addOption(limitTicksOption())
     .addOption(setOption())
     .addOption(functionsOption())
     .option('--history', 'print the client history', false)
@@ -368,13 +374,17 @@ stay unanswered without a fault. Commands that a fault leaves unanswered are not
     .command('check-history')
     .summary('check a recorded client history for linearizability')
     .description(
-      `Checks whether a recorded client history is linearizable, with each key as a register.
-Each line is a JSON object: process, type (invoke, ok, fail, info), operation (read, write, cas), key, value, time.
+      `Checks whether a recorded client history is linearizable. It reads JSON, and Jepsen's EDN and text logs.
+The operations are read, write, cas, append and txn. The format, the model and the keys are detected.
 
-  optimize check-history history.jsonl
+  optimize check-history history.edn
   optimize check-history history.jsonl --work 100000000 --json`,
     )
     .argument('<file>', 'the history, or - for stdin')
+    .option('--format <name>', 'json, edn or log')
+    .option('--model <name>', 'register (with cas), string-append or list-append')
+    .option('--keys <layout>', 'field, or tuple if each value is [key value]')
+    .option('--initial <value>', 'the value of every key at the start (default: nil)')
     .option('--work <n>', 'search steps before the verdict is unknown', '10000000')
     .option('--json', 'print JSON', false)
     .action(async (file, flags) => {

@@ -7,6 +7,7 @@
  */
 import { assertNever, defined } from '../base/assert.ts';
 import type { AggregateName } from '../ir/clause.ts';
+import { addToSum, exact, type Sum } from './arithmetic.ts';
 import { EvaluationAbort } from './fault.ts';
 import { compareFacts, distinctSorted, type Fact, keyOfFact, type Value } from './value.ts';
 
@@ -77,7 +78,7 @@ function aggregateOf(aggregate: AggregateName, tuples: readonly Fact[]): readonl
     case 'count':
       return [tuples.length];
     case 'sum':
-      return [tuples.reduce((sum, tuple) => sum + addend(tuple), 0)];
+      return [exact(Number(tuples.map(addend).reduce<Sum>(addToSum, 0)))];
     case 'min':
       return tuples.reduce((a, b) => (compareFacts(a, b) <= 0 ? a : b));
     case 'max':

@@ -17,8 +17,27 @@ export function divisor(value: Value): number {
 
 /** Returns the result of an operation, or aborts the tick if it may have been rounded. */
 export function exact(value: number): number {
-  if (Number.isSafeInteger(value)) return value;
+  // Adding 0 turns the -0 of `0 * -1` into 0.
+  if (Number.isSafeInteger(value)) return value + 0;
   throw new EvaluationAbort('expression', 'an integer exceeds 2^53');
+}
+
+/** Divides and rounds down. The rounding of the quotient never reaches the next integer. */
+export function floorDivide(value: number, by: number): number {
+  return Math.floor(value / by) + 0;
+}
+
+/**
+ * A sum of integers that does not depend on their order. It is a `bigint` while it is outside the
+ * range of `int`.
+ */
+export type Sum = number | bigint;
+
+/** Adds an integer to a sum without rounding. `exact(Number(sum))` gives the final value. */
+export function addToSum(sum: Sum, addend: number): Sum {
+  if (typeof sum === 'number' && Number.isSafeInteger(sum + addend)) return sum + addend;
+  const total = BigInt(sum) + BigInt(addend);
+  return Number.isSafeInteger(Number(total)) ? Number(total) : total;
 }
 
 /** The remainder of floored division, which has the sign of the divisor. */

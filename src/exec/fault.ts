@@ -6,8 +6,12 @@
 export type FaultKind =
   /** One tick exceeded a limit of `ExecLimits`, as recursion that creates new values does. */
   | 'tick-diverges'
-  /** The process still changed or sent something after too many ticks without input. */
+  /** The ticks without input repeat a state, so they go on forever. */
   | 'never-settles'
+  /** The process was still busy after `settleTicksMax` ticks. The program may well be correct. */
+  | 'tick-limit'
+  /** A message exceeds `messageBytesMax`. */
+  | 'message-too-large'
   /** A message is addressed to a missing member, or its channel does not select a partition. */
   | 'no-such-address'
   /** An expression failed, for example by division by zero. */
@@ -37,6 +41,12 @@ export class EvaluationAbort extends Error {
     super(message);
     this.kind = kind;
   }
+}
+
+/** Returns the error of a failed operation, which stands for an undefined value. Rethrows others. */
+export function asUndefined(thrown: unknown): EvaluationAbort {
+  if (thrown instanceof EvaluationAbort) return thrown;
+  throw thrown;
 }
 
 /** Formats a fault as `message (node, clause)`. */

@@ -3,7 +3,10 @@
  * values that external functions return.
  */
 import { defined, invariant } from '../base/assert.ts';
+import { isWellFormed } from '../base/unicode.ts';
 import type { FunctionDeclaration, Program } from '../ir/program.ts';
+import { roleNamed } from '../ir/schema.ts';
+import { membersOf } from '../ir/size.ts';
 import { type Lattice, latticeType, printType, type Type } from '../ir/type.ts';
 import { elementOf } from '../ir/typing.ts';
 import { builtinImplementation } from './builtin-functions.ts';
@@ -11,6 +14,7 @@ import { type Apply, compileExpression, type ExpressionScope } from './closures/
 import { variableTable } from './closures/join.ts';
 import { EMPTY } from './fact-set.ts';
 import { EvaluationAbort } from './fault.ts';
+import { opaqueDepthMax } from './message-limits.ts';
 import { isTuple, makeMap, makeSet, printValue, type Value } from './value.ts';
 
 /**
@@ -34,7 +38,10 @@ export function functionTable(
       return defined(builtinImplementation(name), `the checker resolves the function \`${name}\``);
     }
     const { body } = declaration;
-    if (body === null) return externalFunction(declaration, external[name], program);
+    if (body === null) {
+      const implementation = Object.hasOwn(external, name) ? external[name] : undefined;
+      return externalFunction(declaration, implementation, program);
+    }
     const table = variableTable();
     for (const parameter of declaration.parameters) table.at(parameter.name);
     // Compile at the first call, so that functions may be declared in any order.
@@ -110,7 +117,8 @@ function externalFunction(
  * impossible.
  */
 export function asValue(data: unknown): Value | null {
-  if (typeof data === 'boolean' || typeof data === 'string') return data;
+  if (typeof data === 'boolean') return data;
+  if (typeof data === 'string') return isWellFormed(data) ? data : null;
   if (typeof data === 'number') return Number.isSafeInteger(data) ? data + 0 : null;
   if (Array.isArray(data)) return allValues(data);
   if (data instanceof Set) {
@@ -145,8 +153,7 @@ function ignore(): void {
 }
 
 /**
- * Whether a value has the type. An opaque `type T` accepts every value. Ids are not checked against
- * the size of their role; the wire codec does that.
+ * Whether a value has the type. An opaque `type T` accepts every value that can be sent.
  */
 function isOfType(value: Value, type: Type, program: Program): boolean {
   const each = (items: readonly Value[], of: Type): boolean =>
@@ -155,13 +162,13 @@ function isOfType(value: Value, type: Type, program: Program): boolean {
     case 'int':
       return typeof value === 'number';
     case 'id':
-      return typeof value === 'number' && value >= 0;
+      return typeof value === 'number' && value >= 0 && value < idLimit(program, type.role);
     case 'bool':
       return typeof value === 'boolean';
     case 'string':
       return typeof value === 'string';
     case 'opaque':
-      return true;
+      return depthOf(value) <= opaqueDepthMax;
     case 'list':
       return typeof value === 'object' && isTuple(value) && each(value, type.item);
     case 'tuple':
@@ -174,6 +181,18 @@ function isOfType(value: Value, type: Type, program: Program): boolean {
     case 'lattice':
       return isOfLattice(value, type.lattice, program, each);
   }
+}
+
+/** Returns the number of ids of a role. Only a deployment knows how many clients it has. */
+function idLimit(program: Program, role: string): number {
+  const declared = roleNamed(program, role);
+  return declared?.external === true && declared.size === null ? 2 ** 32 : membersOf(program, role);
+}
+
+function depthOf(value: Value): number {
+  if (typeof value !== 'object') return 0;
+  const parts = isTuple(value) ? value : value.kind === 'set' ? value.items : value.entries.flat();
+  return parts.reduce<number>((depth, part) => Math.max(depth, 1 + depthOf(part)), 0);
 }
 
 function isOfLattice(

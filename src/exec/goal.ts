@@ -18,7 +18,8 @@ export type Goal =
       readonly args: readonly Expression[];
       readonly tests: readonly Expression[];
     }
-  | { readonly kind: 'test'; readonly expression: Expression }
+  /** A condition. `x == e` may bind `x` (see `bindingOf`), unless `x` is among `awaited`. */
+  | { readonly kind: 'test'; readonly expression: Expression; readonly awaited?: readonly string[] }
   | { readonly kind: 'bind'; readonly variable: string; readonly value: Expression };
 
 export type MatchGoal = Extract<Goal, { readonly kind: 'match' }>;
@@ -62,7 +63,8 @@ export function evaluable(goals: readonly Goal[]): readonly Goal[] {
   const shared = sharedVariables(goals, bound);
   const rewritten = [...goals];
   const tests: Goal[] = [];
-  const waiting = new Set(goals.keys());
+  // The order must exist even if no test binds a variable (see `awaited`).
+  const waiting = new Set([...goals.keys()].filter((at) => goals[at]?.kind !== 'test'));
   const options = { bound: [], first: null, isSmall: () => false };
   const goalAt = (index: number): Goal => defined(rewritten[index], 'a goal');
   while (waiting.size > 0) {
@@ -133,10 +135,11 @@ function scoreOf(
 ): number {
   switch (goal.kind) {
     case 'test':
-      if (hasAll(variablesOf(goal.expression), bound)) return 1000;
+      if (hasAll(variablesOf(goal.expression), bound)) return divides(goal.expression) ? 650 : 1000;
       return bindingOf(goal, bound) === null ? 0 : 900;
     case 'bind':
-      return hasAll(variablesOf(goal.value), bound) ? 900 : 0;
+      if (!hasAll(variablesOf(goal.value), bound)) return 0;
+      return divides(goal.value) ? 600 : 900;
     case 'absent': {
       // A variable that occurs only in this goal is existential: `!r(x)` then means that `r` is
       // empty.
@@ -151,6 +154,16 @@ function scoreOf(
       return 1 + (options.isSmall(goal.slot) ? 300 : 0) + Math.min(known, 20) * 10;
     }
   }
+}
+
+/**
+ * Whether the expression divides by a variable. It runs after the other filters, which usually
+ * exclude a zero and so spare the slow path (ADR 20). The result does not depend on this.
+ */
+function divides(expression: Expression): boolean {
+  const isDivision = expression.kind === 'binary' && ['/', '%'].includes(expression.operator);
+  if (isDivision && variablesOf(expression.right).length > 0) return true;
+  return subexpressions(expression).some(divides);
 }
 
 /** Returns the variables that are bound already or that some goal can bind. */
@@ -206,7 +219,8 @@ export function bindingOf(
     [left, right],
     [right, left],
   ] as const) {
-    if (name.kind !== 'variable' || bound.has(name.name)) continue;
+    if (name.kind !== 'variable' || bound.has(name.name) || goal.awaited?.includes(name.name))
+      continue;
     if (isTotal(value, neverTotal) && isKnown(value, bound)) {
       return { kind: 'bind', variable: name.name, value };
     }

@@ -2,9 +2,9 @@
  * The mutable state of one process. A tick updates it in place, at a cost proportional to the
  * change. The state can be saved as an immutable value and loaded again (node.ts).
  *
- * An incremental tick joins new facts with old ones, so it may evaluate an expression on values
- * that never hold together. A failed tick is therefore retried from the carried facts alone, and
- * only a second failure is a fault of the program.
+ * An incremental tick joins new facts with old ones, so it may exceed a limit on work that the
+ * facts of the tick alone do not need. A failed tick is therefore retried from the carried facts,
+ * and only a second failure is a fault of the program.
  */
 import { defined, invariant } from '../base/assert.ts';
 import type { Kernel } from './codegen/kernel.ts';
@@ -76,12 +76,13 @@ export class Machine {
 
   /** Runs one full tick with these inputs. */
   tick(inbox: readonly NodeInput[]): MachineResult {
-    const failed = this.#attempt(inbox);
+    let failed = this.#attempt(inbox);
     if (failed === null) return this.#finish(inbox);
     if (this.#pending === null) {
       const state = this.#export('before');
       this.#pending = state;
-      if (this.#attempt(inbox) === null) return this.#finish(inbox);
+      failed = this.#attempt(inbox);
+      if (failed === null) return this.#finish(inbox);
       this.#pending = state;
     }
     return { kind: 'fault', fault: failed };
@@ -399,9 +400,10 @@ function faultOf(thrown: unknown, clause: string | null): RuntimeFault | null {
   if (thrown instanceof EvaluationAbort) {
     return { kind: thrown.kind, message: thrown.message, clause, node: null };
   }
-  // The program controls how deeply expressions nest, so a stack overflow is its fault.
+  // The program controls the nesting of expressions and the size of values, so both are its fault.
   if (thrown instanceof RangeError) {
-    const message = 'an expression overflows the stack';
+    const isStack = thrown.message.includes('stack');
+    const message = isStack ? 'an expression overflows the stack' : 'a value is too large';
     return { kind: 'expression', message, clause, node: null };
   }
   return null;

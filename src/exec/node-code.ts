@@ -62,7 +62,11 @@ export interface NodeCode {
   readonly watched: ReadonlySet<number>;
 }
 
-/** Limits that turn a diverging program into a `RuntimeFault`. */
+/**
+ * Limits that turn a diverging program into a `RuntimeFault`. The simulator, the model checker and
+ * the runtime use the same ones. They leave room for a replica that catches up: it may need a tick
+ * for each missed slot, and a recursion may cover a whole relation.
+ */
 export interface ExecLimits {
   /** The number of facts that one recursive stratum may derive in a tick. */
   readonly factsPerTickMax: number;
@@ -75,8 +79,8 @@ export interface ExecLimits {
 }
 
 export const defaultExecLimits: ExecLimits = {
-  factsPerTickMax: 100_000,
+  factsPerTickMax: 1_000_000,
   factsHeldMax: 1_000_000,
   joinStepsMax: 20_000_000,
-  settleTicksMax: 1_000,
+  settleTicksMax: 1_000_000,
 };

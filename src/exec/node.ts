@@ -13,6 +13,7 @@ import type { RuntimeFault } from './fault.ts';
 import { freshState, Machine } from './machine.ts';
 import type { NodeCode } from './node-code.ts';
 import type { NodeInput, NodeState, Stepped, StepResult } from './node-state.ts';
+import { SettlingWatch } from './settling.ts';
 import { compareFacts, type Fact } from './value.ts';
 
 /** Returns the state before the first tick. */
@@ -72,10 +73,7 @@ export type SettleResult =
   | { readonly kind: 'settled'; readonly ticks: readonly Stepped[]; readonly state: NodeState }
   | { readonly kind: 'fault'; readonly ticks: readonly Stepped[]; readonly fault: RuntimeFault };
 
-/**
- * Runs a tick with the inbox, then empty ticks until the state is settled or `settleTicksMax` is
- * reached.
- */
+/** Runs a tick with the inbox, then empty ticks until the state is settled or a fault occurs. */
 export function settle(
   code: NodeCode,
   state: NodeState,
@@ -84,21 +82,17 @@ export function settle(
   const ticks: Stepped[] = [];
   let current = state;
   let input = inbox;
-  while (ticks.length < code.limits.settleTicksMax) {
+  const watch = new SettlingWatch(machineOf(code, state.me));
+  for (;;) {
     const result = step(code, current, input);
     if (result.kind === 'fault') return { kind: 'fault', ticks, fault: result.fault };
     ticks.push(result);
     current = result.state;
     if (current.settled) return { kind: 'settled', ticks, state: current };
+    const fault = watch.faultAfter(ticks.length);
+    if (fault !== null) return { kind: 'fault', ticks, fault };
     input = [];
   }
-  const fault: RuntimeFault = {
-    kind: 'never-settles',
-    message: `after ${ticks.length} ticks without input it still changes or sends`,
-    clause: code.eventSendClause,
-    node: null,
-  };
-  return { kind: 'fault', ticks, fault };
 }
 
 /** Returns the armed timers, ordered by site and then by fact. */

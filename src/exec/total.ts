@@ -22,6 +22,7 @@ export function isTotal(
     case 'string':
     case 'parameter':
     case 'me':
+    case 'wildcard':
       return true;
     case 'tuple':
       return expression.items.every(of);
@@ -35,7 +36,6 @@ export function isTotal(
       return of(expression.condition) && of(expression.then) && of(expression.otherwise);
     case 'call':
       return isTotalFunction(expression.function) && expression.args.every(of);
-    case 'wildcard':
     case 'set':
     case 'map':
       return false;
@@ -45,11 +45,17 @@ export function isTotal(
 /** Treats every function as partial. */
 export const neverTotal: (name: string) => boolean = () => false;
 
-/** Returns a test of whether a function has a total body. The checker rules out recursion. */
-export function totalFunctions(program: Program): (name: string) => boolean {
+/** Whether an expression cannot fail. */
+export type IsTotal = (expression: Expression) => boolean;
+
+/** Returns a test that also inspects the bodies of functions. The checker rules out recursion. */
+export function totalityIn(program: Program): IsTotal {
+  const known = new Map<string, boolean>();
   const isTotalFunction = (name: string): boolean => {
     const body = program.functions.find((each) => each.name === name)?.body;
-    return body != null && isTotal(body, isTotalFunction);
+    const result = known.get(name) ?? (body != null && isTotal(body, isTotalFunction));
+    known.set(name, result);
+    return result;
   };
-  return isTotalFunction;
+  return (expression) => isTotal(expression, isTotalFunction);
 }

@@ -1,6 +1,6 @@
 /**
  * Builds the plan document of an extracted plan: the original and planned deployments, the Pareto
- * front, and the trace of rewrites with their proofs.
+ * front, and the trace of rewrites with their witnesses.
  */
 
 import { defined } from '../base/assert.ts';
@@ -9,7 +9,6 @@ import type { Source } from '../base/source.ts';
 import { runToCompletion } from '../base/time-slice.ts';
 import { printProgram } from '../ir/print/program.ts';
 import type { Program } from '../ir/program.ts';
-import { partitionsOf } from '../ir/size.ts';
 import { describeChannels, describeRoles } from '../plan/describe.ts';
 import {
   type BrokenDependencyText,
@@ -21,6 +20,7 @@ import {
   type PlanRole,
   type RunnerUp,
   type TraceStep,
+  type UncheckedPlan,
   VERSION,
 } from '../plan/document.ts';
 import { lowerPlacement } from '../plan/lower.ts';
@@ -35,10 +35,13 @@ import type { CostModel } from './cost-model.ts';
 import type { Extracted } from './extract.ts';
 import { forestAfterSteps, originalForest, placeForest, stepsOf } from './place.ts';
 import { type Forecast, predictPlacement } from './predict.ts';
+import { passWitness, refinementWitness } from './step-witness.ts';
 
 export interface DocumentContext {
   readonly source: Source;
   readonly seed: number;
+  /** Prints the plan, and checks that its text means the same. */
+  readonly print: (plan: Program) => string;
   /** Findings from profiling the original program. */
   readonly run: RunFindings;
   /**
@@ -55,17 +58,25 @@ export interface RunFindings {
   readonly isNominal: boolean;
 }
 
+type UncheckedStep = UncheckedPlan['trace'][number];
+
+/** Describes an extracted plan. The certificate checker adds its results later. */
 export function documentOf(
   extracted: Extracted,
   saturated: Saturated,
-  { source, seed, before, run }: DocumentContext,
-): PlanDocument {
+  { source, seed, print, before, run }: DocumentContext,
+): UncheckedPlan {
   const { table, request } = extracted;
   const { base } = table.searched;
   const uncut = lowerForest(extracted, originalForest(table));
   const baselines = [...before.map((each) => lowerBaseline(each, table.model)), uncut];
   const original = baselines[0] ?? uncut;
-  const plan = lowerForest(extracted, extracted.forest);
+  const refinements = traceOf(extracted, saturated);
+  // Without a refinement, the plan is exactly the program that the last pass produced.
+  const plan =
+    refinements.length === 0
+      ? { ...uncut, program: { ...base, lemmas: [] } }
+      : lowerForest(extracted, extracted.forest);
   const cost: CostRequest = {
     objective: request.objective,
     model: table.model.name,
@@ -82,13 +93,13 @@ export function documentOf(
       sha256: sha256(source.text),
       text: source.text,
     },
-    ir: printProgram(plan.program),
+    ir: print(plan.program),
     cost,
     original: deploymentOf(original),
     plan: { ...deploymentOf(plan), channels: describeChannels(original.program, plan.program) },
     ...runnerUpOf(extracted, plan, cost),
     frontier: extracted.front.map((forest) => frontierPoint(lowerForest(extracted, forest))),
-    trace: [...passSteps(saturated.normalized.steps, baselines), ...traceOf(extracted, saturated)],
+    trace: [...passSteps(saturated.normalized.steps, baselines), ...refinements],
     declined: saturated.declined,
     ...(run.brokenDependencies.length === 0 ? {} : { brokenDependencies: run.brokenDependencies }),
     search: searchReportOf(extracted, saturated, run),
@@ -175,6 +186,8 @@ function deploymentOf({ program, forecast, by }: LoweredPlan): Deployment {
 interface LoweredPlan {
   readonly program: Program;
   readonly forecast: Forecast;
+  /** The name of each component's role, in placement order. */
+  readonly roles: readonly string[];
   readonly by: ReadonlyMap<string, string>;
 }
 
@@ -195,7 +208,7 @@ function lowerForest(
     ]),
   );
   const forecast = predictPlacement(base, placed, path, table.model);
-  return { program, forecast, by };
+  return { program, forecast, roles, by };
 }
 
 function lowerBaseline(measured: Measured, model: CostModel): LoweredPlan {
@@ -209,41 +222,41 @@ function lowerBaseline(measured: Measured, model: CostModel): LoweredPlan {
 function passSteps(
   steps: readonly PassStep[],
   baselines: readonly LoweredPlan[],
-): readonly TraceStep[] {
-  return steps.map(({ rule, at, summary, proofs, match }, index): TraceStep => {
+): readonly UncheckedStep[] {
+  return steps.map((step, index): UncheckedStep => {
     const before = defined(baselines[index], 'the program before each step is measured');
     const after = defined(baselines[index + 1], 'the program after each step is measured');
     return {
-      rule: rule.name,
-      at,
-      summary,
-      obligations: proofs,
+      rule: step.rule.name,
+      at: step.at,
+      summary: step.summary,
+      witness: passWitness(step),
       before: figures(before),
       after: figures(after),
-      ir: printProgram(match.after),
+      ir: printProgram(step.match.after),
     };
   });
 }
 
 /**
- * Returns the trace steps of the plan's rewrites, each with its proofs, the predictions before and
+ * Returns the trace steps of the plan's rewrites, each with its witness, the predictions before and
  * after it, and the resulting program.
  */
-function traceOf(extracted: Extracted, saturated: Saturated): readonly TraceStep[] {
+function traceOf(extracted: Extracted, saturated: Saturated): readonly UncheckedStep[] {
   const { table, forest } = extracted;
-  const steps = stepsOf(table, forest);
+  const steps = stepsOf(forest);
   let before = lowerForest(extracted, forestAfterSteps(table, forest, 0));
-  return steps.map((step, index): TraceStep => {
+  return steps.map((step, index): UncheckedStep => {
     const after = lowerForest(extracted, forestAfterSteps(table, forest, index + 1));
     const application = defined(
       saturated.applications.get(step.node),
       'every step has an application',
     );
-    const traceStep: TraceStep = {
-      rule: step.rule,
-      at: changedRoleName(before, after, application) ?? step.role,
+    const traceStep: UncheckedStep = {
+      rule: application.rule.name,
+      at: defined(before.roles[step.position], 'a step rewrites a component'),
       summary: summaryOf(application),
-      obligations: application.proofs,
+      witness: refinementWitness(application, before.roles, after.roles, step.position),
       before: figures(before),
       after: figures(after),
       ir: printProgram(after.program),
@@ -251,22 +264,6 @@ function traceOf(extracted: Extracted, saturated: Saturated): readonly TraceStep
     before = after;
     return traceStep;
   });
-}
-
-/** Returns the role that a step changed, as named before the step, or null if none changed. */
-function changedRoleName(
-  before: LoweredPlan,
-  after: LoweredPlan,
-  { match }: Application,
-): string | null {
-  const changed = before.program.roles.filter((role) => {
-    const updated = after.program.roles.find((each) => each.name === role.name);
-    const sameSize =
-      partitionsOf(before.program, role.name) === partitionsOf(after.program, role.name);
-    return updated === undefined || updated.clauses.length !== role.clauses.length || !sameSize;
-  });
-  const own = changed.filter((role) => (role.of ?? role.name) === match.site.component.role);
-  return (own[0] ?? changed[0])?.name ?? null;
 }
 
 /** Summarizes a rewrite, including each clause that it split and the operator where it did so. */

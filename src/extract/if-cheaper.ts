@@ -6,7 +6,7 @@
 
 import type { Result } from '../base/result.ts';
 import type { RejectedRewrite } from '../base/search-record.ts';
-import type { PlanDocument } from '../plan/document.ts';
+import type { UncheckedPlan } from '../plan/document.ts';
 import type { PassStep } from '../rewrite/normalize.ts';
 import type { Rule } from '../rewrite/rule.ts';
 import type { Saturated } from '../rewrite/saturate.ts';
@@ -14,13 +14,13 @@ import type { CostModel } from './cost-model.ts';
 import type { ExtractRequest } from './extract.ts';
 
 interface PlanOutcome {
-  readonly document: Pick<PlanDocument, 'plan'>;
+  readonly document: Pick<UncheckedPlan, 'plan'>;
   /** False if no plan under the cap reaches the target. */
   readonly reached: boolean;
 }
 
 interface SearchOutcome extends PlanOutcome {
-  readonly document: PlanDocument;
+  readonly document: UncheckedPlan;
   readonly saturated: Saturated;
 }
 
@@ -28,11 +28,11 @@ interface SearchOutcome extends PlanOutcome {
  * Repeats the search without each `if-cheaper` pass that the best plan so far uses, and greedily
  * keeps the better plan. Dropped passes are listed as rejected rewrites.
  */
-export async function onlyIfCheaper(
-  found: SearchOutcome,
+export async function onlyIfCheaper<Outcome extends SearchOutcome>(
+  found: Outcome,
   request: ExtractRequest & { readonly rules: readonly Rule[]; readonly signal?: AbortSignal },
-  search: (rules: readonly Rule[]) => Promise<Result<SearchOutcome, unknown>>,
-): Promise<SearchOutcome> {
+  search: (rules: readonly Rule[]) => Promise<Result<Outcome, unknown>>,
+): Promise<Outcome> {
   let [best, rules] = [found, request.rules];
   const rejected: RejectedRewrite[] = [];
   for (const rule of request.rules) {

@@ -11,10 +11,17 @@ import type { Clause } from '../ir/clause.ts';
 import type { Program, Relation } from '../ir/program.ts';
 import { roleNamed } from '../ir/schema.ts';
 import type { PlacedComponent, PlacedForward, Placement } from '../plan/placement.ts';
-import { clauseTerm, type Forward, staticNames, termClause } from '../rewrite/language.ts';
+import {
+  clauseTerm,
+  type Forward,
+  restoringLookups,
+  staticNames,
+  termClause,
+} from '../rewrite/language.ts';
 import {
   forestOf,
   leavesOfTree,
+  type PlacedCut,
   type PlacedLeaf,
   type PlanForest,
   type PlanTree,
@@ -23,11 +30,10 @@ import type { Leaf, PlanTable, RoleTable } from './plan-table.ts';
 
 /** One rewrite of the chosen plan. */
 export interface ChosenStep {
-  /** The rewrite's e-node in the search space. */
+  /** The rewrite's e-node. For a cut that also partitions, that of the partitioning. */
   readonly node: NodeId;
-  readonly rule: string;
-  /** The role of the base program. */
-  readonly role: string;
+  /** The position of the rewritten component in the placement before the step. */
+  readonly position: number;
 }
 
 export interface Placed {
@@ -58,11 +64,33 @@ export function placeForest(table: PlanTable, forest: PlanForest): Placed {
 }
 
 /** Returns the plan's rewrites role by role, in pre-order. */
-export function stepsOf(table: PlanTable, forest: PlanForest): readonly ChosenStep[] {
-  return forest.trees.flatMap((tree, index) => {
-    const { role } = defined(table.roles[index], 'a forest has a tree for each role');
-    return treeSteps(tree).map(({ node, rule }) => ({ node, rule, role }));
-  });
+export function stepsOf(forest: PlanForest): readonly ChosenStep[] {
+  const steps: ChosenStep[] = [];
+  let position = 0;
+  const visit = (tree: PlanTree): void => {
+    if (tree.kind === 'leaf') {
+      const { partitioning } = tree.leaf;
+      if (partitioning !== null) steps.push({ node: partitioning.node, position });
+      position += 1;
+      return;
+    }
+    const own = ownPartitioning(tree);
+    steps.push({ node: own ?? tree.cut.node, position });
+    visit(tree.stay);
+    if (own === null) visit(tree.move);
+    else position += 1;
+  };
+  for (const tree of forest.trees) visit(tree);
+  return steps;
+}
+
+/**
+ * Returns the e-node with which a cut's own rule partitions the moved component, or null. The cut
+ * generates the clauses that make this partitioning correct, so the two are one step.
+ */
+function ownPartitioning({ cut, move }: PlacedCut): NodeId | null {
+  const partitioning = move.kind === 'leaf' ? move.leaf.partitioning : null;
+  return partitioning?.rule === cut.rule ? partitioning.node : null;
 }
 
 /** Returns the intermediate plan after the first `count` steps of `stepsOf`. */
@@ -75,7 +103,11 @@ export function forestAfterSteps(table: PlanTable, forest: PlanForest, count: nu
     remaining -= 1;
     if (tree.kind === 'leaf') return tree;
     const stay = cut(tree.stay, index);
-    return { ...tree, stay, move: cut(tree.move, index) };
+    return {
+      ...tree,
+      stay,
+      move: ownPartitioning(tree) === null ? cut(tree.move, index) : tree.move,
+    };
   };
   return forestOf(forest.trees.map((tree, index) => cut(tree, index)));
 }
@@ -83,11 +115,6 @@ export function forestAfterSteps(table: PlanTable, forest: PlanForest, count: nu
 /** Returns the plan without any rewrite. */
 export function originalForest(table: PlanTable): PlanForest {
   return forestOf(table.roles.map((role) => unsplit(role, role.root)));
-}
-
-function treeSteps(tree: PlanTree): readonly { readonly node: NodeId; readonly rule: string }[] {
-  if (tree.kind === 'leaf') return tree.leaf.partitioning === null ? [] : [tree.leaf.partitioning];
-  return [tree.cut, ...treeSteps(tree.stay), ...treeSteps(tree.move)];
 }
 
 function undoSteps(table: PlanTable, index: number, tree: PlanTree): PlanTree {
@@ -129,23 +156,28 @@ function placedComponent(
 /**
  * Returns a function that maps a clause in e-graph normal form back to its source form. Otherwise,
  * reordered literals and computed arguments turned into conditions would look like changes that no
- * rewrite made.
+ * rewrite made. A clause that a rewrite changed gets its lookups back.
  */
-const clausesAsWritten = memoized((base: Program): ((clause: Clause) => Clause) => {
-  const statics = staticNames(base);
-  const written = new Map(
-    base.roles.flatMap(({ clauses }) =>
-      clauses.map((clause) => {
-        const key = canonicalJson(termClause(clauseTerm(clause, statics)));
-        return [clause.id, { clause, key }] as const;
-      }),
-    ),
-  );
-  return memoized((clause: Clause) => {
-    const known = written.get(clause.id);
-    return known !== undefined && known.key === canonicalJson(clause) ? known.clause : clause;
-  });
-});
+export const clausesAsWritten: (base: Program) => (clause: Clause) => Clause = memoized(
+  (base: Program): ((clause: Clause) => Clause) => {
+    const statics = staticNames(base);
+    const written = new Map(
+      base.roles.flatMap(({ clauses }) =>
+        clauses.map((clause) => {
+          const key = canonicalJson(termClause(clauseTerm(clause, statics)));
+          return [clause.id, { clause, key }] as const;
+        }),
+      ),
+    );
+    const restore = restoringLookups(base);
+    return memoized((clause: Clause) => {
+      const known = written.get(clause.id);
+      return known !== undefined && known.key === canonicalJson(clause)
+        ? known.clause
+        : restore(clause);
+    });
+  },
+);
 
 function placedForward(tree: PlanTree, forward: Forward): PlacedForward {
   const views = leavesOfTree(tree).map((each) => each.leaf.view);

@@ -53,6 +53,12 @@ function evaluateConstant(
     case 'binary': {
       const left = evaluateConstant(expression.left, parameters);
       if (left.kind === 'err') return left;
+      // `false && e` and `true || e` do not evaluate `e`, as at run time.
+      if (
+        expression.operator === (left.value === true ? '||' : '&&') &&
+        typeof left.value === 'boolean'
+      )
+        return left;
       const right = evaluateConstant(expression.right, parameters);
       return right.kind === 'err' ? right : combine(expression.operator, left.value, right.value);
     }
@@ -111,9 +117,8 @@ function combineIntegers(
     case '/':
       return right === 0 ? err('it divides by zero') : safeInteger(Math.floor(left / right));
     case '%':
-      return right === 0
-        ? err('it divides by zero')
-        : safeInteger(left - right * Math.floor(left / right));
+      if (right === 0) return err('it divides by zero');
+      return ok(Number(((BigInt(left) % BigInt(right)) + BigInt(right)) % BigInt(right)));
     case '<':
       return ok(left < right);
     case '<=':

@@ -1,7 +1,6 @@
 /** Edits of programs and clauses. Every function returns a new value and changes no argument. */
 
 import { sum } from '../base/collections.ts';
-import { unusedName } from '../base/unused-name.ts';
 import type { Clause, HeadArgument, Literal } from './clause.ts';
 import {
   type Expression,
@@ -43,32 +42,6 @@ export function replaceClauses(
 /** Replaces one clause, found by identity. */
 export function replaceClause(program: Program, clause: Clause, by: readonly Clause[]): Program {
   return replaceClauses(program, (each) => (each === clause ? by : [each]));
-}
-
-/** Returns a name like the hint that no role, relation, timer, channel or function has. */
-export function freshName(program: Program, hint: string): string {
-  const taken = new Set([
-    ...program.channels.map((each) => each.name),
-    ...program.functions.map((each) => each.name),
-    ...program.roles.flatMap((role) => [
-      role.name,
-      ...[...role.relations, ...role.statics, ...role.timers].map((each) => each.name),
-    ]),
-  ]);
-  return unusedName(hint, taken);
-}
-
-/** Returns variable names like the hints that differ from each other and from all parameters. */
-export function freshVariables(
-  { parameters }: Program,
-  hints: readonly string[],
-): readonly string[] {
-  const taken = new Set(parameters.map(({ name }) => name));
-  return hints.map((hint) => {
-    const name = unusedName(hint, taken);
-    taken.add(name);
-    return name;
-  });
 }
 
 export function withCondition(clause: Clause, expression: Expression): Clause {

@@ -1,9 +1,9 @@
 /** Syntactic helpers for the Boolean expressions in clause bodies. */
 
 import { groupBy } from '../base/collections.ts';
+import { canonicalJson } from '../base/digest.ts';
 import type { Clause } from './clause.ts';
 import type { Expression } from './expression.ts';
-import { printExpression } from './print/expression.ts';
 
 /** Flattens nested `&&` into its operands. */
 export function conjuncts(expression: Expression): readonly Expression[] {
@@ -33,18 +33,18 @@ export function isTriviallyTrue(expression: Expression): boolean {
   return (
     expression.kind === 'binary' &&
     expression.operator === '==' &&
-    printExpression(expression.left) === printExpression(expression.right)
+    sameExpression(expression.left, expression.right)
   );
 }
 
-/** Tests for syntactic equality. */
+/** Tests for syntactic equality. A variable differs from a parameter of the same name. */
 export function sameExpression(one: Expression, other: Expression): boolean {
-  return printExpression(one) === printExpression(other);
+  return canonicalJson(one) === canonicalJson(other);
 }
 
 /** Removes syntactic duplicates, keeping the first of each. */
 export function distinctExpressions(expressions: readonly Expression[]): readonly Expression[] {
-  return [...groupBy(expressions, printExpression).values()].flatMap(([first]) =>
+  return [...groupBy(expressions, (each) => canonicalJson(each)).values()].flatMap(([first]) =>
     first === undefined ? [] : [first],
   );
 }

@@ -31,3 +31,10 @@ function constant(program: Program, expression: Expression): number {
   invariant(value.kind === 'ok', 'sizes of a checked program are constant');
   return value.value;
 }
+
+/** Returns the number of processes of each member that the role belongs to, over all components. */
+export function processesPerMember(program: Program, role: string): number {
+  const member = baseRole(program, role);
+  const components = program.roles.filter(({ name, of }) => (of ?? name) === member);
+  return components.reduce((total, { name }) => total + partitionsOf(program, name), 0);
+}

@@ -11,9 +11,9 @@ import {
   type ClientEvent,
   type ClientOperation,
   operationsOf,
-  parseClientHistory,
 } from '../verify/history/client-history.ts';
 import { checkLinearizable } from '../verify/history/linearizability.ts';
+import { parseClientHistory } from '../verify/history/parse.ts';
 import type { LoadTotals } from './load-protocol.ts';
 
 export interface HistoryVerdict {
@@ -124,6 +124,7 @@ function countBefore(done: readonly ClientOperation[], position: number): number
 }
 
 const chunkBytes = 4 << 20;
+const recordedAs = { format: 'json', keys: 'field', model: 'register' } as const;
 
 /**
  * Reads a history in chunks, because a long one exceeds the maximum length of a string. Returns an
@@ -140,9 +141,9 @@ export function readHistory(file: string): readonly ClientEvent[] | string {
       const count = readSync(handle, buffer, 0, buffer.length, null);
       const text = rest + decoder.write(buffer.subarray(0, count));
       const end = count === 0 ? text.length : text.lastIndexOf('\n') + 1;
-      const parsed = parseClientHistory(text.slice(0, end));
+      const parsed = parseClientHistory(text.slice(0, end), recordedAs);
       if (parsed.kind === 'err') return parsed.error[0]?.message ?? 'not a history';
-      for (const event of parsed.value) events.push(event);
+      for (const event of parsed.value.events) events.push(event);
       rest = text.slice(end);
       if (count === 0) return events;
     }

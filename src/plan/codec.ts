@@ -50,14 +50,19 @@ const channel = z.object({
   introduced: z.boolean(),
 });
 
-const proof = z.object({
+const query = z.object({
   id: z.string(),
-  kind: z.enum(['instance', 'bounded', 'syntactic', 'argued', 'run']),
+  kind: z.literal('instance'),
   lemma: z.string(),
   verdict: z.enum(['proved', 'refuted', 'unknown']),
   claim: z.string(),
-  hypotheses: texts,
-  solver: z.string().exactOptional(),
+  solver: z.string(),
+});
+
+const certificate = z.object({
+  verdict: z.enum(['certified', 'partial']),
+  assumptions: texts,
+  digest: z.string(),
 });
 
 const figures = z.object({ throughput: amount, machines: count });
@@ -66,10 +71,13 @@ const step = z.object({
   rule: z.string(),
   at: z.string(),
   summary: z.string(),
-  obligations: z.array(proof).min(1),
+  witness: z.looseObject({}),
   before: figures,
   after: figures,
   ir: z.string(),
+  status: z.enum(['certified', 'uncertified']),
+  open: texts,
+  obligations: z.array(query),
 });
 
 const declined = z.object({
@@ -84,7 +92,7 @@ const declined = z.object({
 const brokenDependency = z.object({
   relation: z.string(),
   dependency: z.string(),
-  node: z.string(),
+  node: z.string().exactOptional(),
   facts: z.tuple([z.string(), z.string()]),
 });
 
@@ -134,6 +142,7 @@ const schema: z.ZodType<PlanDocument> = z.object({
   declined: z.array(declined),
   brokenDependencies: z.array(brokenDependency).exactOptional(),
   search,
+  certificate,
 });
 
 /** Returns the text that `--json` prints and `--out` writes. */
@@ -181,7 +190,7 @@ function expectedOf(issue: z.core.$ZodIssue): string {
     case 'invalid_value':
       return `one of ${issue.values.map(String).join(', ')}`;
     case 'too_small':
-      return issue.origin === 'array' ? 'at least one entry' : `at least ${issue.minimum}`;
+      return `at least ${issue.minimum}`;
     case 'invalid_format':
       return 'a name without slashes';
     default:

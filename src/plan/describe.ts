@@ -6,7 +6,7 @@ import { printExpression } from '../ir/print/expression.ts';
 import type { Channel, Program } from '../ir/program.ts';
 import { channelNamed, inboundChannels } from '../ir/schema.ts';
 import { membersOf, partitionsOf } from '../ir/size.ts';
-import type { PlanChannel, PlanRole } from './document.ts';
+import type { BrokenDependencyText, PlanChannel, PlanRole } from './document.ts';
 
 /** The fields of a `PlanRole` that follow from the program alone. */
 export type RoleDescription = Omit<PlanRole, 'by' | 'utilization'>;
@@ -56,4 +56,10 @@ function routeText(program: Program, channel: Channel): string {
 function isInteger(channel: Channel, key: Expression): boolean {
   const column = channel.columns.find((each) => key.kind === 'variable' && each.name === key.name);
   return column?.type.kind === 'int';
+}
+
+/** Says where the two facts that break a declared dependency occurred. */
+export function describeConflict({ node, facts }: BrokenDependencyText): string {
+  const both = facts.join(' and ');
+  return node === undefined ? `one run has ${both}` : `${node} has ${both} in one tick`;
 }

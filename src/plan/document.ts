@@ -2,11 +2,11 @@
  * The plan document (`compart/plan@1`), which `optimize --json` prints and later commands read.
  *
  * It is self-contained: it holds the original program's text, the plan as a program, the
- * predictions, and the proofs of each step. A figure that was not computed is absent, never 0. The
- * field names are part of the file format.
+ * predictions, and the certificate of each step. A figure that was not computed is absent, never 0.
+ * The field names are part of the file format.
  */
 
-import type { ProofRecord, RejectedRewrite, SearchReport } from '../base/search-record.ts';
+import type { ObligationVerdict, RejectedRewrite, SearchReport } from '../base/search-record.ts';
 
 export const PLAN_SCHEMA = 'compart/plan@1';
 
@@ -23,6 +23,8 @@ export interface PlanDocument {
   readonly program: ProgramReference;
   /** The plan as the source text of a program. */
   readonly ir: string;
+  /** What is proved about `ir`, in sum. `trace` has the details. */
+  readonly certificate: Certificate;
   /** The objective and constraints that the plan was chosen for. */
   readonly cost: CostRequest;
   /** The deployment of the original program. */
@@ -46,13 +48,25 @@ export interface PlanDocument {
   readonly search: SearchReport;
 }
 
+export interface Certificate {
+  /** `certified` if every step is, for runs of any length. */
+  readonly verdict: 'certified' | 'partial';
+  /** Declared facts that the plan relies on, and that are not proved. */
+  readonly assumptions: readonly string[];
+  /**
+   * `sha256:` and a hash of all texts, witnesses and recorded results. It reveals edits. It is not
+   * a signature, so only the checker can tell whether the record is true.
+   */
+  readonly digest: string;
+}
+
 /** Two facts that violate a declared dependency, printed in source syntax. */
 export interface BrokenDependencyText {
   readonly relation: string;
   /** The dependency, such as `key (id)` or `(id) -> (x, y)`. */
   readonly dependency: string;
-  /** The process that held both facts in one tick. */
-  readonly node: string;
+  /** The process that held both facts in one tick. Absent if the dependency is about the run. */
+  readonly node?: string;
   readonly facts: readonly [string, string];
 }
 
@@ -146,14 +160,39 @@ export interface FrontierPoint {
   readonly dollarsPerHour?: number;
 }
 
+/** A solver query that the certificate checker ran. */
+export interface QueryRecord {
+  /** `sha256:` followed by the hash of the query. */
+  readonly id: string;
+  /** Every query is about the programs of this step. */
+  readonly kind: 'instance';
+  readonly lemma: string;
+  readonly verdict: ObligationVerdict;
+  readonly claim: string;
+  readonly solver: string;
+}
+
+/** What the certificate checker found for one step. A plan never contains a refuted step. */
+export interface StepResult {
+  readonly status: 'certified' | 'uncertified';
+  /** What remains to be proved. Empty if the step is certified. */
+  readonly open: readonly string[];
+  readonly obligations: readonly QueryRecord[];
+}
+
+/** A plan whose steps have not been checked yet. */
+export interface UncheckedPlan extends Omit<PlanDocument, 'certificate' | 'trace'> {
+  readonly trace: readonly Omit<TraceStep, keyof StepResult>[];
+}
+
 /** One rewrite on the way from the original to the plan. */
-export interface TraceStep {
+export interface TraceStep extends StepResult {
   readonly rule: string;
   /** The role that the rule was applied to, as named before the step. */
   readonly at: string;
   readonly summary: string;
-  /** The proofs that justify the step. There is at least one. */
-  readonly obligations: readonly ProofRecord[];
+  /** The rule's hints for the certificate checker, which validates them (`certify/witness.ts`). */
+  readonly witness: unknown;
   /** Predicted throughput (commands per second) and machines before the step. */
   readonly before: { readonly throughput: number; readonly machines: number };
   /** The same figures after the step. */

@@ -9,6 +9,7 @@ import { groupBy } from '../base/collections.ts';
 import { unusedName } from '../base/unused-name.ts';
 import { type Atom, atomOf, type Clause, type HeadArgument, type Literal } from '../ir/clause.ts';
 import { int } from '../ir/expression.ts';
+import { namesIn, withoutCapture } from '../ir/names.ts';
 import { keyExpression } from '../ir/partition-key.ts';
 import type { Channel, Invariant, Program, Role } from '../ir/program.ts';
 import type { PlacedComponent, Placement } from './placement.ts';
@@ -71,7 +72,7 @@ export function lowerPlacement(base: Program, placement: Placement): Lowered {
     return { ...role, parts: { kind: 'parameter', name: count.parameter } };
   });
   const program = { ...base, parameters, roles: counted, channels, invariants, lemmas: [] };
-  return { program, roles: names };
+  return { program: withoutCapture(program), roles: names };
 }
 
 interface PartitionCount {
@@ -254,9 +255,12 @@ function isStillLocal(invariant: Invariant, roles: readonly Role[]): boolean {
  * first channel that they send, preferring channels of the original.
  */
 function nameComponents(base: Program, placement: Placement): readonly string[] {
-  const taken = new Set(base.roles.map((role) => role.name));
-  for (const channel of base.channels) taken.add(channel.name);
   const introduced = new Set(placement.forwards.map((forward) => forward.channel.name));
+  const taken = new Set([
+    ...namesIn(base),
+    ...introduced,
+    ...placement.kept.map(({ name }) => name),
+  ]);
   return placement.components.map((component) => {
     if (component.home) return component.role;
     const sends = component.clauses.filter((clause) => clause.kind === 'send');

@@ -57,6 +57,7 @@ type CodecMessages = {
     readonly found: string;
     readonly expected: string;
   };
+  readonly PL0108: { readonly file: string; readonly problem: string };
 };
 
 const regenerateHelp = 'regenerate the plan: `optimize PROGRAM --out plan.json`';
@@ -105,6 +106,13 @@ export const codecMessages: Messages<CodecMessages> = defineMessages<CodecMessag
     title: 'a plan that contradicts itself',
     render: ({ file, field, found, expected }) => ({
       message: `${file}: \`${field}\` is ${found}, but the programs in the plan imply ${expected}`,
+      help: [regenerateHelp],
+    }),
+  },
+  PL0108: {
+    title: 'a plan that does not match its certificate',
+    render: ({ file, problem }) => ({
+      message: `${file} does not match its certificate: ${problem}`,
       help: [regenerateHelp],
     }),
   },

@@ -3,12 +3,10 @@
 import type { Obligation } from '../smt/obligation.ts';
 import type { Solver } from '../smt/solver.ts';
 
-/** Whether a side condition holds, or what must be proved to show it. */
+/** Whether a side condition holds, or what the solver must decide. */
 export type ConditionResult =
-  /** The condition holds syntactically. */
-  | { readonly kind: 'yes'; readonly claim: string; readonly hypotheses: readonly string[] }
-  /** The condition was tested by simulation, but not proved. */
-  | { readonly kind: 'seen'; readonly claim: string }
+  /** The condition holds. `assumed` lists what it requires of external functions. */
+  | { readonly kind: 'yes'; readonly assumed?: readonly string[] }
   | {
       readonly kind: 'no';
       /** What is wrong and where, using the program's names. */
@@ -19,7 +17,6 @@ export type ConditionResult =
   /** The condition holds if the solver proves all obligations. */
   | {
       readonly kind: 'ask';
-      readonly claim: string;
       readonly obligations: readonly Obligation[];
       /**
        * Unproved assumptions about external functions, which their implementations must satisfy.
@@ -39,9 +36,9 @@ export interface ProofProcedure {
   ) => Promise<readonly ConditionResult[]>;
 }
 
-/** The result of a condition that holds syntactically, under the given assumptions. */
-export function yes(claim: string, hypotheses: readonly string[] = []): ConditionResult {
-  return { kind: 'yes', claim, hypotheses };
+/** The result of a condition that holds, under the given assumptions. */
+export function yes(assumed: readonly string[] = []): ConditionResult {
+  return { kind: 'yes', assumed };
 }
 
 /** The result of a condition that fails. `counterexample` lists facts that show the failure. */

@@ -128,7 +128,7 @@ export function lawsNeeded(
 
 function assumption({ name }: LatticeDeclaration, external: readonly string[]): string {
   const functions = external.map((each) => `\`${each}\``).join(', ');
-  return `assumed: \`${name}\` is commutative, associative and idempotent with the implementation of ${functions}`;
+  return `\`${name}\` is commutative, associative and idempotent with the implementation of ${functions}`;
 }
 
 /** Returns the declared lattices that occur in the given types. */

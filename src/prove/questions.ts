@@ -40,12 +40,11 @@ export interface QuestionContext {
  */
 export function fromFinding(
   found: Finding,
-  claim: string,
   context: QuestionContext | null = null,
 ): ConditionResult {
   switch (found.kind) {
     case 'holds':
-      return { kind: 'yes', claim, hypotheses: [] };
+      return { kind: 'yes' };
     case 'fails':
       return no(found.reasons.map((each) => each.text));
     case 'open': {
@@ -57,7 +56,7 @@ export function fromFinding(
       if (unencodable.length > 0)
         return no(unencodable.map(({ each }) => `not shown: ${each.text}`));
       const obligations = encoded.flatMap((each) => each.obligations ?? []);
-      return { kind: 'ask', claim, obligations };
+      return { kind: 'ask', obligations };
     }
   }
 }

@@ -16,7 +16,7 @@ export interface RoleComponent {
   readonly role: string;
   /** Channels that reach this component through a relay. */
   readonly relayed: readonly string[];
-  /** Relations of the role that appear in an invariant. */
+  /** Relations of the role that no equation may eliminate. */
   readonly observed: readonly string[];
   readonly clauses: readonly Clause[];
 }

@@ -1,18 +1,16 @@
 /**
- * Decides the side conditions of matches and turns the results into proof records. The solver runs
- * between iterations of the search, never during e-matching (ADR 4).
+ * Decides the side conditions of matches. They filter the search and explain rejections, but prove
+ * nothing about a plan. The solver runs between iterations, never during e-matching (ADR 4).
  */
 
 import { defined } from '../base/assert.ts';
-import { sha256 } from '../base/digest.ts';
-import type { ProofRecord } from '../base/search-record.ts';
 import { yieldToEventLoop } from '../base/time-slice.ts';
 import type { ConditionResult } from '../prove/condition-result.ts';
 import { printCounterexample } from '../prove/encode/counterexample.ts';
 import type { Obligation } from '../smt/obligation.ts';
 import type { Solver } from '../smt/solver.ts';
 import { describeVerdict, type Verdict, verdictWord } from '../smt/verdict.ts';
-import { boundedObligationsOf, type ConditionalRule } from './rule.ts';
+import { type ConditionalRule } from './rule.ts';
 
 export interface Decided<R, M> {
   readonly rule: R;
@@ -20,12 +18,12 @@ export interface Decided<R, M> {
   readonly outcome: Outcome;
 }
 
-/** The proofs for a match, or the condition that rejected it. */
+/** Whether a match is accepted, or the condition that rejected it. */
 export type Outcome =
   | {
-      readonly kind: 'proved';
-      readonly proofs: readonly ProofRecord[];
-      readonly obligations: readonly Obligation[];
+      readonly kind: 'accepted';
+      /** What the conditions assume of external functions. */
+      readonly assumed: readonly string[];
     }
   | {
       readonly kind: 'declined';
@@ -36,9 +34,6 @@ export type Outcome =
     };
 
 type Evaluated = { readonly condition: string; readonly holds: ConditionResult };
-
-/** A cache of verdicts on bounded obligations, which depend on the rule and not on the match. */
-export type RuleVerdicts = Map<Obligation, Verdict>;
 
 export interface Candidate<R, M> {
   readonly rule: R;
@@ -52,44 +47,32 @@ export interface Candidate<R, M> {
 export async function decide<M, R extends ConditionalRule<M>>(
   candidates: Iterable<Candidate<R, M>> | AsyncIterable<Candidate<R, M>>,
   solver: Solver,
-  context: { readonly signal: AbortSignal | undefined; readonly ruleVerdicts: RuleVerdicts },
+  signal?: AbortSignal,
 ): Promise<readonly Decided<R, M>[]> {
-  const { signal, ruleVerdicts } = context;
   const options = signal === undefined ? {} : { signal };
   const evaluated: (Candidate<R, M> & { readonly conditions: readonly Evaluated[] | null })[] = [];
-  const obligations = new Map<Obligation, Promise<Verdict>>();
+  const pending = new Map<Obligation, Promise<Verdict>>();
   for await (const { rule, match } of candidates) {
     await yieldToEventLoop();
     const conditions =
       signal?.aborted === true ? null : await evaluateConditions(rule, match, solver, signal);
     evaluated.push({ rule, match, conditions });
-    for (const obligation of conditions === null ? [] : obligationsOf(rule, conditions)) {
-      if (ruleVerdicts.has(obligation) || obligations.has(obligation)) continue;
-      obligations.set(obligation, solver.check(obligation, options));
+    // A match that a condition has already rejected needs no solver.
+    if (conditions === null || conditions.some(({ holds }) => holds.kind === 'no')) continue;
+    for (const { holds } of conditions) {
+      for (const obligation of holds.kind === 'ask' ? holds.obligations : []) {
+        if (!pending.has(obligation)) pending.set(obligation, solver.check(obligation, options));
+      }
     }
   }
-  const verdictsByObligation = new Map<Obligation, Verdict>(ruleVerdicts);
-  const verdicts = await Promise.all(obligations.values());
-  for (const [index, obligation] of [...obligations.keys()].entries()) {
-    const verdict = defined(verdicts[index], 'there is one verdict per obligation');
-    verdictsByObligation.set(obligation, verdict);
-    if (obligation.kind === 'bounded') ruleVerdicts.set(obligation, verdict);
-  }
+  const verdicts = new Map(
+    await Promise.all([...pending].map(async ([each, verdict]) => [each, await verdict] as const)),
+  );
   return evaluated.map(({ rule, match, conditions }) => ({
     rule,
     match,
-    outcome: outcomeOf(rule, conditions, verdictsByObligation, solver.engine),
+    outcome: conditions === null ? interrupted(rule.name) : outcomeOf(conditions, verdicts),
   }));
-}
-
-/** Returns the obligations for the solver. There are none if a condition has already failed. */
-function obligationsOf(
-  rule: Pick<ConditionalRule<never>, 'bounded'>,
-  conditions: readonly Evaluated[],
-): readonly Obligation[] {
-  if (conditions.some(({ holds }) => holds.kind === 'no')) return [];
-  const own = conditions.flatMap(({ holds }) => (holds.kind === 'ask' ? holds.obligations : []));
-  return [...boundedObligationsOf(rule), ...own];
 }
 
 /** Evaluates the conditions in order, and stops at the first that fails. */
@@ -110,80 +93,31 @@ async function evaluateConditions<M>(
 }
 
 function outcomeOf(
-  rule: Omit<ConditionalRule<never>, 'where'>,
-  evaluated: readonly Evaluated[] | null,
-  verdictsByObligation: ReadonlyMap<Obligation, Verdict | undefined>,
-  engine: string,
+  evaluated: readonly Evaluated[],
+  verdicts: ReadonlyMap<Obligation, Verdict>,
 ): Outcome {
-  if (evaluated === null) return interrupted(rule.name);
-  const proofs: ProofRecord[] = [];
-  // If a condition failed, the obligations of earlier conditions never went to the solver.
   for (const { condition, holds } of evaluated) {
     if (holds.kind !== 'no') continue;
     const { reason, counterexample } = holds;
     return { kind: 'declined', condition, reason, verdict: 'not-applicable', counterexample };
   }
   for (const { condition, holds } of evaluated) {
-    if (holds.kind === 'no') continue;
-    if (holds.kind === 'yes') {
-      proofs.push(record(condition, holds.claim, holds.hypotheses, 'syntactic'));
-      continue;
-    }
-    if (holds.kind === 'seen') {
-      proofs.push(record(condition, holds.claim, [], 'run'));
-      continue;
-    }
-    const { assumed = [] } = holds;
-    if (assumed.length > 0) proofs.push(record(condition, holds.claim, assumed, 'syntactic'));
-    for (const obligation of holds.obligations) {
-      const verdict = verdictsByObligation.get(obligation);
-      if (verdict?.kind !== 'proved') return rejection(condition, obligation, verdict);
-      proofs.push(proofOf(condition, obligation, verdict, engine));
+    for (const obligation of holds.kind === 'ask' ? holds.obligations : []) {
+      const verdict = defined(verdicts.get(obligation), 'every obligation went to the solver');
+      if (verdict.kind !== 'proved') return rejection(condition, obligation, verdict);
     }
   }
-  for (const obligation of boundedObligationsOf(rule)) {
-    const verdict = verdictsByObligation.get(obligation);
-    if (verdict?.kind !== 'proved') return rejection(obligation.lemma, obligation, verdict);
-    proofs.push(proofOf(obligation.lemma, obligation, verdict, engine));
-  }
-  proofs.push(record(rule.name, rule.theorem, [], 'argued'));
-  return { kind: 'proved', proofs, obligations: obligationsOf(rule, evaluated) };
-}
-
-function record(
-  lemma: string,
-  claim: string,
-  hypotheses: readonly string[],
-  kind: 'syntactic' | 'argued' | 'run',
-): ProofRecord {
-  const verdict = kind === 'run' ? 'unknown' : 'proved';
-  return { id: `sha256:${sha256(claim)}`, kind, lemma, verdict, claim, hypotheses };
-}
-
-function proofOf(
-  condition: string,
-  obligation: Obligation,
-  verdict: Extract<Verdict, { kind: 'proved' }>,
-  solver: string,
-): ProofRecord {
-  const texts = new Map(obligation.hypotheses.map((each) => [each.name, each.text]));
-  return {
-    id: obligation.id,
-    kind: obligation.kind,
-    lemma: condition,
-    verdict: 'proved',
-    claim: obligation.title,
-    hypotheses: verdict.core.map((name) => texts.get(name) ?? name),
-    solver,
-  };
+  const assumed = evaluated.flatMap(({ holds }) =>
+    holds.kind === 'no' ? [] : (holds.assumed ?? []),
+  );
+  return { kind: 'accepted', assumed };
 }
 
 function rejection(
   condition: string,
   obligation: Obligation,
-  verdict: Verdict | undefined,
+  verdict: Verdict,
 ): Extract<Outcome, { kind: 'declined' }> {
-  if (verdict === undefined) return interrupted(condition);
   const word = verdictWord(verdict);
   return {
     kind: 'declined',

@@ -24,6 +24,7 @@
 import { canonicalJson } from '../base/digest.ts';
 import { type Term, term } from '../egraph/term.ts';
 import type { Atom, Clause, ClauseKind, Head, Literal } from '../ir/clause.ts';
+import { renameInClause } from '../ir/edit.ts';
 import { type Expression, variable } from '../ir/expression.ts';
 import type { Keys } from '../ir/partition-key.ts';
 import type { Program } from '../ir/program.ts';
@@ -52,7 +53,10 @@ export interface ComponentPayload {
    * Channels that this component receives through a relay instead of directly from their senders.
    */
   readonly relayed: readonly string[];
-  /** Relations of the role that appear in an invariant. No equation may eliminate them. */
+  /**
+   * Relations of the role that no equation may eliminate: those with initial facts, a disk or a
+   * lattice column, and those that an invariant or an aggregate's default mentions.
+   */
   readonly observed: readonly string[];
 }
 
@@ -162,6 +166,35 @@ export function termClause(clause: Term<Payload>): Clause {
   const payload = clause.payload as ClausePayload;
   const [body] = clause.children;
   return { ...payload, body: body === undefined ? [] : literalsOf(body) };
+}
+
+/**
+ * Returns a function that restores the lookups which `clauseTerm` turned into conditions, for the
+ * clauses that go into a plan. Each generated variable gives way to its computed argument.
+ */
+export function restoringLookups(program: Program): (clause: Clause) => Clause {
+  const literals = program.roles.flatMap(({ clauses }) => clauses.flatMap(({ body }) => body));
+  const written = new Set(literals.map((literal) => canonicalJson(literal)));
+  const restore = (clause: Clause): Clause => {
+    for (const literal of clause.body) {
+      const bind = literal.kind === 'bind' ? literal : equationOf(literal);
+      const isGenerated = bind !== null && /^v\d+$/.test(bind.variable);
+      if (!isGenerated || written.has(canonicalJson(literal))) continue;
+      const rest = clause.body.filter((each) => each !== literal);
+      const argument = new Map([[bind.variable, bind.value]]);
+      return restore(renameInClause({ ...clause, body: rest }, new Map(), argument));
+    }
+    return clause;
+  };
+  return restore;
+}
+
+/** Reads the condition `x == e` as the bind `x = e`. Returns null for any other literal. */
+function equationOf(literal: Literal): (Literal & { readonly kind: 'bind' }) | null {
+  if (literal.kind !== 'condition' || literal.expression.kind !== 'binary') return null;
+  const { operator, left, right } = literal.expression;
+  if (operator !== '==' || left.kind !== 'variable') return null;
+  return { kind: 'bind', variable: left.name, value: right };
 }
 
 /** Flattens a body into literals, ordered so that every variable is bound before it is used. */

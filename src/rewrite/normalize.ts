@@ -7,11 +7,11 @@
  */
 
 import { defined } from '../base/assert.ts';
-import type { ProofRecord, RejectedRewrite } from '../base/search-record.ts';
+import type { RejectedRewrite } from '../base/search-record.ts';
+import { withoutCapture } from '../ir/names.ts';
 import type { Program } from '../ir/program.ts';
-import type { Obligation } from '../smt/obligation.ts';
 import type { Solver } from '../smt/solver.ts';
-import { decide, type RuleVerdicts } from './decide.ts';
+import { decide } from './decide.ts';
 import { NO_FACTS, type ProgramFacts } from './program-facts.ts';
 import type { PassMatch, PassRule } from './rule.ts';
 
@@ -25,7 +25,7 @@ const limits = {
   stepClauses: 16_000,
   /** Program size in clauses times the number of proposals. Conditions may inspect every clause. */
   inspectedClauses: 1_000_000,
-  /** Proposals decided in one batch. The first that is proved invalidates the others. */
+  /** Proposals decided in one batch. The first that is accepted invalidates the others. */
   batchSize: 16,
 };
 
@@ -35,9 +35,8 @@ export interface PassStep {
   readonly match: PassMatch;
   readonly at: string;
   readonly summary: string;
-  readonly proofs: readonly ProofRecord[];
-  /** The obligations that the solver proved for this step. */
-  readonly obligations: readonly Obligation[];
+  /** What the side conditions assume of external functions. */
+  readonly assumed: readonly string[];
 }
 
 export interface Normalized {
@@ -52,14 +51,13 @@ export interface Normalized {
 export interface NormalizeOptions {
   readonly rules: readonly PassRule[];
   readonly solver: Solver;
-  readonly ruleVerdicts: RuleVerdicts;
   readonly facts?: ProgramFacts;
   readonly signal?: AbortSignal;
 }
 
 /** Applies passes until none applies, a limit is reached or the signal is aborted. */
 export async function normalize(base: Program, options: NormalizeOptions): Promise<Normalized> {
-  const { solver, ruleVerdicts, signal } = options;
+  const { solver, signal } = options;
   const steps: PassStep[] = [];
   const declined = new Map<string, RejectedRewrite>();
   const size = base.roles.reduce((sum, role) => sum + role.clauses.length, 0);
@@ -74,10 +72,7 @@ export async function normalize(base: Program, options: NormalizeOptions): Promi
       if (isOver || inspectedClauses > limits.inspectedClauses) {
         return { program, steps, declined: [...declined.values()], cutOff: batch.length };
       }
-      const decided = await decide<PassMatch, PassRule>(batch, solver, {
-        signal,
-        ruleVerdicts,
-      });
+      const decided = await decide<PassMatch, PassRule>(batch, solver, signal);
       // Take one step per round, because the other proposals were made for the old program.
       for (const [index, { rule, match, outcome }] of decided.entries()) {
         const { at, summary, key } = defined(batch[index], 'there is one decision per candidate');
@@ -87,11 +82,10 @@ export async function normalize(base: Program, options: NormalizeOptions): Promi
         } else
           taken ??= {
             rule,
-            match,
+            match: { ...match, after: withoutCapture(match.after) },
             at,
             summary,
-            proofs: outcome.proofs,
-            obligations: outcome.obligations,
+            assumed: outcome.assumed,
           };
       }
       if (taken !== null) break;

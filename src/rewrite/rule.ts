@@ -7,6 +7,7 @@
  * - A *pass* rewrites the whole program before the search starts (ADR 5).
  */
 
+import type { Argument, ProtocolWitness } from '../certify/witness.ts';
 import type { ClassId } from '../egraph/ids.ts';
 import type { Rule as EGraphRule } from '../egraph/rule.ts';
 import type { Term } from '../egraph/term.ts';
@@ -14,7 +15,6 @@ import type { Clause } from '../ir/clause.ts';
 import type { Channel, Program, Relation } from '../ir/program.ts';
 import type { ConditionResult, ProofProcedure } from '../prove/condition-result.ts';
 import type { DependencyProvenance } from '../prove/encode/dependencies.ts';
-import type { Obligation } from '../smt/obligation.ts';
 import type { ComponentView } from './component-view.ts';
 import type { Forward, Payload, Policy } from './language.ts';
 import type { ProgramFacts } from './program-facts.ts';
@@ -97,6 +97,8 @@ export type Proposal =
        * A partitioning policy for the moved component. Without one, other rules may find a policy.
        */
       readonly partitioning?: Policy;
+      /** The names of a generated protocol, which are the witness of the cut. */
+      readonly protocol?: ProtocolWitness;
       readonly summary: string;
     }
   | { readonly kind: 'partition'; readonly policy: Policy; readonly summary: string };
@@ -115,8 +117,8 @@ export interface Match {
 }
 
 /**
- * A side condition of a refinement. The same function decides the condition and supplies its proof
- * or the reason for rejection, so a plan's proof lists exactly what was checked.
+ * A side condition of a refinement. It keeps wrong plans out of the search and gives the reason for
+ * a rejection. It is not a proof: the certificate checker proves the steps of the chosen plan.
  */
 export interface Condition {
   readonly name: string;
@@ -145,18 +147,15 @@ export interface RefinementRule {
   /** Entries of rules/citations.md. */
   readonly cites: readonly number[];
   /**
-   * Why the side conditions imply that the plan refines the component. It is proved on paper and
-   * tested by the refinement checker.
+   * Why the side conditions imply that the plan refines the component. It documents the rule, and
+   * no certificate relies on it.
    */
   readonly theorem: string;
   /** Proposes candidates. It must be pure and yield finitely many, in a deterministic order. */
   readonly choose: (site: Site) => Iterable<Proposal>;
   readonly where: readonly Condition[];
-  /**
-   * Bounded versions of the theorem, for a symbolic component. They are checked once per search,
-   * and the rule is used only if all are proved. Their `conditions` name entries of `where`.
-   */
-  readonly bounded: () => readonly Obligation[];
+  /** Tells the certificate checker why the match is a refinement. The checker does not trust it. */
+  readonly witness: (match: Match) => Argument;
   readonly examples: Examples;
 }
 
@@ -224,43 +223,32 @@ export interface PassDefinition<Change> {
    */
   readonly choose: (program: Program) => Iterable<PassProposal<Change>>;
   readonly where: readonly PassCondition<Change>[];
-  readonly bounded: () => readonly Obligation[];
+  /** Tells the certificate checker why the match is a refinement. The checker does not trust it. */
+  readonly witness: (match: PassMatch<Change>) => Argument;
   readonly examples: Examples;
 }
 
 /**
- * A pass with its change type erased, as the engine holds it. `holds` is declared as a method
- * because TypeScript compares method parameters bivariantly. The erasure is safe as long as a
- * pass's conditions receive only changes from the same pass's `choose`.
+ * A pass with its change type erased, as the engine holds it. `holds` and `witness` are declared as
+ * methods because TypeScript compares method parameters bivariantly. The erasure is safe as long as
+ * they receive only changes from the same pass's `choose`.
  */
-export interface PassRule extends Omit<PassDefinition<unknown>, 'where'> {
+export interface PassRule extends Omit<PassDefinition<unknown>, 'where' | 'witness'> {
   readonly kind: 'program';
+  witness(match: PassMatch): Argument;
   readonly where: readonly {
     readonly name: string;
     holds(match: PassMatch): ConditionResult | ProofProcedure;
   }[];
 }
 
-/** The fields that refinements and passes share: side conditions on a match `M`, and a theorem. */
+/** The fields that refinements and passes share: side conditions on a match `M`. */
 export interface ConditionalRule<M> {
   readonly name: string;
-  readonly theorem: string;
   readonly where: readonly {
     readonly name: string;
     readonly holds: (match: M) => ConditionResult | ProofProcedure;
   }[];
-  readonly bounded: () => readonly Obligation[];
-}
-
-const boundedCache = new WeakMap<object, readonly Obligation[]>();
-
-/** Returns the bounded obligations of a rule. They are large, so they are built only once. */
-export function boundedObligationsOf(
-  rule: Pick<ConditionalRule<never>, 'bounded'>,
-): readonly Obligation[] {
-  const known = boundedCache.get(rule) ?? rule.bounded();
-  boundedCache.set(rule, known);
-  return known;
 }
 
 export type Rule = RefinementRule | EquationRule | PassRule;

@@ -3,17 +3,12 @@
  *
  * Each iteration runs the equations to a fixed point and then offers every new component to the
  * refinement rules. The side conditions of their proposals are decided in one batch, and each
- * proved match adds a plan to its component.
+ * accepted match adds a plan to its component.
  */
 
 import { defined } from '../base/assert.ts';
 import { canonicalJson } from '../base/digest.ts';
-import type {
-  ProofRecord,
-  RejectedRewrite,
-  SearchReport,
-  StopReason,
-} from '../base/search-record.ts';
+import type { RejectedRewrite, SearchReport, StopReason } from '../base/search-record.ts';
 import { yieldToEventLoop } from '../base/time-slice.ts';
 import type { ClassId, NodeId } from '../egraph/ids.ts';
 import { Saturation } from '../egraph/saturate.ts';
@@ -26,8 +21,7 @@ import {
 import type { Solver } from '../smt/solver.ts';
 import { boundVariablesIn } from './bound-variables.ts';
 import { type ComponentView, type RoleComponent, viewComponent } from './component-view.ts';
-import { type Candidate, type Decided, decide, type Outcome, type RuleVerdicts } from './decide.ts';
-import type { Policy } from './language.ts';
+import { type Candidate, type Decided, decide, type Outcome } from './decide.ts';
 import { type Normalized, normalize, rateAfter } from './normalize.ts';
 import type { ProgramFacts } from './program-facts.ts';
 import type {
@@ -91,11 +85,12 @@ export interface Progress {
   readonly obligations: number;
 }
 
-/** A proved refinement that became a plan e-node. */
+/** An accepted refinement that became a plan e-node. */
 export interface Application {
   readonly rule: RefinementRule;
   readonly match: Match;
-  readonly proofs: readonly ProofRecord[];
+  /** What the side conditions assume of external functions. */
+  readonly assumed: readonly string[];
   /** Other e-nodes of the same match. A cut that also partitions its moved component has two. */
   readonly siblings: readonly NodeId[];
 }
@@ -116,16 +111,15 @@ export interface Saturated {
 
 /**
  * Runs the passes, tries to prove the declared dependencies, and saturates the e-graph. After a
- * limit or an interrupt, the result holds the plans proved so far and `report.stop` gives the
+ * limit or an interrupt, the result holds the plans found so far and `report.stop` gives the
  * reason.
  */
 export async function saturate(program: Program, options: SaturateOptions): Promise<Saturated> {
   const { solver, facts, signal } = options;
   const rules = options.rules.filter((rule) => rule.kind === 'program');
-  const ruleVerdicts: RuleVerdicts = new Map();
-  const given = { rules, solver, ruleVerdicts };
   const normalized = await normalize(program, {
-    ...given,
+    rules,
+    solver,
     ...(facts === undefined ? {} : { facts }),
     ...(signal === undefined ? {} : { signal }),
   });
@@ -133,7 +127,7 @@ export async function saturate(program: Program, options: SaturateOptions): Prom
   const dependencies = refines
     ? await checkDeclaredDependencies(normalized.program, solver, signal)
     : [];
-  const search = new Search({ normalized, dependencies }, options, ruleVerdicts);
+  const search = new Search({ normalized, dependencies }, options);
   return search.run();
 }
 
@@ -149,7 +143,6 @@ class Search {
   readonly #declined = new Map<string, RejectedRewrite>();
   readonly #expanded = new Set<NodeId>();
   readonly #seenMatches = new Set<string>();
-  readonly #ruleVerdicts: RuleVerdicts;
   readonly #applied = new Map<string, number>();
   readonly #cutOff = new Map<string, number>();
   readonly #sites = new Map<Match['site']['component'], ClassId>();
@@ -161,11 +154,10 @@ class Search {
   #work = 0;
   #programWork = 0;
 
-  constructor(start: Start, options: SaturateOptions, ruleVerdicts: RuleVerdicts) {
+  constructor(start: Start, options: SaturateOptions) {
     const { normalized, dependencies } = start;
     this.#start = start;
     this.#space = new SearchSpace(normalized.program, provenanceOf(dependencies));
-    this.#ruleVerdicts = ruleVerdicts;
     this.#programSize = normalized.program.roles.flatMap((role) => role.clauses).length;
     this.#rate = rateAfter(normalized, options);
     for (const { rule } of normalized.steps) this.#count(rule.name, 1);
@@ -208,10 +200,7 @@ class Search {
       const stop = await this.#equate();
       if (stop !== 'saturated') return stop;
       this.#iterations += 1;
-      const decided = await decide(this.#propose(), this.#options.solver, {
-        signal,
-        ruleVerdicts: this.#ruleVerdicts,
-      });
+      const decided = await decide(this.#propose(), this.#options.solver, signal);
       if (decided.length === 0 && !this.#isAborted()) {
         return this.#cutOff.size === 0 ? 'saturated' : 'matches';
       }
@@ -306,7 +295,7 @@ class Search {
       view,
       clauses,
       rate: (id) => this.#rate(view.component.role, id),
-      tails: (clause) => this.#tailsOf(clause.id),
+      tails: (clause) => this.#tailsOf(clause.id, view.component.role),
       forwardOf: (request) => space.forwardOf(request, sent),
       keptOf: (forward) => space.keptOf(forward),
       construct: (key, make) => space.construct(view.component.role, key, make),
@@ -315,8 +304,8 @@ class Search {
     };
   }
 
-  #tailsOf(clause: ClassId): readonly Tail[] {
-    const tails = this.#tails.get(clause) ?? functionalTails(this.#space, clause);
+  #tailsOf(clause: ClassId, role: string): readonly Tail[] {
+    const tails = this.#tails.get(clause) ?? functionalTails(this.#space, clause, role);
     this.#tails.set(clause, tails);
     return tails;
   }
@@ -330,37 +319,40 @@ class Search {
       this.#declined.set(key, { rule: rule.name, at, condition, reason, verdict, counterexample });
       return;
     }
+    const { egraph } = this.#space;
     const plan = this.#space.planOf(this.#componentOf(match));
-    const { node, partitioned } = this.#addPlan(rule, match);
-    if (this.#space.egraph.same(node, plan)) return;
+    const node = this.#addPlan(rule, match);
+    const isNew = !this.#applications.has(node);
     // Two components must never share a plan e-node, because congruence would merge their plans
     // (docs/theory.md#equations-and-refinements).
-    if (this.#applications.has(node)) {
+    if (!isNew && !egraph.same(node, plan)) {
       this.#countCutOff('implementations of two specifications');
       return;
     }
-    this.#space.egraph.union(plan, node, rule.name);
-    const { proofs } = outcome;
-    const siblings = partitioned === null ? [] : [partitioned];
-    this.#applications.set(node, { rule, match, proofs, siblings });
-    for (const each of siblings) {
-      this.#applications.set(each, { rule, match, proofs, siblings: [node] });
+    const application = { rule, match, assumed: outcome.assumed };
+    // Several matches may propose one cut, each with another partitioning of the moved component.
+    const siblings = this.#addPartitioning(node, rule.name, match);
+    if (isNew) {
+      egraph.union(plan, node, rule.name);
+      this.#applications.set(node, { ...application, siblings });
+      this.#count(rule.name, 1);
     }
-    this.#count(rule.name, 1);
+    for (const each of siblings.filter((sibling) => !this.#applications.has(sibling))) {
+      this.#applications.set(each, { ...application, siblings: [node] });
+    }
   }
 
   #componentOf({ site }: Match): ClassId {
     return defined(this.#sites.get(site.component), 'every match belongs to a site of this search');
   }
 
-  #addPlan(rule: RefinementRule, match: Match): { node: NodeId; partitioned: NodeId | null } {
+  #addPlan(rule: RefinementRule, match: Match): NodeId {
     const { site, proposal } = match;
     const space = this.#space;
     if (proposal.kind === 'partition') {
       const component = this.#componentOf(match);
       const { policy } = proposal;
-      const node = space.egraph.add(rule.name, [component], { rule: rule.name, policy });
-      return { node, partitioned: null };
+      return space.egraph.add(rule.name, [component], { rule: rule.name, policy });
     }
     const { role, relayed, observed } = site.component;
     const stay = space.addComponent(
@@ -372,23 +364,22 @@ class Search {
       proposal.move.map((each) => space.addDraft(each)),
     );
     const plan = space.planOf(move);
-    const partitioned = this.#addPartitioning(rule, move, proposal.partitioning);
-    if (partitioned !== null) space.egraph.union(plan, partitioned, rule.name);
-    const node = space.egraph.add(rule.name, [space.planOf(stay), plan], {
+    return space.egraph.add(rule.name, [space.planOf(stay), plan], {
       rule: rule.name,
       forwards: proposal.forwards,
     });
-    return { node, partitioned };
   }
 
-  /** Adds the partitioning that a cut proposes for its moved component, if there is one. */
-  #addPartitioning(
-    rule: RefinementRule,
-    component: ClassId,
-    policy: Policy | undefined,
-  ): NodeId | null {
-    if (policy === undefined) return null;
-    return this.#space.egraph.add(rule.name, [component], { rule: rule.name, policy });
+  /** Adds the partitioning that a cut proposes for its moved component, if any. */
+  #addPartitioning(cut: NodeId, rule: string, { proposal }: Match): readonly NodeId[] {
+    if (proposal.kind !== 'decouple' || proposal.partitioning === undefined) return [];
+    const { egraph } = this.#space;
+    const plan = defined(egraph.childrenOf(cut)[1], 'a cut has a moved plan');
+    const moved = this.#space.planNodes(plan).find((each) => each.kind === 'alone');
+    const { component } = defined(moved, 'every plan class has its component on one process');
+    const node = egraph.add(rule, [component], { rule, policy: proposal.partitioning });
+    egraph.union(plan, node, rule);
+    return [node];
   }
 
   #isAborted(): boolean {

@@ -11,7 +11,8 @@ import type { ClassId, NodeId } from '../egraph/ids.ts';
 import type { Term } from '../egraph/term.ts';
 import { atomOf, type Clause } from '../ir/clause.ts';
 import { ME, variable } from '../ir/expression.ts';
-import type { Channel, Program, Relation } from '../ir/program.ts';
+import { namesIn } from '../ir/names.ts';
+import type { Channel, Program, Relation, Role } from '../ir/program.ts';
 import { roleNamed } from '../ir/schema.ts';
 import { variableTypes } from '../ir/typing.ts';
 import { asDeclared, type DependencyProvenance } from '../prove/encode/dependencies.ts';
@@ -86,17 +87,7 @@ export class SearchSpace {
     this.base = base;
     this.declared = declared;
     this.#staticNames = staticNames(base);
-    this.#taken = new Set([
-      ...base.parameters.map((parameter) => parameter.name),
-      ...base.channels.map((channel) => channel.name),
-      ...base.functions.map((each) => each.name),
-      ...base.roles.flatMap((role) => [
-        role.name,
-        ...role.relations.map((relation) => relation.name),
-        ...role.statics.map((table) => table.name),
-        ...role.timers.map((timer) => timer.name),
-      ]),
-    ]);
+    this.#taken = new Set(namesIn(base));
   }
 
   get introduced(): Introduced {
@@ -117,10 +108,7 @@ export class SearchSpace {
     const clauses = owner.clauses.map((clause) =>
       this.egraph.addTerm(clauseTerm(clause, this.#staticNames)),
     );
-    const observed = observedRelations(
-      this.base,
-      owner.relations.map((each) => each.name),
-    );
+    const observed = observedRelations(this.base, owner);
     return this.planOf(this.addComponent({ role, relayed: [], observed }, clauses));
   }
 
@@ -204,7 +192,10 @@ export class SearchSpace {
     });
     const known = this.#forwards.get(key);
     if (known !== undefined) return known.forward;
-    const name = this.#freshName(request.hint);
+    let name = this.#freshName(request.hint);
+    // `keptOf` derives a second name from this one.
+    while (this.#taken.has(`${name}Kept`)) name = this.#freshName(request.hint);
+    this.#taken.add(`${name}Kept`);
     const forward: Forward = { name, columns, relays };
     const clause: Clause = {
       id: name,
@@ -255,7 +246,6 @@ export class SearchSpace {
     const name = `${forward.name}Kept`;
     const channel = defined(this.#channels.get(forward.name), 'forwards are made by forwardOf');
     if (!this.#relations.has(name)) {
-      this.#taken.add(name);
       const { columns, dependencies } = channel;
       this.#relations.set(name, { name, columns, dependencies, durable: false });
     }
@@ -299,8 +289,18 @@ export class SearchSpace {
   }
 }
 
-function observedRelations(program: Program, own: readonly string[]): readonly string[] {
+/** Returns the relations that no equation may eliminate (`ComponentPayload.observed`). */
+function observedRelations(program: Program, role: Role): readonly string[] {
   const literals = program.invariants.flatMap((each) => [...each.body, ...each.conclusion]);
-  const named = new Set(literals.flatMap((literal) => atomOf(literal)?.relation ?? []));
-  return own.filter((name) => named.has(name));
+  const heads = role.clauses.flatMap(({ head }) => head.args);
+  const named = new Set([
+    ...literals.flatMap((literal) => atomOf(literal)?.relation ?? []),
+    ...role.initial.map((fact) => fact.relation),
+    ...heads.flatMap((arg) =>
+      arg.kind === 'aggregate' ? (arg.fallback?.over.relation ?? []) : [],
+    ),
+  ]);
+  const isObserved = ({ name, durable, columns }: Relation): boolean =>
+    named.has(name) || durable || columns.some(({ type }) => type.kind === 'lattice');
+  return role.relations.filter(isObserved).map(({ name }) => name);
 }

@@ -5,15 +5,23 @@
  * have.
  */
 
+import { componentOfRole } from '../analysis/component.ts';
+import { roleEvents } from '../analysis/events.ts';
 import { canonicalJson } from '../base/digest.ts';
 import { by, compareNumbers, compareStrings, inOrder, sorted } from '../base/order.ts';
 import type { ClassId } from '../egraph/ids.ts';
 import { type Term, term } from '../egraph/term.ts';
+import { atomOf, variablesIn } from '../ir/clause.ts';
 import { type Expression, variablesOf } from '../ir/expression.ts';
+import { isPartialLiteral } from '../ir/partial-operations.ts';
+import { conjuncts } from '../ir/predicate.ts';
+import type { Program } from '../ir/program.ts';
+import { roleNamed } from '../ir/schema.ts';
 import {
   type ClausePayload,
   columnsOf,
   type Forward,
+  literalsOf,
   type Payload,
   type ScanPayload,
   scanOf,
@@ -33,7 +41,11 @@ type Operator =
  * Returns the tails of a sending clause, best first: fewest moved conditions, then most moved
  * operators, then fewest forwarded columns. A clause that aggregates has none.
  */
-export function functionalTails(space: SearchSpace, clause: ClassId): readonly Tail[] {
+export function functionalTails(
+  space: SearchSpace,
+  clause: ClassId,
+  role: string,
+): readonly Tail[] {
   const root = space.egraph.node(space.oldest(clause));
   const payload = root.payload as ClausePayload;
   const body = root.children[0];
@@ -41,12 +53,23 @@ export function functionalTails(space: SearchSpace, clause: ClassId): readonly T
   if (payload.head.args.some((arg) => arg.kind !== 'plain')) return [];
   const tails = new Map<string, Tail>();
   const seen = new Set<string>();
+  const events = roleEvents(componentOfRole(space.base, role));
+  const isEvent = (name: string): boolean =>
+    events.has(name) || space.introduced.channels.has(name);
+  const isUseful = (below: Term<Payload>, above: readonly Operator[]): boolean =>
+    !readsOnlyStatic(below) &&
+    movesWork(space, below, above) &&
+    keepsLookups(space.base, below, above, isEvent);
   const visit = (id: ClassId, above: readonly Operator[]): void => {
     const key = `${space.egraph.find(id)}:${canonicalJson(above)}`;
     if (seen.has(key) || seen.size > 64) return;
     seen.add(key);
     const tail = makeTail(payload, space.termOf(id), above);
-    if (tail !== null && !readsOnlyStatic(tail.below) && movesWork(space, tail.below, above)) {
+    if (
+      tail !== null &&
+      isUseful(tail.below, above) &&
+      keepsGuards(space.base, tail.below, above)
+    ) {
       tails.set(canonicalJson([tail.columns, tail.below, tail.moved]), tail);
     }
     for (const node of space.egraph.nodesOf(id)) {
@@ -90,6 +113,67 @@ function movesWork(space: SearchSpace, below: Term<Payload>, above: readonly Ope
     const members = space.base.roles.find((role) => role.name === relation);
     return members === undefined || members.size !== null || members.external;
   });
+}
+
+/**
+ * Every literal of a clause guards its partial operations. If one of those stays below the cut, no
+ * operator that can be false may move (docs/theory.md#partial-operations).
+ */
+function keepsGuards(program: Program, below: Term<Payload>, above: readonly Operator[]): boolean {
+  if (!literalsOf(below).some((literal) => isPartialLiteral(program, literal))) return true;
+  const bound = new Set(columnsOf(below));
+  return above.toReversed().every((operator) => {
+    if (operator.kind === 'filter') return false;
+    if (operator.kind !== 'join') {
+      bound.add((operator.payload as { variable: string }).variable);
+      return true;
+    }
+    // Listing the members of a role cannot be false, because every role has a member.
+    const { relation, args } = operator.scan.payload as ScanPayload;
+    const isFree = args.every(
+      (arg) => arg.kind === 'wildcard' || (arg.kind === 'variable' && !bound.has(arg.name)),
+    );
+    for (const name of columnsOf(operator.scan)) bound.add(name);
+    return isFree && roleNamed(program, relation) !== undefined;
+  });
+}
+
+/**
+ * A moved equation or table may supply the key by which a stored relation below the cut is looked
+ * up, as in `ask(c, k), cell(k + 1, x)`. The staying side would then scan that relation.
+ */
+function keepsLookups(
+  program: Program,
+  below: Term<Payload>,
+  above: readonly Operator[],
+  isEvent: (relation: string) => boolean,
+): boolean {
+  const literals = literalsOf(below);
+  const atoms = literals.filter(
+    (literal) => literal.kind !== 'negated' && atomOf(literal) !== null,
+  );
+  const keys = above.flatMap((operator) => {
+    if (operator.kind !== 'join') return equatedVariables(operator.payload);
+    const isTable =
+      roleNamed(program, (operator.scan.payload as ScanPayload).relation) === undefined;
+    // A single atom is not looked up: its changes drive the clause.
+    return isTable && atoms.length > 1 ? [...columnsOf(operator.scan)] : [];
+  });
+  return keys.every((name) => {
+    const [only, ...others] = atoms.filter((literal) => variablesIn([literal]).includes(name));
+    const relation = only === undefined ? undefined : atomOf(only)?.relation;
+    return relation === undefined || others.length > 0 || isEvent(relation);
+  });
+}
+
+/** Returns the variables that are a whole side of an equation in a filter. */
+function equatedVariables(payload: Payload): readonly string[] {
+  const { expression } = payload as { expression?: Expression };
+  return (expression === undefined ? [] : conjuncts(expression)).flatMap((each) =>
+    each.kind === 'binary' && each.operator === '=='
+      ? [each.left, each.right].flatMap((side) => (side.kind === 'variable' ? [side.name] : []))
+      : [],
+  );
 }
 
 function isStaticScan(body: Term<Payload>): boolean {

@@ -51,7 +51,8 @@ export type ToNode =
   | { readonly kind: 'stop' };
 
 /**
- * The reason why a process stopped itself. After `program`, `disk` or `log` it is not restarted.
+ * The reason why a process stopped itself. After `program`, `limit`, `disk` or `log` it is not
+ * restarted.
  */
 export type FailureKind =
   | FatalKind

@@ -3,6 +3,7 @@ import { defaultExecLimits, type ExecLimits } from '../exec/node-code.ts';
 import { defaultWireLimits, type WireLimits } from '../wire/limits.ts';
 
 export interface RuntimeLimits extends WireLimits {
+  readonly exec: ExecLimits;
   /** Maximum size of a frame before the handshake is complete. */
   readonly handshakeBytesMax: number;
   /** Time allowed for the handshake. */
@@ -52,6 +53,7 @@ export interface RuntimeLimits extends WireLimits {
 
 export const defaultRuntimeLimits: RuntimeLimits = {
   ...defaultWireLimits,
+  exec: defaultExecLimits,
   handshakeBytesMax: 4096,
   handshakeMs: 5_000,
   frameMs: 10_000,
@@ -66,16 +68,4 @@ export const defaultRuntimeLimits: RuntimeLimits = {
   ackEvery: 512,
   housekeepingMs: 50,
   drainMs: 2_000,
-};
-
-/**
- * The evaluator limits of a real process, which are higher than the simulator's. Settling takes
- * time proportional to the backlog: a replica that executes one slot per tick needs thousands of
- * ticks when a missing message arrives. A recursion may also cover a whole relation, as when a new
- * leader scans the logs that it received.
- */
-export const processExecLimits: ExecLimits = {
-  ...defaultExecLimits,
-  factsPerTickMax: defaultExecLimits.factsHeldMax,
-  settleTicksMax: 1_000_000,
 };

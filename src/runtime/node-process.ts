@@ -14,7 +14,6 @@ import { factCodec } from '../wire/fact-codec.ts';
 import { printAddress } from '../wire/stream.ts';
 import type { FailureKind, FromNode, StartNode, ToNode } from './control.ts';
 import { importFunctions } from './functions-file.ts';
-import { processExecLimits } from './limits.ts';
 import { folderDisk } from './log/disk.ts';
 import { DurableLog, type OpenLog } from './log/durable-log.ts';
 import type { EvaluatorFactory } from './node/evaluator.ts';
@@ -74,7 +73,7 @@ async function start(config: StartNode): Promise<void> {
   const role = program.roles.find(({ name }) => name === identity.role);
   const code = compileRole(program, defined(role, 'the plan has the role of this node'), {
     ...defaultCompileOptions,
-    limits: processExecLimits,
+    limits: config.limits.exec,
     functions,
     members: topology.members,
   });

@@ -7,6 +7,7 @@ import type { RuntimeFault } from '../exec/fault.ts';
 import { type ArmedTimer, Machine } from '../exec/machine.ts';
 import { restart } from '../exec/node.ts';
 import type { NodeInput, NodeState, Outgoing, TickStats } from '../exec/node-state.ts';
+import { SettlingWatch } from '../exec/settling.ts';
 import type { FaultDomain } from '../exec/topology.ts';
 import { compareFacts, type Fact, keyOfFact } from '../exec/value.ts';
 import type { Channel } from '../ir/program.ts';
@@ -81,7 +82,7 @@ export class Cluster {
   ): Reaction {
     const process = this.process(index);
     const machine = this.machine(index);
-    const { settleTicksMax } = process.code.limits;
+    const watch = new SettlingWatch(machine);
     const armed: ArmedTimer[] = [];
     const reaction = (ticks: number, fault: RuntimeFault | null): Reaction => ({
       ticks,
@@ -90,7 +91,6 @@ export class Cluster {
     });
     let inbox = inputs;
     for (let tick = 0; tick !== options.ticksMax; tick++) {
-      if (tick === settleTicksMax) return reaction(tick, neverSettlesFault(process, tick));
       const result = machine.tick(inbox);
       if (result.kind === 'fault') return reaction(tick, result.fault);
       inbox = [];
@@ -99,6 +99,8 @@ export class Cluster {
       options.onTick({ sent: Array.isArray(sent) ? sent : [], stats: result.stats });
       if (!Array.isArray(sent)) return reaction(tick + 1, sent);
       if (machine.settled) return reaction(tick + 1, null);
+      const fault = watch.faultAfter(tick + 1);
+      if (fault !== null) return reaction(tick + 1, fault);
     }
     return reaction(options.ticksMax ?? 0, null);
   }
@@ -121,7 +123,7 @@ export class Cluster {
     const sent: SentMessage[] = [];
     for (const { channel, destination, fact, clause } of outbox) {
       const address = this.deployment.resolve(channel, destination, fact);
-      if (address.kind === 'nowhere') return address.fault;
+      if (address.kind === 'nowhere') return { ...address.fault, clause };
       const declared = defined(
         this.deployment.channels.get(channel)?.channel,
         'every sent channel is declared',
@@ -130,11 +132,6 @@ export class Cluster {
     }
     return sent;
   }
-}
-
-function neverSettlesFault({ code }: Process, ticks: number): RuntimeFault {
-  const message = `after ${ticks} ticks without input it still changes or sends`;
-  return { kind: 'never-settles', message, clause: code.eventSendClause, node: null };
 }
 
 function stillArmed(machine: Machine, armed: readonly ArmedTimer[]): readonly ArmedTimer[] {

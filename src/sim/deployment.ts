@@ -6,6 +6,7 @@ import { defined } from '../base/assert.ts';
 import { runToCompletion, type TimeSliced } from '../base/time-slice.ts';
 import { type CompileOptions, compileRole, defaultCompileOptions } from '../exec/compile.ts';
 import type { RuntimeFault } from '../exec/fault.ts';
+import { oversizeFault } from '../exec/message-limits.ts';
 import type { NodeCode } from '../exec/node-code.ts';
 import { TO_CLIENT, type Topology, type TopologyNode, topologyOf } from '../exec/topology.ts';
 import type { Fact } from '../exec/value.ts';
@@ -26,7 +27,8 @@ export interface Deployment extends Topology {
   /** In the order of `nodes`. */
   readonly processes: readonly Process[];
   /**
-   * Returns the receiver of a fact sent on `channel` to member `destination` of the receiving role.
+   * Returns the receiver of a fact sent on `channel` to member `destination` of the receiving role,
+   * or the fault that keeps it from being sent.
    */
   readonly resolve: (channel: string, destination: number, fact: Fact) => Address;
 }
@@ -61,6 +63,12 @@ export function* deployTimeSliced(
   const resolve = (channel: string, destination: number, fact: Fact): Address => {
     const receiver = topology.router(channel)(destination, fact);
     if (typeof receiver !== 'number') return { kind: 'nowhere', fault: receiver };
+    const fault = oversizeFault(
+      program,
+      defined(topology.channels.get(channel), 'a channel'),
+      fact,
+    );
+    if (fault !== null) return { kind: 'nowhere', fault };
     if (receiver === TO_CLIENT) return { kind: 'client', client: destination };
     return { kind: 'process', process: receiver };
   };

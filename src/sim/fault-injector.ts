@@ -148,7 +148,7 @@ export class FaultInjector {
     const restartable = running.flatMap((domain) => {
       const nodes = domain.nodes.filter((index) => {
         const process = defined(this.#deployment.processes[index], 'a process of the domain');
-        return restartsAlone(process.code);
+        return restartsAlone(this.#deployment.program, process.code);
       });
       return nodes.length === 0 ? [] : [{ ...domain, nodes }];
     });

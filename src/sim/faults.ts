@@ -2,8 +2,12 @@
  * The simulator's fault model: kinds of faults, their rates, and the filter that is used to
  * minimize failing runs. Messages are always delayed; all other faults are enabled by name.
  */
+
 import { err, ok, type Result } from '../base/result.ts';
 import type { NodeCode } from '../exec/node-code.ts';
+import type { Program } from '../ir/program.ts';
+import { channelNamed, roleNamed } from '../ir/schema.ts';
+import { processesPerMember } from '../ir/size.ts';
 
 export const faultNames = [
   /** Messages on lossy channels are dropped. */
@@ -16,7 +20,7 @@ export const faultNames = [
   'crash',
   /** A member stops, then recovers from its durable state as a new incarnation. */
   'restart',
-  /** A single process restarts, if it has no volatile state (see `restartsAlone`). */
+  /** A single process restarts, if that is safe (see `restartsAlone`). */
   'part-restart',
   /** The network temporarily splits the members into two groups. */
   'partition',
@@ -84,17 +88,30 @@ export const harshFaultRates: FaultRates = {
 };
 
 /**
- * Returns true if a process may restart without the rest of its member: all state that it carries
- * between ticks is durable, and it remembers no sent message and no timer (docs/theory.md#faults).
+ * Returns true if a process may restart without the rest of its member (docs/theory.md#faults). It
+ * must have no volatile state. If its member has other processes, it must have no disk either, and
+ * whatever it loses must amount to a loss on a lossy channel.
  */
-export function restartsAlone(code: NodeCode): boolean {
+export function restartsAlone(program: Program, code: NodeCode): boolean {
   const durable = new Set(code.durable.map(({ slot }) => slot));
-  return (
-    code.heldCount === 0 &&
-    code.sites.length === 0 &&
-    code.initial.every(({ slot }) => durable.has(slot)) &&
-    [...code.carried].every((slot) => durable.has(slot))
+  const isVolatile =
+    code.heldCount > 0 ||
+    code.sites.length > 0 ||
+    [...code.initial.map(({ slot }) => slot), ...code.carried].some((slot) => !durable.has(slot));
+  if (isVolatile) return false;
+  if (processesPerMember(program, code.role) === 1) return true;
+  return durable.size === 0 && losesOnlyLossy(program, code.role);
+}
+
+/** Checks that the role sends only on lossy channels, or relays lossy messages one for one. */
+function losesOnlyLossy(program: Program, role: string): boolean {
+  const isLossy = (name: string): boolean => channelNamed(program, name)?.flags.lossy === true;
+  const clauses = roleNamed(program, role)?.clauses ?? [];
+  if (clauses.every(({ kind, head }) => kind !== 'send' || isLossy(head.relation))) return true;
+  const inputs = clauses.flatMap(({ kind, body: [only, ...rest] }) =>
+    kind === 'send' && only?.kind === 'atom' && rest.length === 0 ? [only.atom.relation] : [],
   );
+  return new Set(inputs).size === clauses.length && inputs.every(isLossy);
 }
 
 /**

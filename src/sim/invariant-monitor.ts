@@ -19,6 +19,7 @@ import {
   variableTable,
 } from '../exec/closures/join.ts';
 import { EMPTY, FactSet } from '../exec/fact-set.ts';
+import { asUndefined } from '../exec/fault.ts';
 import { type ExternalFunctions, functionTable, scopeOf } from '../exec/functions.ts';
 import { evaluable, type Goal, goalOf } from '../exec/goal.ts';
 import type { Machine } from '../exec/machine.ts';
@@ -79,6 +80,7 @@ export class InvariantMonitor {
   readonly #mirrors = new Map<number, SlotMirror>();
   readonly #trackedSlots = new Map<NodeCode, readonly { slot: number; index: number }[]>();
   readonly #broken = new Set<string>();
+  readonly #matched = new Set<string>();
 
   constructor(deployment: Deployment, functions: ExternalFunctions) {
     const compiled = compileInvariants(deployment, functions);
@@ -91,6 +93,11 @@ export class InvariantMonitor {
 
   get broken(): ReadonlySet<string> {
     return this.#broken;
+  }
+
+  /** The invariants whose body has matched since the monitor was created. */
+  get matched(): ReadonlySet<string> {
+    return this.#matched;
   }
 
   /** Checks a message that a process or a client has sent. */
@@ -165,7 +172,7 @@ export class InvariantMonitor {
       for (const { slot, run } of check.variants) {
         const delta = deltas.get(slot);
         if (delta === undefined || this.#broken.has(check.invariant.name)) continue;
-        const row = firstFailure(check, run, { slots: this.#facts, me: 0, delta });
+        const row = firstFailure(check, run, { slots: this.#facts, me: 0, delta }, this.#matched);
         if (row !== null) found.push(this.#report(check, row));
       }
     }
@@ -185,7 +192,7 @@ export class InvariantMonitor {
       // If no input changed, the result of the previous check still holds.
       if (!check.reads.some((slot) => changed.has(slot))) continue;
       const input = { slots: mirror.slots, me: process.member, delta: EMPTY };
-      const row = firstFailure(check, check.run, input);
+      const row = firstFailure(check, check.run, input, this.#matched);
       if (row !== null) found.push(this.#report(check, row));
     }
     return found;
@@ -236,11 +243,20 @@ interface JoinInput {
   readonly delta: FactSet;
 }
 
-/** Returns the least row, in canonical text order, whose conclusion fails, or null if none does. */
-function firstFailure(check: Check, run: RunClause, input: JoinInput): Fact | null {
+/**
+ * Returns the least row, in canonical text order, whose conclusion fails, or null if none does. Adds
+ * the invariant to `matched` if its body has a row.
+ */
+function firstFailure(
+  check: Check,
+  run: RunClause,
+  input: JoinInput,
+  matched: Set<string>,
+): Fact | null {
   let failed: Fact | null = null;
   let key = '';
   run(input.slots, input.me, input.delta, (row) => {
+    matched.add(check.invariant.name);
     if (check.concludes(row, input.slots, input.me)) return;
     const rowKey = keyOfFact(row);
     if (failed !== null && key <= rowKey) return;
@@ -404,9 +420,14 @@ function staticFactsOf(deployment: Deployment, name: string): FactSet {
   const facts = FactSet.make();
   const isRole = deployment.program.roles.some((role) => role.name === name);
   for (const process of deployment.processes) {
-    for (const { slot, facts: statics } of process.code.staticFacts(process.member)) {
-      if (process.code.names[slot] !== name) continue;
-      for (const fact of statics.values()) facts.add([isRole ? 0 : process.member, ...fact]);
+    try {
+      for (const { slot, facts: statics } of process.code.staticFacts(process.member)) {
+        if (process.code.names[slot] !== name) continue;
+        for (const fact of statics.values()) facts.add([isRole ? 0 : process.member, ...fact]);
+      }
+    } catch (thrown) {
+      // The first tick of the process reports an undefined static fact as a fault.
+      asUndefined(thrown);
     }
   }
   return facts;

@@ -37,7 +37,10 @@ export interface SimulationOptions {
 
 export interface SimulationLimits {
   readonly exec: ExecLimits;
-  /** The most ticks, summed over all processes. */
+  /**
+   * The most ticks, summed over all processes. Long chains of ticks without input do not count.
+   * Between two answers, they may take `chainsMax` times `exec.settleTicksMax` ticks.
+   */
   readonly ticksMax: number;
   /** The run ends after this many simulated microseconds without an answer to any client. */
   readonly idleUsMax: number;
@@ -70,14 +73,17 @@ export const defaultSimulationOptions: SimulationOptions = {
   onTick: null,
 };
 
-export interface InvariantVerdict extends InvariantOutcome {
+export interface InvariantVerdict {
+  readonly name: string;
+  /** `vacuous` means that the run did not test the invariant, because no facts matched its body. */
+  readonly verdict: InvariantOutcome['verdict'] | 'vacuous';
   readonly violation: Violation | null;
   /** Simulated time of the violation in microseconds, or null if the invariant held. */
   readonly at: number | null;
 }
 
 /**
- * The reason why a run ended. `ticks` means that `ticksMax` was reached, and `fault` that the
+ * The reason why a run ended. `ticks` means that a limit on ticks was reached, and `fault` that the
  * program had a runtime fault.
  */
 export type SimulationStop =
@@ -145,10 +151,15 @@ export function* simulateTimeSliced(
 ): TimeSliced<SimulationResult> {
   const clients = options.clients ?? Math.min(program.workload?.clients ?? 1, 8);
   const { limits, functions } = options;
-  const deployment = deploy(program, { clients, functions, measure: false, limits: limits.exec });
-  const monitor = new InvariantMonitor(deployment, functions);
-  const dependencies = new DependencyMonitor(program);
   const brokenDependencies: BrokenDependency[] = [];
+  const dependencies = new DependencyMonitor(program, (broken) => brokenDependencies.push(broken));
+  const deployment = deploy(program, {
+    clients,
+    functions: dependencies.watching(functions),
+    measure: false,
+    limits: limits.exec,
+  });
+  const monitor = new InvariantMonitor(deployment, functions);
   const violations: { readonly violation: Violation; readonly at: number }[] = [];
   let trace: readonly TraceEvent[] | null = null;
   let shownAfter: number | null = null;
@@ -176,23 +187,32 @@ export function* simulateTimeSliced(
     {
       onTick: (process, machine) => {
         recordViolations(monitor.afterTick(process, machine));
-        const broken = dependencies.afterTick(process, machine);
-        brokenDependencies.push(...broken);
-        if (broken.length > 0) markFailure();
+        dependencies.afterTick(process, machine);
+        if (brokenDependencies.length > 0) markFailure();
         options.onTick?.(process, machine);
       },
-      onSend: (channel, destination, fact) =>
-        recordViolations(monitor.afterSend(channel, destination, fact)),
+      onSend: (channel, destination, fact) => {
+        recordViolations(monitor.afterSend(channel, destination, fact));
+        dependencies.afterSend(channel, fact);
+        if (brokenDependencies.length > 0) markFailure();
+      },
     },
   );
   simulator.start();
   const stop = yield* run(simulator, limits);
-  if (simulator.fault !== null) markFailure();
+  const fault = stop === 'ticks' ? null : simulator.fault;
+  if (fault !== null) markFailure();
   return {
     seed: options.seed,
     stop,
     history: simulator.clients.history,
-    invariants: program.invariants.map(({ name }) => verdictOf(name, violations)),
+    invariants: program.invariants.map((each) => {
+      // The body of `=> false` never matches in a correct run, so any command tests it.
+      const isTested = isDenial(each)
+        ? simulator.clients.issued > 0
+        : monitor.matched.has(each.name);
+      return verdictOf(each.name, isTested, violations);
+    }),
     violations: violations.map(({ violation }) => violation),
     brokenDependencies,
     figures: {
@@ -203,7 +223,7 @@ export function* simulateTimeSliced(
       simulatedUs: simulator.now,
     },
     unanswered: simulator.clients.unanswered(),
-    fault: simulator.fault,
+    fault,
     trace,
     lastEvents: simulator.trace.last(),
     shownAfter,
@@ -213,6 +233,9 @@ export function* simulateTimeSliced(
 /** Ticks between two checks for an interruption, which is a few tens of milliseconds. */
 const ticksPerSlice = 2000;
 
+/** A command may pass through several processes, each with a chain of the greatest length. */
+const chainsMax = 8;
+
 function* run(simulator: Simulator, limits: SimulationLimits): TimeSliced<SimulationStop> {
   let sliceEnd = ticksPerSlice;
   for (;;) {
@@ -220,21 +243,32 @@ function* run(simulator: Simulator, limits: SimulationLimits): TimeSliced<Simula
       sliceEnd = simulator.ticks + ticksPerSlice;
       if (yield) return 'interrupted';
     }
-    if (simulator.ticks >= limits.ticksMax) return 'ticks';
+    if (simulator.fault !== null) return simulator.fault.kind === 'tick-limit' ? 'ticks' : 'fault';
+    if (simulator.ticks - simulator.chainTicks >= limits.ticksMax) return 'ticks';
+    if (simulator.idleChainTicks > chainsMax * limits.exec.settleTicksMax) return 'ticks';
     if (simulator.clients.isDone && (simulator.isQuiescent || simulator.idleUs > limits.drainUsMax))
       return 'done';
     if (simulator.idleUs > limits.idleUsMax) return 'idle';
     if (simulator.advance()) continue;
-    if (simulator.fault !== null) return 'fault';
     return simulator.clients.isDone ? 'done' : 'stuck';
   }
 }
 
+function isDenial({ conclusion }: Program['invariants'][number]): boolean {
+  return conclusion.some(
+    (each) =>
+      each.kind === 'condition' && each.expression.kind === 'bool' && !each.expression.value,
+  );
+}
+
 function verdictOf(
   name: string,
+  isTested: boolean,
   violations: readonly { readonly violation: Violation; readonly at: number }[],
 ): InvariantVerdict {
   const found = violations.find(({ violation }) => violation.invariant === name);
-  if (found === undefined) return { name, verdict: 'held', violation: null, at: null };
+  if (found === undefined) {
+    return { name, verdict: isTested ? 'held' : 'vacuous', violation: null, at: null };
+  }
   return { name, verdict: 'violated', violation: found.violation, at: found.at };
 }

@@ -64,6 +64,8 @@ export interface SimulatorCounters {
   readonly faults: number;
 }
 
+const shortChainTicks = 100;
+
 /** One simulated run. Call `start` once, then `advance` for each event. */
 export class Simulator {
   readonly cluster: Cluster;
@@ -80,6 +82,8 @@ export class Simulator {
   /** The number of messages in flight plus inputs waiting in inboxes. */
   #pending = 0;
   #lastAnswer = 0;
+  #chainTicks = 0;
+  #chainTicksAtAnswer = 0;
   #fault: RuntimeFault | null = null;
 
   constructor(deployment: Deployment, options: SimulatorOptions, observer: SimulatorObserver) {
@@ -116,6 +120,16 @@ export class Simulator {
 
   get ticks(): number {
     return this.#counters.ticks;
+  }
+
+  /** The ticks in long chains, which are those after the first `shortChainTicks` of a reaction. */
+  get chainTicks(): number {
+    return this.#chainTicks;
+  }
+
+  /** The ticks in long chains since a client last received an answer. */
+  get idleChainTicks(): number {
+    return this.#chainTicks - this.#chainTicksAtAnswer;
   }
 
   get counters(): SimulatorCounters {
@@ -195,6 +209,7 @@ export class Simulator {
 
   #run(index: number, inputs: readonly NodeInput[]): void {
     const reaction = this.#react(index, inputs, null);
+    this.#chainTicks += Math.max(0, reaction.ticks - shortChainTicks);
     if (reaction.fault !== null) this.#fault = reaction.fault;
     else this.#armExpiries(index, reaction.armed);
   }
@@ -279,6 +294,7 @@ export class Simulator {
       this.trace.add({ kind: 'receive', node: `${channel.to}:${address.client}`, ...common });
       if (!this.clients.receive(address.client, channel.name, fact, this.#events.now)) return;
       this.#lastAnswer = this.#events.now;
+      this.#chainTicksAtAnswer = this.#chainTicks;
       this.#events.after(1 + this.#prng.below(1000), { kind: 'issue', client: address.client });
       return;
     }

@@ -29,18 +29,11 @@ export interface Obligation {
   /** The rule or check that needs the obligation. */
   readonly rule: string;
   readonly lemma: string;
-  /** Whether the obligation is about one match, or about a bounded model of the rule. */
-  readonly kind: 'instance' | 'bounded';
   readonly title: string;
   readonly declarations: Declarations;
   readonly hypotheses: readonly Hypothesis[];
   readonly goal: Formula;
   readonly show: readonly ShownTerm[];
-  /**
-   * The names of the hypotheses that are side conditions of the rule. Dropping any one must refute
-   * the goal.
-   */
-  readonly conditions: readonly string[];
   /**
    * Whether the obligation is outside the decidable fragments. The solver then tries quantifier
    * instantiation, which either finds a proof or ends with `unknown`.
@@ -51,24 +44,16 @@ export interface Obligation {
 
 export type ObligationParts = Omit<
   Obligation,
-  'id' | 'declarations' | 'conditions' | 'instantiates' | 'statement'
+  'id' | 'declarations' | 'instantiates' | 'statement'
 > & {
-  readonly conditions?: readonly string[];
   readonly instantiates?: boolean;
 };
 
-/**
- * Builds an obligation, computing its declarations, text and id. Throws if two hypotheses share a
- * name, or if a condition is not a hypothesis.
- */
+/** Builds an obligation, with its declarations, text and id. Hypotheses need distinct names. */
 export function obligation(parts: ObligationParts): Obligation {
   const names = new Set(parts.hypotheses.map((hypothesis) => hypothesis.name));
   invariant(names.size === parts.hypotheses.length, 'hypotheses have distinct names');
-  const { conditions = [], instantiates = false } = parts;
-  invariant(
-    conditions.every((name) => names.has(name)),
-    'conditions are hypotheses',
-  );
+  const { instantiates = false } = parts;
   const declarations = collectDeclarations([
     ...parts.hypotheses.map((hypothesis) => hypothesis.formula),
     parts.goal,
@@ -76,16 +61,5 @@ export function obligation(parts: ObligationParts): Obligation {
   ]);
   const statement = printStatement(declarations, parts.hypotheses, [parts.goal]);
   const id = `sha256:${sha256(canonicalText(statement))}`;
-  return { ...parts, id, declarations, conditions, instantiates, statement };
-}
-
-/** Returns the obligation without one hypothesis, to test whether that hypothesis is necessary. */
-export function withoutHypothesis(whole: Obligation, name: string): Obligation {
-  const { id: _id, declarations: _declarations, statement: _statement, ...parts } = whole;
-  return obligation({
-    ...parts,
-    title: `${whole.title}, without ${name}`,
-    hypotheses: whole.hypotheses.filter((hypothesis) => hypothesis.name !== name),
-    conditions: whole.conditions.filter((condition) => condition !== name),
-  });
+  return { ...parts, id, declarations, instantiates, statement };
 }

@@ -8,9 +8,14 @@ import type { Obligation } from './obligation.ts';
 import { lines } from './smtlib/print.ts';
 import type { Verdict } from './verdict.ts';
 
-/** An obligation with the solver's verdict on it. */
-export interface ObligationResult {
+/** An obligation with the kind of the solver's verdict on it. */
+export interface QueryResult {
   readonly obligation: Obligation;
+  readonly verdict: Pick<Verdict, 'kind'>;
+}
+
+/** An obligation with the solver's whole verdict. */
+export interface ObligationResult extends QueryResult {
   readonly verdict: Verdict;
 }
 
@@ -19,7 +24,7 @@ export interface ObligationResult {
  */
 export type Expectation = 'sat' | 'unsat' | null;
 
-function expectationOf(verdict: Verdict): Expectation {
+function expectationOf(verdict: QueryResult['verdict']): Expectation {
   if (verdict.kind === 'proved') return 'unsat';
   return verdict.kind === 'refuted' ? 'sat' : null;
 }
@@ -27,10 +32,10 @@ function expectationOf(verdict: Verdict): Expectation {
 /**
  * Returns the file for one obligation. It is SMT-LIB 2.6 without options, so any solver accepts it.
  */
-export function smtFile({ obligation, verdict }: ObligationResult): string {
-  const { rule, lemma, kind, title, id, hypotheses, statement } = obligation;
+export function smtFile({ obligation, verdict }: QueryResult): string {
+  const { rule, lemma, title, id, hypotheses, statement } = obligation;
   return lines([
-    ...[title, `${rule}, ${lemma}, ${kind}`, id].map((text) => `; ${oneLine(text)}`),
+    ...[title, `${rule}, ${lemma}`, id].map((text) => `; ${oneLine(text)}`),
     `; expect: ${expectationOf(verdict) ?? 'no answer'}`,
     '(set-logic ALL)',
     ...statement.preamble,
@@ -65,7 +70,7 @@ export const nativeSolvers: readonly NativeSolver[] = [
  * Concatenates all proved or refuted obligations, because starting a process costs more than a
  * query.
  */
-export function recheckInput(answered: readonly ObligationResult[]): string {
+export function recheckInput(answered: readonly QueryResult[]): string {
   return lines(decided(answered).flatMap((one) => [smtFile(one).trimEnd(), '(reset)']));
 }
 
@@ -88,7 +93,7 @@ export type Recheck =
  * Compares a native solver's output for `recheckInput` with the verdicts. `unknown` is a
  * disagreement.
  */
-export function readRecheck(answered: readonly ObligationResult[], output: string): Recheck {
+export function readRecheck(answered: readonly QueryResult[], output: string): Recheck {
   const queries = decided(answered);
   const answers = output.split('\n').filter((line) => line !== '');
   const wellFormed = answers.every((answer) => /^(?:sat|unsat|unknown)$/.test(answer));
@@ -106,7 +111,7 @@ export function readRecheck(answered: readonly ObligationResult[], output: strin
   return { kind: 'checked', count: queries.length, disagreements };
 }
 
-function decided(answered: readonly ObligationResult[]): readonly ObligationResult[] {
+function decided(answered: readonly QueryResult[]): readonly QueryResult[] {
   return answered.filter(({ verdict }) => expectationOf(verdict) !== null);
 }
 

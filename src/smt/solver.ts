@@ -18,6 +18,7 @@ import {
 } from './smtlib/script.ts';
 import { type Table, type TableVerdict, tableScript } from './table.ts';
 import { createPool, type Pool } from './thread-pool.ts';
+import { readValidity, type Validity, validityJob, validityStrategies } from './validity.ts';
 import type { Verdict } from './verdict.ts';
 import { engineName, type Job, type Reply } from './z3-thread.ts';
 
@@ -42,6 +43,11 @@ export interface CheckOptions {
   readonly signal?: AbortSignal;
 }
 
+export interface ValidityOptions extends CheckOptions {
+  /** Whether to report the hypotheses that the proof used. */
+  readonly withCore?: boolean;
+}
+
 export interface Solver {
   /** The solver's name and version, as recorded in proofs. */
   readonly engine: string;
@@ -53,6 +59,11 @@ export interface Solver {
   ) => Promise<readonly Verdict[]>;
   /** Checks many goals under the same hypotheses in one script. */
   readonly checkTable: (table: Table, options?: CheckOptions) => Promise<TableVerdict>;
+  /**
+   * Checks an obligation with arbitrary quantifiers, which may end with `unknown`. It does not test
+   * the hypotheses for vacuity, so they must be definitions or be established separately.
+   */
+  readonly checkValidity: (obligation: Obligation, options?: ValidityOptions) => Promise<Validity>;
   /** Starts a thread before the first query. */
   readonly warm: () => Promise<void>;
   /** Stops all threads and writes the cache. Pending queries end with `unknown`. */
@@ -73,6 +84,16 @@ export function createSolver(options: SolverOptions = {}): Solver {
     checkMany: (obligations, checkOptions) =>
       Promise.all(obligations.map((obligation) => check(obligation, checkOptions))),
     checkTable: (table, { signal } = {}) => checkTable(table, { pool, cache, rlimit, signal }),
+    checkValidity: async (obligation, { signal, withCore = false } = {}) => {
+      for (const strategy of validityStrategies) {
+        const job = validityJob(obligation, { strategy, withCore, rlimit });
+        const reply = await solve(job, { pool, cache, rlimit, signal });
+        if (reply.kind === 'stopped') break;
+        const validity = readValidity(obligation, reply);
+        if (validity.verdict !== 'unknown') return validity;
+      }
+      return { verdict: 'unknown', core: [] };
+    },
     warm: pool.warm,
     dispose: async () => {
       await pool.dispose();

@@ -4,6 +4,8 @@
  */
 
 import { printValue } from '../exec/value.ts';
+import { printBodyFact, type Violation } from '../sim/invariant-monitor.ts';
+import type { ClientCommand } from './model/command-set.ts';
 import type { GlobalState } from './model/global-state.ts';
 import type { HistoryEvent } from './model/history-event.ts';
 import type { System } from './model/system.ts';
@@ -11,10 +13,14 @@ import type { Trail } from './model/trail.ts';
 import type { Transition } from './model/transitions.ts';
 import { type DiagramEvent, drawSpaceTime } from './space-time.ts';
 
+/** The program that is at fault for a violation (culprit.ts). */
+export type Culprit = 'plan' | 'original';
+
 export interface Counterexample {
   readonly kind: 'violated' | 'stalls' | 'unknown';
   /** What is wrong, in one sentence. */
   readonly claim: string;
+  readonly culprit: Culprit;
   /** The events that clients observed, in order. */
   readonly history: readonly string[];
   /** Every step of the run, one line each. */
@@ -30,10 +36,12 @@ export interface Counterexample {
  */
 export interface Replay {
   readonly commands: readonly string[];
+  /** The same commands as data. Absent for a simulated run. */
+  readonly sent?: readonly ClientCommand[];
   readonly faults: string;
   /** The seed of a random run. Absent for a run found by model checking. */
   readonly seed?: number;
-  /** The flags of `sim` that reproduce a random run. */
+  /** The flags of `sim` that reproduce a simulated run. */
   readonly flags?: readonly string[];
   /** The program that a random run executed. */
   readonly of?: 'plan' | 'original';
@@ -45,22 +53,39 @@ const claims = {
   unknown: 'The original does not produce this history within its bounds.',
 } as const;
 
+/** States the violation of an invariant, with the facts that show it. */
+export function invariantClaim({ invariant, facts }: Violation): string {
+  return `The invariant ${invariant} is violated: ${facts.map(printBodyFact).join(', ')}.`;
+}
+
+interface Circumstances {
+  readonly replay: Pick<Replay, 'faults' | 'seed'> & {
+    readonly commands: readonly ClientCommand[];
+  };
+  readonly claim?: string | undefined;
+}
+
 /** Describes `trail`, a run of `system` from `start`. The default claim depends on `kind`. */
 export function counterexampleOf(
   kind: Counterexample['kind'],
   system: System,
   start: GlobalState,
   trail: Trail,
-  { replay, claim = claims[kind] }: { readonly replay: Replay; readonly claim?: string },
+  { replay, claim = claims[kind] }: Circumstances,
 ): Counterexample {
   const diagramEvents = diagramEventsOf(system, start, trail);
   return {
     kind,
     claim,
+    culprit: 'plan',
     history: trail.events.map((event) => printEvent(system, event)),
     events: diagramEvents.map((each, at) => `${at + 1}. ${each.text}`),
     diagram: drawSpaceTime(diagramEvents),
-    replay,
+    replay: {
+      ...replay,
+      commands: replay.commands.map(({ channel, fact }) => system.clients.printFact(channel, fact)),
+      sent: replay.commands,
+    },
   };
 }
 

@@ -1,10 +1,10 @@
 /**
- * Verifies that a plan refines its original program (ADR 1), by model checking and random testing.
+ * Verifies that a plan refines its original program (ADR 1), by random testing and model checking.
  * Both programs are executed; no code of the optimizer is involved.
  *
  * A *history* is what clients observe: `send(c, fact)` and `recv(c, fact)` events, with the
  * receive-before-send pairs across all clients. Clients are the most general ones: they send any
- * command of the workload at any time, and may retry one. Timers, ticks and internal messages are
+ * command at any time, and may retry one. Timers, ticks and internal messages are
  * hidden. An output counts only at its first arrival, unless its channel is a `bag`. A plan P' of P
  * is correct when both of these hold:
  *
@@ -22,7 +22,9 @@
 import type { ExternalFunctions } from '../exec/functions.ts';
 import type { Program } from '../ir/program.ts';
 import type { InvariantOutcome } from '../sim/invariant-monitor.ts';
-import type { Counterexample } from './counterexample.ts';
+import type { Counterexample, Culprit } from './counterexample.ts';
+import { blameModelCheck } from './culprit.ts';
+import { clientChannels } from './model/client-values.ts';
 import type { CommandSet } from './model/command-set.ts';
 import { defaultScope, type Scope } from './model/scope.ts';
 import { randomCounterexample } from './random/random-counterexample.ts';
@@ -39,16 +41,23 @@ export type Verdict =
   | 'refines'
   | 'stalls'
   | 'violated'
-  /** No violation was found, but the scope was not searched completely. */
+  /** No violation was found, but part of the scope, or a random history, is undecided. */
   | 'no-violation-found'
-  /** The plan has a history that the original lacks within its bounds, but may have beyond them. */
+  /**
+   * The plan has a history that the original lacks within its bounds, but may have beyond them. Or
+   * nothing has been checked.
+   */
   | 'unknown';
 
 /** The outcome of `verify`, and the document that `verify --json` prints. */
 export interface VerificationResult {
   readonly schema: typeof VERDICT_SCHEMA;
   readonly verdict: Verdict;
-  /** Null if model checking was not requested. */
+  /** The program at fault. Present only if the verdict is `violated` or `stalls`. */
+  readonly culprit?: Culprit;
+  /** The client channels on which the plan was never sent a command. */
+  readonly notCovered: readonly string[];
+  /** Null if model checking was not requested, or if random testing found a safety violation. */
   readonly exhaustive: ExhaustiveReport | null;
   readonly random: RandomReport | null;
   /** The declared invariants, with their verdicts over both model checking and random testing. */
@@ -59,7 +68,7 @@ export interface VerificationResult {
 export interface VerifyOptions {
   /** The bounds of model checking. Null skips model checking. */
   readonly scope: Scope | null;
-  /** The command sets to check. Null derives them from the workload. */
+  /** The command sets to check. Null derives them from the client channels. */
   readonly commandSets: readonly CommandSet[] | null;
   readonly functions: ExternalFunctions;
   /** The number of random runs. See `RandomOptions` for this field and the following ones. */
@@ -77,14 +86,14 @@ export const defaultVerifyOptions: VerifyOptions = {
   seeds: 60,
   seed: 0,
   commands: 40,
-  comparedSeeds: 12,
-  comparedCommands: 3,
+  comparedSeeds: 4,
+  comparedCommands: 300,
 };
 
 /**
- * Model-checks the plan against the original, then tests it with random runs. Random testing is
- * skipped if model checking finds a violation. A safety violation takes precedence over a liveness
- * violation.
+ * Tests the plan with random runs, then model-checks it against the original. Model checking is
+ * skipped if random testing finds a safety violation, which takes precedence over a liveness
+ * violation. To check a program on its own, pass it as both arguments.
  */
 export function verify(
   original: Program,
@@ -92,18 +101,15 @@ export function verify(
   options: VerifyOptions = defaultVerifyOptions,
 ): VerificationResult {
   const { functions, commandSets } = options;
-  const exhaustive =
-    options.scope === null
-      ? null
-      : modelCheck(original, plan, { scope: options.scope, functions, commandSets });
-  const random =
-    exhaustive?.verdict === 'violated' || options.seeds + options.comparedSeeds === 0
-      ? null
-      : testRandomly(original, plan, { ...options, scope: options.scope ?? defaultScope });
-  const finding = random?.finding ?? null;
-  const subject = { original, plan, functions };
+  const subject = { original, plan, functions, scope: options.scope ?? defaultScope };
+  const { report, finding } = testRandomly(original, plan, { ...options, scope: subject.scope });
   const shown = finding === null ? null : randomCounterexample(subject, finding);
-  return combineResults(exhaustive, random === null ? null : { report: random.report, shown });
+  const random = options.seeds + options.comparedSeeds === 0 ? null : { report, shown };
+  if (options.scope === null || shown?.kind === 'violated') {
+    return combineResults(original, null, random);
+  }
+  const exhaustive = modelCheck(original, plan, { scope: options.scope, functions, commandSets });
+  return combineResults(original, blameModelCheck(subject, commandSets, exhaustive), random);
 }
 
 /** The report of random testing, with its counterexample if it found one. */
@@ -117,20 +123,28 @@ export interface RandomConclusion {
  * run.
  */
 export function combineResults(
-  exhaustive: ModelCheckResult | null,
+  original: Program,
+  modelChecked: ModelCheckResult | null,
   random: RandomConclusion | null,
 ): VerificationResult {
-  const isViolated = exhaustive?.verdict === 'violated';
-  const counted = isViolated ? null : random;
-  const shown = counted?.shown ?? null;
-  const isWorse = shown?.kind === 'violated' || exhaustive?.verdict !== 'stalls';
+  const shown = random?.shown ?? null;
+  const exhaustive = shown?.kind === 'violated' ? null : modelChecked;
+  const isShorter = exhaustive?.verdict === 'violated' || exhaustive?.verdict === 'stalls';
+  const searched = exhaustive?.counterexample ?? null;
+  const counterexample = isShorter ? searched : (shown ?? searched);
+  const covered = [...(exhaustive?.report.channels ?? []), ...(random?.report.channels ?? [])];
+  const isViolation = counterexample !== null && counterexample.kind !== 'unknown';
   return {
     schema: VERDICT_SCHEMA,
-    verdict: verdictOf(exhaustive?.verdict ?? null, shown?.kind ?? null),
+    verdict: counterexample?.kind ?? cleanVerdict(exhaustive, random?.report ?? null),
+    ...(isViolation ? { culprit: counterexample.culprit } : {}),
+    notCovered: clientChannels(original).flatMap(({ name }) =>
+      covered.includes(name) ? [] : [name],
+    ),
     exhaustive: exhaustive?.report ?? null,
-    random: counted?.report ?? null,
-    invariants: invariantsOf(exhaustive?.report.invariants ?? [], counted?.report.invariants ?? []),
-    counterexample: shown !== null && isWorse ? shown : (exhaustive?.counterexample ?? null),
+    random: random?.report ?? null,
+    invariants: invariantsOf(exhaustive?.report.invariants ?? [], random?.report ?? null),
+    counterexample,
   };
 }
 
@@ -139,20 +153,19 @@ export function combineResults(
  */
 function invariantsOf(
   exhaustive: readonly InvariantOutcome[],
-  random: readonly InvariantOutcome[],
+  report: RandomReport | null,
 ): readonly InvariantOutcome[] {
+  const random = report === null || report.seeds === 0 ? [] : report.invariants;
   const violated = [...exhaustive, ...random].filter((each) => each.verdict === 'violated');
   const names = new Set(violated.map((each) => each.name));
   const all = random.length > 0 ? random : exhaustive;
   return all.map(({ name }) => ({ name, verdict: names.has(name) ? 'violated' : 'held' }));
 }
 
-function verdictOf(
-  exhaustive: ModelCheckResult['verdict'] | null,
-  random: Counterexample['kind'] | null,
-): Verdict {
-  if (exhaustive === 'violated' || random === 'violated') return 'violated';
-  if (exhaustive === 'stalls' || random === 'stalls') return 'stalls';
-  if (exhaustive === 'unknown') return 'unknown';
-  return exhaustive === 'refines' ? 'refines' : 'no-violation-found';
+/** Returns the verdict if there is no counterexample. */
+function cleanVerdict(exhaustive: ModelCheckResult | null, random: RandomReport | null): Verdict {
+  if (exhaustive?.verdict === 'refines' && (random?.comparedUnknown ?? 0) === 0) return 'refines';
+  const { states = 0, near = null, channels = [] } = exhaustive?.report ?? {};
+  const checked = states + (near?.states ?? 0) + channels.length + (random?.seeds ?? 0);
+  return checked === 0 ? 'unknown' : 'no-violation-found';
 }

@@ -3,6 +3,7 @@
  *
  * A frame is `[u32 length][u16 tag][payload]`, where the length covers the tag and the payload.
  */
+import { oversizeText } from '../exec/message-limits.ts';
 import { EncodeFault } from './wire-fault.ts';
 
 /** Size in bytes of the length prefix of a frame. */
@@ -44,7 +45,7 @@ export class ByteWriter {
     const length = this.at - start - FRAME_HEADER;
     if (length > bytesMax) {
       this.at = start;
-      throw new EncodeFault(`the message has ${length} bytes, but at most ${bytesMax} are allowed`);
+      throw new EncodeFault(oversizeText(length, bytesMax));
     }
     this.view.setUint32(start, length, true);
   }

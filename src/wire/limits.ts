@@ -2,6 +2,7 @@
  * The limits that both ends of a connection need, and the reconnection backoff that they define.
  */
 import type { Prng } from '../base/prng.ts';
+import { messageBytesMax } from '../exec/message-limits.ts';
 
 export interface WireLimits {
   /** Maximum size of a frame, including its tag. A longer frame closes the connection. */
@@ -18,7 +19,7 @@ export interface WireLimits {
 }
 
 export const defaultWireLimits: WireLimits = {
-  frameBytesMax: 4 << 20,
+  frameBytesMax: messageBytesMax,
   clientQueueBytes: 8 << 20,
   redialMs: 20,
   redialMaxMs: 1_000,

@@ -11,6 +11,8 @@
  * - opaque types: a tag byte before each value.
  */
 import { isUtf8 } from 'node:buffer';
+import { isWellFormed } from '../base/unicode.ts';
+import { opaqueDepthMax } from '../exec/message-limits.ts';
 import {
   compareValues,
   EMPTY_SET,
@@ -22,12 +24,6 @@ import {
 import type { ByteReader } from './byte-reader.ts';
 import type { ByteWriter } from './byte-writer.ts';
 import { EncodeFault, WireFault } from './wire-fault.ts';
-
-/** Maximum nesting of an opaque value. The depth of all other types is fixed by the program. */
-const depthMax = 32;
-
-/** With the `u` flag, a surrogate pair is one code point and does not match. */
-const loneSurrogate = /[\uD800-\uDFFF]/u;
 
 export function asInt(value: Value | undefined): number {
   if (!Number.isSafeInteger(value)) throw new EncodeFault('expected an integer');
@@ -90,7 +86,7 @@ export function putString(to: ByteWriter, value: Value | undefined): void {
 
 function putLongString(to: ByteWriter, value: string): void {
   // A lone surrogate has no UTF-8 encoding, so two different strings could decode to the same one.
-  if (loneSurrogate.test(value)) throw new EncodeFault('the string contains a lone surrogate');
+  if (!isWellFormed(value)) throw new EncodeFault('the string contains a lone surrogate');
   const size = Buffer.byteLength(value, 'utf8');
   to.varint(size);
   to.ensure(size);
@@ -200,7 +196,7 @@ export function getMap(from: ByteReader, key: Get, of: Get): SetValue | MapValue
 const TAG = { false: 0, true: 1, int: 2, string: 3, tuple: 4, set: 5, map: 6 } as const;
 
 export function putAny(to: ByteWriter, value: Value | undefined, depth = 0): void {
-  if (depth > depthMax) throw new EncodeFault('an opaque value is nested too deeply');
+  if (depth > opaqueDepthMax) throw new EncodeFault('an opaque value is nested too deeply');
   if (value === undefined) throw new EncodeFault('a column has no value');
   const item: Put = (writer, each) => putAny(writer, each, depth + 1);
   if (typeof value === 'boolean') {
@@ -224,7 +220,7 @@ export function putAny(to: ByteWriter, value: Value | undefined, depth = 0): voi
 }
 
 export function getAny(from: ByteReader, depth = 0): Value {
-  if (depth > depthMax) throw new WireFault('too-deep');
+  if (depth > opaqueDepthMax) throw new WireFault('too-deep');
   const item: Get = (reader) => getAny(reader, depth + 1);
   switch (from.u8()) {
     case TAG.false:

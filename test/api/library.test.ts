@@ -73,19 +73,18 @@ test('prove returns the obligations of a plan that prove --json prints', async (
   expect([...scripts.values()].join()).toContain('(check-sat');
 });
 
-test('prove refutes a step that the optimizer does not find again', async () => {
-  const trace = plan.trace.map((step) => ({ ...step, obligations: step.obligations.slice(1) }));
+test('prove refuses a plan whose record was edited', async () => {
+  const trace = plan.trace.map((step) => ({ ...step, open: ['edited'] }));
   expect(unwrap(await prove({ plan: { ...plan, trace } })).verdict).toBe('refuted');
 });
 
 test('prove checks the given rules only', async () => {
   const relay = rules.filter(({ name }) => name === 'relay');
-  const { verdict, obligations } = unwrap(await prove({ rules: relay }, { programs: 0 }));
-  expect(verdict).toBe('proved');
-  expect(new Set(obligations.map(({ rule }) => rule))).toEqual(new Set(['relay']));
-  expect(obligations.map(({ kind }) => kind)).toEqual(
-    expect.arrayContaining(['bounded', 'argued']),
-  );
+  const report = unwrap(await prove({ rules: relay }, { programs: 0 }));
+  expect(report).toMatchObject({
+    verdict: 'proved',
+    rules: [{ rule: 'relay', status: 'certified' }],
+  });
 });
 
 test('prove proves a declared invariant by induction', async () => {

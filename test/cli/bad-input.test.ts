@@ -140,7 +140,7 @@ test.each([
   [['sim', 'bare.json'], /bare\.json lacks `version`/],
   [['prove', 'bare.json'], /bare\.json lacks `trace`/],
   [['emit', 'paxos.ir', '--target', 'ir'], /`emit` takes a plan, and paxos\.ir is a program/],
-  [['verify', 'paxos.ir'], /`verify` takes a plan/],
+  [['emit', 'paxos.ir', '--target', 'ir'], /`emit` takes a plan/],
   [['sim', 'paxos.ir', '--commands', '-3'], /--commands got `-3`/],
   [['check', 'bare.json'], /`check` takes a program, and bare\.json is JSON\n.*--target ir/],
   [['optimize', 'bare.json'], /`optimize` takes a program, and bare\.json is JSON/],

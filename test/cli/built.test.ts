@@ -27,7 +27,7 @@ beforeAll(() => {
 });
 
 test('the built command finds the shipped protocols and the solver', () => {
-  expect(built('voting.ir', '--machines', '8')).toContain('proved');
+  expect(built('voting.ir', '--machines', '8')).toContain('rewrites certified');
 });
 
 test('the built command verifies a plan in worker processes', () => {

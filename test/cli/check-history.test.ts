@@ -1,5 +1,6 @@
 /** `check-history`: its verdict, its exit status, and its errors for malformed lines. */
 import { writeFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { freshFolder, run } from './support.ts';
 
@@ -51,4 +52,36 @@ test('a low work limit gives unknown, and a malformed line is reported by number
   expect(torn.status).toBe(2);
   expect(torn.err).toContain('line 6: not a JSON object');
   expect((await run('check-history', 'none.jsonl')).status).toBe(2);
+});
+
+test.each([
+  ['big-integers', 1, 'process b reads 1766700000000000001 (lines 5, 6)'],
+  ['cas-timed-out', 0, 'linearizable: 3 operations'],
+  ['fault-injector-lines', 0, 'linearizable: 1 operation'],
+  ['object-field-order', 0, 'linearizable: 2 operations'],
+])('the history %s has exit status %i', async (name, status, text) => {
+  const file = fileURLToPath(new URL(`../cases/histories/history-${name}.jsonl`, import.meta.url));
+  expect(await run('check-history', file)).toMatchObject({
+    status,
+    out: expect.stringContaining(text),
+  });
+});
+
+test('flags override what is detected, and JSON output keeps large numbers exact', async () => {
+  freshFolder();
+  writeFileSync('h.log', '0 :invoke :read [:k nil]\n0 :ok :read [:k 9007199254740993]\n');
+  const check = (...flags: readonly string[]) => run('check-history', 'h.log', ...flags);
+  expect(JSON.parse((await check('--json')).out)).toMatchObject({
+    verdict: 'violated',
+    format: 'log',
+    model: 'register',
+    stuck: { key: ':k', value: '9007199254740993' },
+  });
+  expect((await check()).out).toContain('give it with --initial');
+  expect((await check('--initial', '9007199254740993')).status).toBe(0);
+  expect((await check('--initial', '[:k 9007199254740993]', '--keys', 'field')).status).toBe(0);
+  expect((await check('--model', 'list-append')).out).toContain('(list-append model)');
+  expect((await check('--format', 'edn')).err).toContain('line 1: not an EDN map');
+  expect((await check('--initial', '[1')).status).toBe(2);
+  expect((await check('--model', 'queue')).status).toBe(2);
 });

@@ -43,6 +43,7 @@ test.each([
   // The Pareto front may have only one point at this time.
   { phase: 'prove', at: '1 iteration', isOriginal: false, cutsFront: false },
   { phase: 'extract', at: 'the plan for', isOriginal: false, cutsFront: true },
+  { phase: 'certify', at: 'rewrites', isOriginal: false, cutsFront: false },
 ])(
   'Ctrl-C in $phase prints and saves the best plan so far',
   soak,
@@ -54,6 +55,8 @@ test.each([
     expect(saved).toEqual(document);
     const { original, plan, trace } = document;
     if (isOriginal) expect(trace).toEqual([]);
+    const isCertified = trace.every((step) => step.status === 'certified');
+    expect(document.certificate.verdict).toBe(isCertified ? 'certified' : 'partial');
     expect(plan.predicted.throughput).toBeGreaterThanOrEqual(original.predicted.throughput);
     // The partial Pareto front begins with the original and contains the plan.
     expect(document.frontier[0]?.machines).toBe(original.machines);

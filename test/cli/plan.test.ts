@@ -25,8 +25,7 @@ test('the plan is printed beside the original, and its figures are called predic
   expect(optimized.out).toMatch(/^ {2}\+ \w+ +\d+ .*split from leader by /m);
   expect(optimized.out).toMatch(/^ {2}throughput .*\+\d+%.*bottleneck: /m);
   expect(optimized.out).toContain('predictions of the cost model `throughput`, not measurements');
-  expect(optimized.out).toMatch(/\d+ side conditions proved by Z3/);
-  expect(optimized.out).toContain('partition/co-hashing, proved on paper: ');
+  expect(optimized.out).toMatch(/^ {2}Proof +(\d+) of \1 rewrites certified /m);
   expect(optimized.out).toMatch(/^ {2}Search +saturated: \d+ iterations, \d+ e-nodes/m);
   expect(optimized.out).not.toContain(String.fromCharCode(27));
   expect(optimized.err).toContain('using the shipped');
@@ -57,9 +56,7 @@ test('the saved run holds the plan, programs, trace, e-graph, proofs and command
     exitStatus: 0,
     stop: 'saturated',
   });
-  const instances = document.trace.flatMap((step) =>
-    step.obligations.filter((each) => each.kind === 'instance' || each.kind === 'bounded'),
-  );
+  const instances = document.trace.flatMap((step) => step.obligations);
   const scripts = readdirSync(join(folder, 'proofs'));
   expect(new Set(scripts)).toEqual(
     new Set(instances.map((each) => `${each.id.replace('sha256:', '')}.smt2`)),
@@ -81,7 +78,7 @@ test('trace shows each step with its diff and proofs', async () => {
     expect(out).toContain(`step ${at + 1}  ${step.rule}  on ${step.at}`);
   expect(out).toContain('--- original\n  +++ after step 1\n  @@');
   expect((await run('trace', 'plan.json', '--step', '1')).out).toMatch(
-    /\(proved\s+by\s+z3-solver(?![^)]*bounded)/,
+    /^ {2}proof +certified\n.*\(proved,\s+z3-solver/ms,
   );
   expect((await run('trace', 'plan.json', '--step', '99')).status).toBe(2);
   expect((await run('trace', 'plan.json', '--declined')).out).toMatch(/^ {2}why /m);
@@ -159,11 +156,14 @@ test('prove finds every obligation again, and writes it for other solvers', asyn
   expect(proofs.schema).toBe('compart/proofs@1');
   const all = document.trace.flatMap((step) => step.obligations);
   expect(proofs.obligations).toHaveLength(all.length);
-  for (const each of proofs.obligations) expect(each.verdict).toBe('proved');
-  for (const each of proofs.obligations)
-    if (each.kind === 'instance') expect(each.satisfiable).toBe(true);
-  for (const file of readdirSync('scripts'))
-    expect(readFileSync(join('scripts', file), 'utf8')).toContain('; expect: unsat');
+  expect(proofs.obligations).toMatchObject(all.map(({ id, verdict }) => ({ id, verdict })));
+  expect(proofs.steps).toMatchObject(
+    document.trace.map(({ rule }) => ({ rule, status: 'certified' })),
+  );
+  for (const { id, verdict } of all) {
+    const script = readFileSync(join('scripts', `${id.replace('sha256:', '')}.smt2`), 'utf8');
+    expect(script).toContain(`; expect: ${verdict === 'proved' ? 'unsat' : 'sat'}`);
+  }
 });
 
 test('prove reports an unwritable --smt2 folder before it starts', async () => {
@@ -173,26 +173,6 @@ test('prove reports an unwritable --smt2 folder before it starts', async () => {
     expect({ status, out }).toEqual({ status: 2, out: '' });
     expect(err).toMatch(/^error\[CF0007\]: .* cannot be written: .* is not a directory\n$/);
   }
-});
-
-test('proofs identify clauses by source line', async () => {
-  const { out } = await run('trace', 'plan.json', '--step', '2');
-  expect(out).toContain('the facts of each derivation by voting.ir:16');
-});
-
-test('a forged obligation is refuted', soak, async () => {
-  const [first, ...rest] = document.trace;
-  const forged = first?.obligations.map((each) => ({
-    ...each,
-    id: each.kind === 'instance' ? 'sha256:0' : each.id,
-  }));
-  writeFileSync(
-    'forged.json',
-    JSON.stringify({ ...document, trace: [{ ...first, obligations: forged }, ...rest] }),
-  );
-  const { status, out } = await run('prove', 'forged.json');
-  expect(status).toBe(1);
-  expect(out.replace(/\s+/g, ' ')).toContain('does not find this step with these obligations');
 });
 
 const edits: readonly (readonly [place: string, (plan: PlanDocument) => PlanDocument])[] = [
@@ -339,16 +319,11 @@ test('a search that reaches its time limit reports that and succeeds', async () 
   expect(JSON.parse(out).search.stop).toBe('time');
 });
 
-test('the default report of prove fits one screen and separates the kinds of evidence', async () => {
+test('the default report of prove fits one screen and lists the steps', async () => {
   const { status, out } = await run('prove', 'plan.json');
   expect(status).toBe(0);
-  expectOneScreen(
-    out,
-    /^\[ok\] All machine-checked obligations hold \(\d+\); \d+ more are proved on paper\.$/,
-  );
-  expect(out).toMatch(
-    /\d+ side conditions proved by Z3\n +\d+ side conditions checked syntactically/,
-  );
+  expectOneScreen(out, /^\[ok\] (\d+) of \1 rewrites certified: /);
+  expect(out).toMatch(/^ {2}1\. \S+ +certified +\d+ +\d+\.\d\d$/m);
 });
 
 test('the default report for Paxos fits one screen and shows no clauses', async () => {

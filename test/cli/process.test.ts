@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { shippedSource } from '../support/protocols.ts';
 import { soak } from '../support/tiers.ts';
-import { expectOneScreen, freshFolder, run, runProcess } from './support.ts';
+import { expectOneScreen, freshFolder, runProcess } from './support.ts';
 
 test('a program from stdin gives a plan on stdout that verify accepts', soak, async () => {
   freshFolder();
@@ -19,7 +19,8 @@ test('a program from stdin gives a plan on stdout that verify accepts', soak, as
   expect(verdict.schema).toBe('compart/verdict@1');
   expect(['refines', 'no-violation-found']).toContain(verdict.verdict);
   expect(verdict.exhaustive.states).toBeGreaterThan(100);
-  expect(verdict.random.seeds).toBe(12);
+  expect(verdict.random).toMatchObject({ seeds: 7, simulated: 6 });
+  expect(verdict.notCovered).toEqual([]);
 
   const few = ['--exhaustive', '--states', '100', '--seeds', '1', '--json'];
   const cut = await runProcess(['verify', 'plan.json', ...few]);
@@ -60,21 +61,24 @@ test('an interrupted verify reports the verdict so far', soak, async () => {
   });
   expect(status).toBe(130);
   expect(err).toContain('interrupted: reporting the verdict so far');
-  const { verdict, random } = JSON.parse(out);
-  expect(verdict).toBe('no-violation-found');
-  expect(random.seeds).toBeLessThan(72);
+  const { verdict, random, exhaustive } = JSON.parse(out);
+  const isUnchecked = random.seeds === 0 && exhaustive === null;
+  expect(verdict).toBe(isUnchecked ? 'unknown' : 'no-violation-found');
+  expect(random.seeds).toBeLessThan(64);
 });
 
-test('a step that an interrupted search did not reach has the verdict unknown', soak, async () => {
+test('after an interrupt, prove reports the unchecked steps as uncertified', soak, async () => {
   freshFolder();
-  await run('voting.ir', '--no-save', '--out', 'plan.json');
-  const { status, out } = await runProcess(['prove', 'plan.json', '--json'], {
-    interrupt: { after: 'as written', signal: 'SIGTERM' },
+  const { status, out } = await runProcess(['prove', 'voting.ir', '--json'], {
+    interrupt: { after: 'possible cut', signal: 'SIGTERM' },
   });
   expect(status).toBe(143);
-  const { obligations } = JSON.parse(out);
-  expect(obligations[0].verdict).toBe('unknown');
-  expect(obligations[0].reason).toMatch(/stopped early \(interrupted\) before it found this step/);
+  const { verdict, steps } = JSON.parse(out);
+  expect(verdict).toBe('unknown');
+  expect(steps[0]).toMatchObject({
+    status: 'uncertified',
+    problems: ['the check was interrupted'],
+  });
 });
 
 test('an interrupted simulation is not a liveness violation', async () => {

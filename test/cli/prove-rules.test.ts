@@ -2,32 +2,21 @@
 
 import { expect, test } from 'vitest';
 import { rules } from '../../rules/index.ts';
+import type { CheckedRule } from '../../src/index.ts';
 import { soak } from '../support/tiers.ts';
 import { freshFolder, run } from './support.ts';
 
-test(
-  'the obligations of every rule hold on its examples, and every condition is necessary',
-  soak,
-  async () => {
-    freshFolder();
-    const { status, out, err } = await run('prove', '--rules', '--programs', '2', '--json');
-    expect(status).toBe(0);
-    const { obligations } = JSON.parse(out);
-    for (const rule of rules) {
-      const own = obligations.filter((each: { rule: string }) => each.rule === rule.name);
-      const kinds = new Set(own.map((each: { kind: string }) => each.kind));
-      expect([rule.name, ...kinds]).toContain('argued');
-      if (rule.kind === 'equation') continue;
-      expect(err).toMatch(new RegExp(`${rule.name}: its examples and [1-9]\\d* generated`));
-      expect([rule.name, ...kinds]).toContain('bounded');
-      expect([rule.name, ...kinds]).toContain('syntactic');
-    }
-    expect(
-      obligations.filter(({ at }: { at: string }) => at.startsWith('generated')).length,
-    ).toBeGreaterThan(20);
-    for (const { kind, loadBearing } of obligations) {
-      for (const each of loadBearing) expect(each.withoutIt).toBe('refuted');
-      if (kind === 'bounded') expect(loadBearing.length).toBeGreaterThan(0);
-    }
-  },
-);
+test('no rule makes a refuted step on its examples or on generated programs', soak, async () => {
+  freshFolder();
+  const { status, out } = await run('prove', '--rules', '--programs', '2', '--json');
+  const found: readonly CheckedRule[] = JSON.parse(out).rules;
+  const stepping = rules.filter(({ kind }) => kind !== 'equation');
+  expect(found.map(({ rule }) => rule)).toEqual(stepping.map(({ name }) => name));
+  expect(found.filter((each) => each.status === 'refuted')).toEqual([]);
+  for (const each of found) {
+    expect(each.steps, each.rule).toBeGreaterThan(1);
+    expect(each.problems.length === 0, each.rule).toBe(each.status === 'certified');
+  }
+  expect(found.find(({ rule }) => rule === 'relay')).toMatchObject({ status: 'certified' });
+  expect(status).toBe(found.every((each) => each.status === 'certified') ? 0 : 3);
+});

@@ -1,9 +1,9 @@
 /** The text reports of `optimize`, `trace` and `verify`, on hand-written results. */
 
 import { expect, test } from 'vitest';
-import type { CheckedObligation } from '../../src/api/proofs.ts';
+import type { PlanProofs } from '../../src/api/plan-proofs.ts';
 import { optimizeReport } from '../../src/cli/report/optimize-report.ts';
-import { proveReport } from '../../src/cli/report/prove-report.ts';
+import { planReport } from '../../src/cli/report/prove-report.ts';
 import { traceReport, whyNotReport } from '../../src/cli/report/trace-report.ts';
 import { verifyReport } from '../../src/cli/report/verify-report.ts';
 import { styleOf } from '../../src/cli/terminal/terminal.ts';
@@ -48,7 +48,7 @@ const summary = `sample.ir: 2.50x predicted throughput on 10 machines (was 6)
   All figures are predictions of the cost model \`throughput\`, not measurements.
 
   Rewrites     1 applied, 0 rejected
-  Proof        1 side condition checked syntactically
+  Proof        1 of 1 rewrite certified for runs of any length; Z3 proved 1 obligation
   Pareto front 1.00 k/s on 6, 2.50 k/s on 10 (plan)
 `;
 
@@ -83,7 +83,7 @@ const details = `sample.ir: 2.50x predicted throughput on 10 machines (was 6)
   All figures are predictions of the cost model \`throughput\`, not measurements.
 
   Rewrites     1 applied, 0 rejected
-  Proof        1 side condition checked syntactically
+  Proof        1 of 1 rewrite certified for runs of any length; Z3 proved 1 obligation
   Search       saturated: 2 iterations, 10 e-nodes, 5 e-classes
                plan 9ba464 is the best in the searched space
   Pareto front 1.00 k/s on 6, 2.50 k/s on 10 (plan)
@@ -200,8 +200,9 @@ test('the trace is a table, then each step with its diff', () => {
   expect(
     text.replace(/ +$/gm, ''),
   ).toBe(`sample: 1 rewrite, from a predicted 1.00 k/s on 6 machines to 2.50 k/s on 10 machines.
-      rewrite               at       predicted                      machines   obligations
-  1   decouple/functional   server   1.00 k/s -> 2.50 k/s (+150%)   10         1 syntactic
+      rewrite               at       predicted                      machines   proof
+  1   decouple/functional   server   1.00 k/s -> 2.50 k/s (+150%)   10         certified
+  Proof        1 of 1 rewrite certified for runs of any length; Z3 proved 1 obligation
   rejected: 0 refuted, 0 unknown, 0 not applicable (--declined lists them)
 
 step 1  decouple/functional  on server   1.00 k/s -> 2.50 k/s (+150%)
@@ -362,28 +363,45 @@ test('a long counterexample keeps its end on one screen, and --verbose shows all
   expect(all).toContain('event0\n');
 });
 
-test('the prove report fits one screen for many rules and failures, and --verbose lists each', () => {
-  const obligations = numbered('family/rule', 40).flatMap((rule) =>
-    (['proved', 'refuted'] as const).map(
-      (verdict): CheckedObligation => ({
-        id: rule,
-        rule,
-        kind: 'instance',
-        lemma: `${rule}-${verdict}`,
-        verdict,
-        claim: 'a claim',
-        at: 'example 1',
-        loadBearing: [],
-      }),
-    ),
-  );
+test('the prove report fits one screen for many steps and failures, and --verbose lists each', () => {
+  const proofs: PlanProofs = {
+    verdict: 'refuted',
+    obligations: [],
+    answered: [],
+    steps: numbered('family/rule', 40).map((rule, at) => ({
+      step: at + 1,
+      rule,
+      status: at % 2 === 0 ? 'refuted' : 'uncertified',
+      queries: 3,
+      problems: [`a problem of ${rule}.`],
+      elapsedMs: 250,
+    })),
+    mismatches: numbered('mismatch', 20),
+    assumptions: numbered('assumption', 20),
+  };
   const text = (isVerbose: boolean): string =>
-    proveReport(
-      { obligations, answered: [] },
-      { folder: null, isInvariants: false, verbose: isVerbose },
-      stream(100),
+    planReport(proofs, isVerbose, stream(100)).join('\n');
+  expectOneScreen(text(false), /^\[refuted\] 20 of 40 rewrites are refuted\.$/);
+  expect(text(false)).toMatch(/^ {2}1\. family\/rule0 +refuted +3 +0\.25$/m);
+  for (const { rule } of proofs.steps) expect(text(true)).toContain(`a problem of ${rule}.`);
+});
+
+test('the reports of optimize and trace name open obligations and list assumptions', () => {
+  const document: typeof samplePlan = {
+    ...samplePlan,
+    trace: samplePlan.trace.map((step) => ({ ...step, status: 'uncertified', open: ['a crash'] })),
+    certificate: { verdict: 'partial', assumptions: ['`key (id)` of `put`'], digest: '' },
+  };
+  for (const text of [
+    optimizeReport(document, context, stream(100)),
+    traceReport({ document, original: document.program.text }, stream(100)),
+  ]) {
+    expect(text).toContain(
+      [
+        '  Proof        0 of 1 rewrite certified',
+        '  Not proved   step 1, decouple/functional: a crash',
+        '  Assumes      `key (id)` of `put`',
+      ].join('\n'),
     );
-  expectOneScreen(text(false), /^\[refuted\] 40 of 80 obligations are refuted\.$/);
-  expect(text(false)).toMatch(/^ {2}family\/\* +40 +0 +0 +0 +40$/m);
-  for (const { lemma } of obligations) expect(text(true)).toContain(`${lemma}: a claim`);
+  }
 });

@@ -1,5 +1,6 @@
 /** How `sim` and `verify` report violated declarations and unanswered commands. */
 import { writeFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
 import { beforeEach, expect, test } from 'vitest';
 import { shippedText } from '../../bench/shipped.ts';
 import { expectOneScreen, freshFolder, run, runProcess } from './support.ts';
@@ -118,5 +119,30 @@ test('a liveness violation shows the last events, and --events shows all', async
   expect(JSON.parse(asked.out).events.map((event: { kind: string }) => event.kind)).toEqual([
     'send',
     'receive',
+  ]);
+});
+
+test('an invariant whose body never matches is not reported as held', async () => {
+  const invariants = `invariant asked: saved(id) => save(_, id)
+invariant negative: saved(id), id < -1 => save(_, id)
+invariant absent: saved(id), id < -1 => false
+`;
+  writeFileSync('saves.ir', program('') + invariants);
+  const { out } = await run('sim', 'saves.ir', '--commands', '3');
+  expect(out).toContain('2 of 3 held: asked, absent');
+  expect(out).toContain('1 of 3 not tested, because the body never matched: negative');
+});
+
+test('without a workload, neither sim nor prove claims that a run tested the invariant', async () => {
+  const file = fileURLToPath(
+    new URL('../cases/values/prove-says-seen-without-runs.ir', import.meta.url),
+  );
+  const { out } = await run('sim', file);
+  expect(out).toMatch(/received\s+no\s+command/);
+  expect(out).toContain('1 of 1 not tested');
+  const proof = await run('prove', file, '--invariants', '--json');
+  expect(proof.status).toBe(3);
+  expect(JSON.parse(proof.out).obligations).toMatchObject([
+    { kind: 'instance', verdict: 'unknown', claim: expect.stringContaining('no workload') },
   ]);
 });

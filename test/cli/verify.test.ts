@@ -1,5 +1,6 @@
 /** The flags of `verify`, the determinism of its worker pool, and replaying a counterexample. */
 import { writeFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
 import { beforeAll, expect, test } from 'vitest';
 import { soak } from '../support/tiers.ts';
 import { expectOneScreen, freshFolder, run, runProcess } from './support.ts';
@@ -84,6 +85,17 @@ test('--send selects the commands of the model check and their receivers', soak,
   expect(puts.status).toBe(0);
   expect(puts.out.replaceAll(/\s+/g, ' ')).toContain('2 commands (put@0, put)');
   expect((await runProcess([...flags, '--send', 'put,get'])).status).toBe(1);
+});
+
+test('verify takes a program, sends on any client channel and lists the others', async () => {
+  const file = fileURLToPath(
+    new URL('../cases/wrong-plans/command-outside-workload.ir', import.meta.url),
+  );
+  const flags = ['--set', 'limit=5', '--send', 'block', '--seeds', '0', '--faults', 'none'];
+  const { status, out } = await runProcess(['verify', file, ...flags]);
+  expect(status).toBe(0);
+  expectOneScreen(out, /^\[ok\] command-outside-workload has no violation/);
+  expect(out).toContain('Not covered  no command was sent on login');
 });
 
 test.each([

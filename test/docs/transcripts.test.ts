@@ -35,7 +35,7 @@ async function follow(path: string): Promise<readonly string[]> {
 
 test('the tutorial works as written', async () => {
   expect(await follow('docs/tutorial.md')).toEqual(
-    expect.arrayContaining(['check', 'sim', 'board.ir', 'trace', 'verify', 'run']),
+    expect.arrayContaining(['check', 'sim', 'board.ir', 'trace', 'prove', 'verify', 'run']),
   );
 });
 

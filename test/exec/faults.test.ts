@@ -35,15 +35,25 @@ test.each([
   expect(step(code, state, []).kind).toBe('stepped');
 });
 
-test('a node that never settles is a fault', () => {
+test('a node that counts on forever stops at the limit', () => {
   const program = roleOf('  relation n1(x: int)\n  init n1(0)\n  n1(x + 1) :+ n1(x)');
   const result = settle(
     codeOf(program, 'n', { limits: { settleTicksMax: 20 } }),
     initialState(codeOf(program, 'n'), 0),
     [],
   );
-  expect(result.kind).toBe('fault');
+  expect(result).toMatchObject({ fault: { kind: 'tick-limit' } });
   expect(result.ticks).toHaveLength(20);
+});
+
+test('a node that repeats a state never settles, long before the limit', () => {
+  const code = codeOf(
+    roleOf('  relation n1(x: int)\n  init n1(0)\n  n1((x + 1) % 3) :+ n1(x)'),
+    'n',
+  );
+  const result = settle(code, initialState(code, 0), []);
+  expect(result).toMatchObject({ fault: { kind: 'never-settles' } });
+  expect(result.ticks.length).toBeLessThan(5_000);
 });
 
 test('exceeding the join limit or the limit on carried facts is a fault', () => {
@@ -103,12 +113,18 @@ test('external functions are called, and an exception or invalid result is a fau
   }
 });
 
+function nested(depth: number): unknown {
+  return depth === 0 ? 1 : [nested(depth - 1)];
+}
+
 test('an external function must return a value of its declared type', () => {
   const cases: readonly [type: string, fitting: readonly unknown[], others: readonly unknown[]][] =
     [
       ['int', [1], ['1', true, 0.5]],
-      ['left', [1], [-1, 'left:1']],
+      ['left', [0], [-1, 1, 'left:1']],
       ['(int, string)', [[1, 'x']], [[1], [1, 2], ['x', 1], 1]],
+      ['string', ['\ud83d\ude00'], ['\ud83d']],
+      ['Blob', [nested(32)], [nested(33), ['\ude00']]],
       ['list<bool>', [[], [true]], [[1], true]],
       ['set<int>', [new Set([1]), new Set()], [new Set(['x']), [1], new Map([[1, 1]])]],
       ['map<int, max<int>>', [new Map([[1, 2]]), new Map()], [new Map([[1, 'x']]), new Set([1])]],
@@ -117,7 +133,7 @@ test('an external function must return a value of its declared type', () => {
   for (const [type, fitting, others] of cases) {
     const program = roleOf(
       '  relation made(x: int, y: TYPE)\n  made(x, seal(x)) :- ping(x)'.replace('TYPE', type),
-      `function seal(x: int): ${type} extern`,
+      `type Blob\nfunction seal(x: int): ${type} extern`,
     );
     const outcome = (result: unknown): string => {
       const code = codeOf(program, 'n', { functions: { seal: () => result } });

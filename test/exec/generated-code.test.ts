@@ -14,7 +14,7 @@ test('the generated code of each clause is headed by its source', () => {
   out@p(x, y) :~ r(x, y), left(p)`);
   const { text } = codeOf(program, 'n');
   expect(text).toContain('// role n');
-  expect(text).toMatch(/\/\/ n\.1 {2}r\(x, y\) :- in\(x, y\), x < y\nfunction run_r_0\(\) \{/);
+  expect(text).toMatch(/\/\/ n\.1 {2}r\(x, y\) :- in\(x, y\), x < y\nfunction run_0__r\(\) \{/);
   expect(text).toContain('// n.3  out@p(x, y) :~ r(x, y), left(p)');
   expect(text.split('\n').every((line) => !/^(class|function) .*undefined/.test(line))).toBe(true);
 });
@@ -67,6 +67,62 @@ test.each(injections)('names cannot inject code: %j', (name) => {
   node.settle(message('ping', 4));
   expect(node.settle(message('ping', 5)).toSorted()).toEqual(['out@0(4, 5)', 'out@0(5, 5)']);
   expect(Reflect.get(globalThis, 'injected')).toBeUndefined();
+});
+
+const hostileNames = [
+  ...[
+    'group',
+    'part',
+    'all',
+    'delta',
+    'timers',
+    's',
+    'x1',
+    'count_s',
+    'run_r',
+    'r_all',
+    'f_r',
+    'v1__r',
+  ],
+  ...['constructor', '__proto__', 'toString', 'class', 'var', 'this', 'null', 'arguments', 'eval'],
+  ...['add', 'eq', 'thrown', 'steps', 'T', 'OUT', 'CALL', 'REDO_', 'N_t0__r', 'undefined'],
+];
+
+/** A role with one name for a relation, a variable and a parameter, and one for a function. */
+function roleNamed(name: string, functionName: string): Program {
+  return roleOf(
+    `
+  relation ${name}(x: int, y: int)
+  relation many(n: int, x: int)
+  many(count<y>, x) :- ${name}(x, y)
+  ${name}(x, ${name}) :- in(x, ${name})
+  persist ${name}
+  out@p(${functionName}(n), x) :~ many(n, x), left(p), "--steps" != ""`,
+    `function ${functionName}(${name}: int): int = ${'('.repeat(45)}${name}${' + 1)'.repeat(45)}`,
+  );
+}
+
+test.each(hostileNames)('the name %s clashes with no generated name', (name) => {
+  const machine = new Machine(codeOf(roleNamed(name, `${name}_`), 'n'), 0);
+  const declared = machine.code.text.match(/^(function|class) \w+/gm) ?? [];
+  expect(declared).toEqual([...new Set(declared)]);
+  const fresh = machine.save();
+  const sent = (y: number): readonly string[] => {
+    const result = machine.tick([message('in', 7, y)]);
+    return result.kind === 'ticked' ? result.outbox.map(printOutgoing) : [];
+  };
+  expect(sent(1)).toEqual(['out@0(46, 7)']);
+  machine.load(fresh);
+  expect(sent(2)).toEqual(['out@0(46, 7)']);
+  expect(machine.facts(0)).toEqual([[7, 2]]);
+});
+
+test('an external function is not looked up among the properties of all objects', () => {
+  const program = roleOf(
+    'out@p(x, valueOf(x)) :~ ping(x), left(p)',
+    'function valueOf(x: int): int extern',
+  );
+  expect(() => runnerOf(program, 'n').settle(message('ping', 1))).toThrow("isn't bound");
 });
 
 test('deeply nested expressions are split into functions', () => {

@@ -79,7 +79,9 @@ test('a register is replaced in place only if no incremental clause reads its va
   );
   const inPlace = new Set<boolean>();
   const property = fc.property(extra, inputs, (more, given) => {
-    inPlace.add(check([...register, ...more], [['trim', 0], ...given]).includes('{ replace_next'));
+    inPlace.add(
+      /\{ replace_t\d+__next/.test(check([...register, ...more], [['trim', 0], ...given])),
+    );
   });
   fc.assert(property, { seed: 20261225, numRuns: 100, endOnFailure: true });
   expect(inPlace.size).toBe(2);
@@ -94,7 +96,7 @@ test('a register that is replaced in place is found by its new flag', () => {
     'seen@o(s, 0) :~ ask(_), next(s, false), other(o)',
   ];
   const given = adds(6, (at) => [at, at % 2]).flatMap((add): ChannelInput[] => [add, ['ask', 0]]);
-  expect(check(clauses, given)).toContain('{ replace_next');
+  expect(check(clauses, given)).toMatch(/\{ replace_t\d+__next/);
 });
 
 const log = [
@@ -135,7 +137,7 @@ test.each<[string, (at: number) => readonly number[]]>([
     ...steps.flatMap((step) => [step, ...queries]),
   ]);
   expect(text).toMatch(/get c1\(\)/);
-  expect(text).toMatch(/W_log_\d+ === 0 \? H_log/);
+  expect(text).toMatch(/W_t\d+__log === 0 \? H_t\d+__log/);
 });
 
 test('deletions may insert into the table that is being scanned', () => {

@@ -27,8 +27,8 @@ test('a relation is recomputed in each tick only if its readers use key lookups'
   // This reader scans all of `held`, so `run` cannot be transient.
   const wide = logOf('relation all(x: int, y: int)\n  all(x, y) :- run(x, _), held(y)');
   const other = codeOf(programOf(wide), 'n').text;
-  expect(text).toMatch(/function run_run_\d+\(/);
-  expect(other).not.toMatch(/function run_run_\d+\(/);
+  expect(text).toMatch(/function run_\d+__run\(/);
+  expect(other).not.toMatch(/function run_\d+__run\(/);
 });
 
 // If an event blocks a transient clause through a negation, the next empty tick derives more.

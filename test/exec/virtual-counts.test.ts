@@ -53,5 +53,5 @@ test.each([
   ['also derived by another clause', 'tally(0, s, n) :- ask(s, n)', true],
 ])('a count gets a table only if needed: %s', (_, extra, hasFacts) => {
   const { text } = codeOf(programOf(votesOf(extra)), 'n');
-  expect(/function put_tally_\d+\(/.test(text)).toBe(hasFacts);
+  expect(/function put_t\d+__tally\(/.test(text)).toBe(hasFacts);
 });

@@ -50,12 +50,12 @@ test('every invalid field is reported with its path', () => {
     ['seed', 'x'],
     ['plan.roles.0.of', undefined],
     ['search.stop', 'tired'],
-    ['trace.0.obligations', []],
+    ['trace.0.status', 'refuted'],
   );
   expect(problems(text)).toEqual([
     'PL0104 p.json: `seed` is "x", expected a value of type number',
     'PL0103 p.json lacks `plan.roles[0].of`',
-    'PL0104 p.json: `trace[0].obligations` is a list, expected at least one entry',
+    'PL0104 p.json: `trace[0].status` is "refuted", expected one of certified, uncertified',
     'PL0104 p.json: `search.stop` is "tired", expected one of saturated, iterations, nodes, matches, time, interrupted',
   ]);
 });

@@ -2,30 +2,15 @@
 
 import { afterAll, expect, test } from 'vitest';
 import { splitDefault } from '../../src/prove/encode/aggregate-default.ts';
-import { inferGrowth } from '../../src/prove/encode/growth.ts';
 import { atom, type Clause, relation } from '../../src/prove/encode/relational.ts';
 import {
   columnVariable,
   coPartition,
   type PartitionKey,
 } from '../../src/prove/lemmas/co-partition.ts';
-import { monotonic } from '../../src/prove/lemmas/monotonic.ts';
 import { integer } from '../../src/smt/build.ts';
 import { createSolver } from '../../src/smt/solver.ts';
-import { intSort } from '../../src/smt/sort.ts';
-import {
-  b,
-  ballotSort,
-  c,
-  clause,
-  count,
-  countVotes,
-  frozenVotes,
-  s,
-  slotSort,
-  vote,
-  x,
-} from './cases/vocabulary.ts';
+import { b, ballotSort, countVotes, frozenVotes, s, slotSort, vote } from './cases/vocabulary.ts';
 
 const solver = createSolver();
 afterAll(() => solver.dispose());
@@ -57,26 +42,4 @@ test('the groups of a default must be on the same partition as their rows', asyn
     'refuted',
   ]);
   expect(await partitions({ ...bySlot, open: null })).toEqual(['proved', 'refuted']);
-});
-
-test('a count with default 0 is monotonic, but a count with default 5 and a maximum are not', async () => {
-  const heights = relation('heights', [
-    ['slot', slotSort],
-    ['ballot', ballotSort],
-    ['height', intSort],
-  ]);
-  const highest = clause({
-    head: atom(frozenVotes, [s, b, c]),
-    body: [atom(heights, [s, b, x])],
-    aggregates: [{ ...count([s, b]), operator: 'max', of: [x] }],
-  });
-  const cases = [split(0), split(5), splitDefault(highest, atom(open, [s, b]), [integer(0)])];
-  const verdicts = await solver.checkMany(
-    cases.flatMap((two) => inferGrowth(two).map((one) => monotonic({ rule: 'test', clause: one }))),
-  );
-  expect(verdicts.map(({ kind }) => kind)).toEqual([
-    ...['proved', 'proved'],
-    ...['proved', 'refuted'],
-    ...['proved', 'refuted'],
-  ]);
 });

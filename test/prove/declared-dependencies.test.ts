@@ -5,7 +5,7 @@ import type { Program } from '../../src/ir/program.ts';
 import { checkDeclaredDependencies } from '../../src/prove/declared-dependencies.ts';
 import { createSolver } from '../../src/smt/solver.ts';
 import { node, programOf } from '../analysis/support.ts';
-import { search } from '../rules/support/apply-rules.ts';
+import { queriesOf, search } from '../rules/support/apply-rules.ts';
 import { shipped } from '../support/protocols.ts';
 
 const solver = createSolver();
@@ -117,12 +117,10 @@ async function restsOn(sent: string, fd: string = ''): Promise<readonly string[]
       proposal.kind === 'partition' &&
       Object.entries(proposal.policy).some(([name, key]) => name === 'r' && `${key}` === '1'),
   );
-  const proofs = partitioned.flatMap(({ proofs: all }) =>
-    all.filter((each) => each.lemma === 'co-hashing'),
+  const queries = await Promise.all(
+    partitioned.map((each) => queriesOf(each, 'co-hashing', solver)),
   );
-  return [
-    ...new Set(proofs.flatMap((each) => each.hypotheses).filter((text) => text.includes('->'))),
-  ];
+  return [...new Set(queries.flat(2).filter((text) => text.includes('->')))];
 }
 
 test('a proof reports the provenance of each dependency that it uses', async () => {

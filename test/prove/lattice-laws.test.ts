@@ -9,7 +9,7 @@ import { checkLaws, lawsOf } from '../../src/prove/lattice-laws.ts';
 import { createSolver } from '../../src/smt/solver.ts';
 import { loadProgram } from '../../src/syntax/load.ts';
 import { programOf } from '../analysis/support.ts';
-import { search } from '../rules/support/apply-rules.ts';
+import { queriesOf, search } from '../rules/support/apply-rules.ts';
 
 const solver = createSolver();
 afterAll(() => solver.dispose());
@@ -119,16 +119,13 @@ channel stored(k: int): server -> client
 channel told(k: int, x: Top): server -> client
 `);
   const found = await search(program, rules, solver);
-  const applied = [...found.applications.values()]
-    .filter(({ rule }) => rule.name === 'decouple/monotonic')
-    .flatMap(({ proofs }) => proofs)
-    .filter((proof) => proof.lemma === 'monotonic')
-    .flatMap(({ claim, hypotheses }) => [
-      claim,
-      ...hypotheses.filter((h) => h.startsWith('assumed')),
-    ]);
+  const own = [...found.applications.values()].filter(
+    ({ rule }) => rule.name === 'decouple/monotonic',
+  );
+  const queries = await Promise.all(own.map((each) => queriesOf(each, 'lattice-laws', solver)));
+  const applied = [...queries.flat(2), ...own.flatMap(({ assumed }) => assumed)];
   const declined = found.declined
-    .filter(({ rule, condition }) => rule === 'decouple/monotonic' && condition === 'monotonic')
+    .filter(({ rule, condition }) => rule === 'decouple/monotonic' && condition === 'lattice-laws')
     .map(({ reason, verdict, counterexample }) => [verdict, reason, ...counterexample].join(' | '));
   return [...new Set([...applied, ...declined])];
 }
@@ -147,6 +144,6 @@ test('the laws of a merge with an external function are listed as assumptions', 
     'function pick(a: int, b: int): int extern fd (a, b -> result)\nlattice Top(a: int, b: int) = pick(a, b)',
   );
   expect(found).toContain(
-    'assumed: `Top` is commutative, associative and idempotent with the implementation of `pick`',
+    '`Top` is commutative, associative and idempotent with the implementation of `pick`',
   );
 });

@@ -8,7 +8,7 @@ import { defaultRules as rules } from '../../rules/index.ts';
 import type { Saturated } from '../../src/rewrite/saturate.ts';
 import { createSolver } from '../../src/smt/solver.ts';
 import { programOf } from '../analysis/support.ts';
-import { pairsOf, search, verifyTiny } from '../rules/support/apply-rules.ts';
+import { pairsOf, queriesOf, search, verifyTiny } from '../rules/support/apply-rules.ts';
 import { choosing, planProgram } from '../rules/support/choose-plan.ts';
 
 const solver = createSolver();
@@ -24,16 +24,14 @@ function optimize(name: string): Promise<Saturated> {
  * Returns the claims and hypotheses of the solver's proofs of one condition for partitioning a
  * role.
  */
-function proofs(found: Saturated, role: string, lemma: string): readonly string[] {
+async function proofs(found: Saturated, role: string, lemma: string): Promise<readonly string[]> {
   const all = [...found.applications.values()]
     .filter(
       ({ rule, match }) =>
         rule.name === 'partition/co-hashing' && match.site.component.role === role,
     )
-    .flatMap((each) => each.proofs)
-    .filter((proof) => proof.lemma === lemma && proof.kind === 'instance')
-    .map(({ claim, hypotheses }) => [claim, ...hypotheses].join(' | '));
-  return [...new Set(all)];
+    .map((each) => queriesOf(each, lemma, solver));
+  return [...new Set((await Promise.all(all)).flat().map((texts) => texts.join(' | ')))];
 }
 
 function rejections(found: Saturated, role: string, condition: string): readonly string[] {
@@ -50,7 +48,7 @@ test.each([
   ['through', 'ticks without input eventually stop changing open'],
 ])('the solver proves that %s settles', async (name, claim) => {
   const found = await optimize(name);
-  expect(proofs(found, 'server', stutters)).toEqual([claim]);
+  expect(await proofs(found, 'server', stutters)).toEqual([claim]);
   expect(rejections(found, 'server', stutters)).toEqual([]);
 });
 
@@ -78,19 +76,19 @@ test.each([
   const found = await optimize(name);
   // Every rule with this condition is rejected with the same counterexample.
   expect([...new Set(rejections(found, 'server', stutters))]).toEqual([rejection]);
-  expect(proofs(found, 'server', stutters)).toEqual([]);
+  expect(await proofs(found, 'server', stutters)).toEqual([]);
 });
 
 test('facts below a rising watermark are never read again, so duplicates are harmless', async () => {
   const found = await optimize('window');
-  expect(proofs(found, 'front', 'messages-carry-key')).toEqual([
+  expect(await proofs(found, 'front', 'messages-carry-key')).toEqual([
     'store.6 derives nothing from a held that store.5 deleted | low: -> m (inferred from the clauses)',
   ]);
 });
 
 test('deleting the fact at the watermark itself is refuted', async () => {
   const found = await optimize('window-wrong');
-  expect(proofs(found, 'front', 'messages-carry-key')).toEqual([]);
+  expect(await proofs(found, 'front', 'messages-carry-key')).toEqual([]);
   expect(rejections(found, 'front', 'messages-carry-key')).toEqual([
     'refuted: given up: held(0, string0); given up: held(0, string0); given up: low(0); later: get(client0, 0); later: held(0, string0); later: low(0); later: answer(0, string0)',
   ]);

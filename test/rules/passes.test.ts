@@ -19,7 +19,7 @@ const solver = createSolver({ workersMax: 1 });
 afterAll(() => solver.dispose());
 
 function rewritten(program: Program, rule: PassRule): Promise<Normalized> {
-  return normalize(program, { rules: [rule], solver, ruleVerdicts: new Map(), facts: runFacts });
+  return normalize(program, { rules: [rule], solver, facts: runFacts });
 }
 
 function alone(command: ClientCommand): CommandSet {
@@ -92,6 +92,7 @@ const reasons: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     redirectable: 'clients send `ask` to `back`',
     'owns-its-state': '`front` and `back` each declare their own `held`',
     'said-in-one-place': 'both send `size`, and equal messages of one tick would merge',
+    'flushed-first': '`back` could take input in a tick whose flush `front` loses',
   },
   'normalize/batch-messages': {
     unwatched: 'the invariant `told` refers to `line`',

@@ -2,8 +2,7 @@
 import { expect, test } from 'vitest';
 import { defined } from '../../src/base/assert.ts';
 import { compileRole, defaultCompileOptions } from '../../src/exec/compile.ts';
-import type { ExecLimits } from '../../src/exec/node-code.ts';
-import { processExecLimits } from '../../src/runtime/limits.ts';
+import { defaultExecLimits, type ExecLimits } from '../../src/exec/node-code.ts';
 import { CompiledEvaluator } from '../../src/runtime/node/evaluator.ts';
 import { programOf } from './support/values.ts';
 
@@ -47,16 +46,16 @@ function catchUp(limits: ExecLimits): { readonly fault: string | null; readonly 
 }
 
 test('a missing message releases thousands of slots when it arrives', () => {
-  const { fault, waiting } = catchUp(processExecLimits);
+  const { fault, waiting } = catchUp(defaultExecLimits);
   expect(fault).toBeNull();
   expect(waiting).toBeLessThan(10);
 });
 
 test('the limit on settling ticks is still enforced', () => {
-  expect(catchUp({ ...processExecLimits, settleTicksMax: 1000 }).fault).toBe('never-settles');
+  expect(catchUp({ ...defaultExecLimits, settleTicksMax: 1000 }).fault).toBe('tick-limit');
 });
 
-test("a recursion may exceed the simulator's limit but is still bounded", () => {
+test('a recursion may cover a large relation but is still bounded', () => {
   const program = programOf(`
 role client external
 role leader {
@@ -68,7 +67,7 @@ role leader {
 channel upTo(c: client, t: int): client -> leader
 channel done(t: int): leader -> client
 `);
-  const options = { ...defaultCompileOptions, limits: processExecLimits, members: () => 1 };
+  const options = { ...defaultCompileOptions, limits: defaultExecLimits, members: () => 1 };
   const code = compileRole(program, defined(program.roles[1], 'the leader'), options);
   const faultOf = (last: number): string | undefined =>
     new CompiledEvaluator(code, 0, null).evaluate([

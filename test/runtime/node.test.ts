@@ -2,6 +2,7 @@
  * One node without processes or sockets: write-ahead ordering, disk failures, timers, stopping and
  * back-pressure.
  */
+
 import { describe, expect, test } from 'vitest';
 import { defined } from '../../src/base/assert.ts';
 import { Prng } from '../../src/base/prng.ts';
@@ -9,6 +10,7 @@ import { ClientConnection } from '../../src/client/connection.ts';
 import { compileRole, defaultCompileOptions } from '../../src/exec/compile.ts';
 import { topologyOf } from '../../src/exec/topology.ts';
 import type { Fact } from '../../src/exec/value.ts';
+import { componentRole } from '../../src/ir/build.ts';
 import { defaultRuntimeLimits } from '../../src/runtime/limits.ts';
 import { type Durability, DurableLog } from '../../src/runtime/log/durable-log.ts';
 import type { Batching } from '../../src/runtime/node/dispatcher.ts';
@@ -74,6 +76,7 @@ class NodeFixture {
     batching: Batching = 'tick',
     disk = memoryDisk(),
     limits = defaultRuntimeLimits,
+    deployed = topology,
   ) {
     this.disk = disk;
     const opened = DurableLog.open({
@@ -85,7 +88,7 @@ class NodeFixture {
     });
     if (opened.kind === 'err') throw new Error(opened.error);
     const shared = {
-      topology,
+      topology: deployed,
       plan: 'plan',
       limits,
       clock: this.clock,
@@ -151,6 +154,18 @@ describe.each(['tick', 'none'] as const)('batching %s', (batching) => {
     fixture.send('put', 1, 'one');
     fixture.run();
     expect(fixture.answers).toEqual(['got(1)']);
+    await fixture.flush();
+    expect(fixture.answers).toEqual(['got(1)', 'done(1)']);
+  });
+
+  test('in a member with several processes, a message waits for its own tick too', async () => {
+    const roles = [...program.roles, componentRole('server', 'helper', [])];
+    const split = topologyOf({ ...program, roles }, { clients: 1, functions: {} });
+    const fixture = new NodeFixture('group', batching, memoryDisk(), defaultRuntimeLimits, split);
+    await fixture.flush();
+    fixture.send('put', 1, 'one');
+    fixture.run();
+    expect(fixture.answers).toEqual([]);
     await fixture.flush();
     expect(fixture.answers).toEqual(['got(1)', 'done(1)']);
   });

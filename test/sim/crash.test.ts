@@ -165,7 +165,7 @@ const apart = halves('shadow', 'shadow');
 test('a process restarts alone only if it has no volatile state', () => {
   const names = (program: Program): readonly string[] =>
     deploy(program, defaultDeployOptions)
-      .processes.filter(({ code }) => restartsAlone(code))
+      .processes.filter(({ code }) => restartsAlone(program, code))
       .map(({ name }) => name);
   expect(names(joint)).toEqual([]);
   const durable = register(
@@ -176,6 +176,34 @@ test('a process restarts alone only if it has no volatile state', () => {
   expect(run(durable, ['part-restart'], 1).figures.restarts).toBeGreaterThan(0);
   expect(run(joint, ['part-restart'], 1).figures.restarts).toBe(0);
 });
+
+test.each([
+  ['a proxy with lossy outputs', '', 'reliable', '', ['back']],
+  ['a proxy with a reliable output', '', 'reliable', 'reliable', []],
+  ['a relay of a lossy channel', '', '', 'reliable', ['front']],
+  [
+    'a component with a disk',
+    'durable relation log(x: int)  log(x) :- passed(_, x)',
+    '',
+    '',
+    ['front'],
+  ],
+])(
+  'a process restarts alone only if it can lose only lossy messages: %s',
+  (_, state, put, ok, alone) => {
+    const program = programOf(`
+role client external
+role front { passed@me(c, x) :~ put(c, x) }
+role back of front { ${state}  ok@c(x) :~ passed(c, x) }
+channel put(c: client, x: int): client -> front ${put}
+channel passed(c: client, x: int): front -> back reliable
+channel ok(x: int): front -> client ${ok}
+`);
+    const { processes } = deploy(program, defaultDeployOptions);
+    const found = processes.filter(({ code }) => restartsAlone(program, code));
+    expect(found.map(({ name }) => name)).toEqual(alone);
+  },
+);
 
 test('members restart as a whole, and internal messages of an old incarnation are dropped', () => {
   expect(brokenIn(apart, [], 2)).toEqual([]);

@@ -159,7 +159,7 @@ channel done(x: int): b -> client
 });
 
 test('a program that never settles ends with a runtime fault', () => {
-  const endless = lock('held(c, id) :- take(c, id)\n  held(c, id + 1) :+ held(c, id)');
+  const endless = lock('held(c, id) :- take(c, id)\n  held(c, -1 - id) :+ held(c, id)');
   const result = run(endless);
   expect(result.stop).toBe('fault');
   expect(result.fault).toMatchObject({ kind: 'never-settles', node: 'server' });

@@ -29,7 +29,6 @@ function example(title: string, parts: Pick<ObligationParts, 'hypotheses' | 'goa
   return obligation({
     rule: 'test',
     lemma: 'example',
-    kind: 'instance',
     title,
     show: [],
     ...parts,
@@ -54,8 +53,12 @@ export function samePartition(limit = 0): Obligation {
       { label: 'a', term: a },
       { label: 'b', term: b },
     ],
-    conditions: ['same key'],
   };
+}
+
+/** The goal of `samePartition` without the hypothesis that it needs. */
+export function anyKeys(limit = 0): Obligation {
+  return obligation({ ...samePartition(limit), hypotheses: [bound(limit)] });
 }
 
 export function contradictory(): Obligation {

@@ -19,7 +19,7 @@ import {
   variable,
 } from '../../src/smt/build.ts';
 import { parseValues, printValue } from '../../src/smt/model.ts';
-import { type ObligationParts, obligation, withoutHypothesis } from '../../src/smt/obligation.ts';
+import { type ObligationParts, obligation } from '../../src/smt/obligation.ts';
 import { parseSExpressions } from '../../src/smt/smtlib/s-expression.ts';
 import { smtScript, valuesQuery } from '../../src/smt/smtlib/script.ts';
 import { boolSort, datatypeSort, functionSymbol, intSort, namedSort } from '../../src/smt/sort.ts';
@@ -40,7 +40,6 @@ const m = variable('m', message);
 const parts: ObligationParts = {
   rule: 'test',
   lemma: 'example',
-  kind: 'instance',
   title: 'an example',
   hypotheses: [
     {
@@ -116,17 +115,14 @@ test('the id depends on the formulas, not on the title or the rule', () => {
   expect(id).toMatch(/^sha256:[0-9a-f]{64}$/);
   expect(obligation({ ...parts, title: 'in other words', rule: 'another' }).id).toBe(id);
   expect(obligation({ ...parts, goal: equal(s, s) }).id).not.toBe(id);
-  expect(withoutHypothesis(obligation(parts), 'small').id).not.toBe(id);
+  expect(obligation({ ...parts, hypotheses: [] }).id).not.toBe(id);
 });
 
-test('hypotheses need distinct names, and conditions must be hypotheses', () => {
+test('hypotheses need distinct names', () => {
   const [first, ...rest] = parts.hypotheses;
   if (first === undefined) throw new Error('the example has hypotheses');
   expect(() => obligation({ ...parts, hypotheses: [first, ...rest, first] })).toThrow(
     'distinct names',
-  );
-  expect(() => obligation({ ...parts, conditions: ['no such'] })).toThrow(
-    'conditions are hypotheses',
   );
 });
 

@@ -7,12 +7,19 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { apply, equal, forall, not, or, variable } from '../../src/smt/build.ts';
 import { printValue } from '../../src/smt/model.ts';
-import { checkNecessity } from '../../src/smt/necessity.ts';
-import { obligation, withoutHypothesis } from '../../src/smt/obligation.ts';
+import { obligation } from '../../src/smt/obligation.ts';
 import { createSolver } from '../../src/smt/solver.ts';
 import { boolSort, functionSymbol, namedSort } from '../../src/smt/sort.ts';
 import { describeVerdict } from '../../src/smt/verdict.ts';
-import { contradictory, endless, pigeons, quantified, samePartition, trivial } from './examples.ts';
+import {
+  anyKeys,
+  contradictory,
+  endless,
+  pigeons,
+  quantified,
+  samePartition,
+  trivial,
+} from './examples.ts';
 
 const solver = createSolver({ rlimit: 200_000, wallMs: 20_000 });
 const folder = mkdtempSync(join(tmpdir(), 'smt-'));
@@ -27,7 +34,7 @@ test('a proof reports the hypotheses that it used', async () => {
 });
 
 test('a refutation reports the values of a counterexample', async () => {
-  const verdict = await solver.check(withoutHypothesis(samePartition(), 'same key'));
+  const verdict = await solver.check(anyKeys());
   if (verdict.kind !== 'refuted') throw new Error(describeVerdict(verdict));
   expect(verdict.values.map(({ label, value }) => `${label} = ${printValue(value)}`)).toEqual([
     'a = key0',
@@ -44,7 +51,6 @@ test('a quantifier may shadow a constant that a definition uses', async () => {
   const claim = obligation({
     rule: 'example',
     lemma: 'example',
-    kind: 'instance',
     title: 'what holds of one holds of all',
     hypotheses: [
       { name: 'one', formula: p, text: 'it holds of one' },
@@ -75,14 +81,6 @@ test('an exhausted budget deterministically gives unknown', async () => {
   expect(await fresh.check(samePartition())).toMatchObject({ kind: 'proved' });
   expect(await fresh.check(pigeons(9))).toEqual(expected);
   await fresh.dispose();
-});
-
-test('the necessity check distinguishes needed from redundant conditions', async () => {
-  const [needed] = await checkNecessity(solver, samePartition());
-  expect(needed).toMatchObject({ condition: 'same key', withoutIt: { kind: 'refuted' } });
-  const generous = { ...samePartition(), conditions: ['same key', 'bound'] };
-  const [, superfluous] = await checkNecessity(solver, generous);
-  expect(superfluous).toMatchObject({ condition: 'bound', withoutIt: { kind: 'proved' } });
 });
 
 test('a table returns one answer per goal', async () => {
@@ -134,7 +132,7 @@ test('a stuck thread is replaced', async () => {
 
 test('concurrent queries each get their own verdict', async () => {
   const obligations = Array.from({ length: 80 }, (_, index) =>
-    index % 2 === 0 ? samePartition(index) : withoutHypothesis(samePartition(index), 'same key'),
+    index % 2 === 0 ? samePartition(index) : anyKeys(index),
   );
   const verdicts = await solver.checkMany([...obligations, ...obligations]);
   const expected = obligations.map((_, index) => (index % 2 === 0 ? 'proved' : 'refuted'));
@@ -163,16 +161,16 @@ test('the cache file answers a later run without the solver', async () => {
 test('a forged or malformed cache file proves nothing', async () => {
   const cacheFile = join(folder, 'forged.json');
   const first = createSolver({ cacheFile });
-  await first.check(withoutHypothesis(samePartition(), 'same key'));
+  await first.check(anyKeys());
   await first.dispose();
   const text = readFileSync(cacheFile, 'utf8');
   writeFileSync(cacheFile, text.replace(String.raw`#main\nsat`, String.raw`#main\nunsat`));
   const second = createSolver({ cacheFile });
-  expect((await second.check(withoutHypothesis(samePartition(), 'same key'))).kind).toBe('error');
+  expect((await second.check(anyKeys())).kind).toBe('error');
   await second.dispose();
   writeFileSync(cacheFile, '{"engine": 1');
   const third = createSolver({ cacheFile });
-  expect((await third.check(withoutHypothesis(samePartition(), 'same key'))).kind).toBe('refuted');
+  expect((await third.check(anyKeys())).kind).toBe('refuted');
   await third.dispose();
 });
 

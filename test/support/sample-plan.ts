@@ -71,14 +71,21 @@ export const samplePlan: PlanDocument = {
       rule: 'decouple/functional',
       at: 'server',
       summary: 'moves the sending of `c`',
+      witness: {
+        subject: 'server',
+        roles: { server: ['server', 'worker'] },
+        argument: { kind: 'tail' },
+      },
+      status: 'certified',
+      open: [],
       obligations: [
         {
           id: 'sha256:0',
-          kind: 'syntactic',
-          lemma: 'functional',
+          kind: 'instance',
+          lemma: 'tick',
           verdict: 'proved',
-          claim: 'c is functional',
-          hypotheses: [],
+          claim: 'both programs send the same `c`',
+          solver: 'z3',
         },
       ],
       before: { throughput: 1000, machines: 6 },
@@ -86,6 +93,7 @@ export const samplePlan: PlanDocument = {
       ir: 'role server {\n}\n\nrole worker of server {\n}\n',
     },
   ],
+  certificate: { verdict: 'certified', assumptions: [], digest: 'sha256:0' },
   declined: [],
   search: {
     enodes: 10,

@@ -19,6 +19,7 @@ const rows: readonly Row[] = [
   ['IR0005', '3x', '~ r(3x) :+ r(_)'],
   ['IR0006', '/*', '~ /* not\n ours */ r(x) :+ r(x)'],
   ['IR0006', '#', '~ # not ours\n r(x) :+ r(x)'],
+  ['IR0007', '"\\ud83d"', '~ s("\\ud83d") :+ s(_)'],
   // Syntax errors.
   ['IR0101', '+', '~ r(x) :+ r(+)'],
   ['IR0102', 'channel', 'role a {\n relation r(x: int)\n r(x) :+ r(x)\nchannel c(x: int): a -> a'],

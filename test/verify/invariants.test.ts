@@ -50,7 +50,7 @@ test('invariants see all past facts of a run, and `now` invariants see one tick'
     /^The invariant once is violated: noted\(_, \d+\), noted\(_, \d+\)\.$/,
   );
   expect(found.counterexample?.events).toHaveLength(2);
-  const { verdict, invariants, random } = verify(right, kept, {
+  const { verdict, invariants, exhaustive } = verify(right, kept, {
     scope: one,
     commandSets: null,
     functions: {},
@@ -60,10 +60,10 @@ test('invariants see all past facts of a run, and `now` invariants see one tick'
     comparedSeeds: 0,
     comparedCommands: 0,
   });
-  expect({ verdict, invariants, random }).toEqual({
+  expect({ verdict, invariants, exhaustive }).toEqual({
     verdict: 'violated',
     invariants: both('violated'),
-    random: null,
+    exhaustive: null,
   });
 });
 

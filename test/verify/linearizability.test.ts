@@ -3,14 +3,15 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { isOk } from '../../src/base/result.ts';
 import {
+  type Action,
+  actionsOf,
   type ClientEvent,
   type ClientOperation,
   operationsOf,
-  parseClientHistory,
-  parseHistoryLines,
-  printClientHistory,
 } from '../../src/verify/history/client-history.ts';
 import { checkLinearizable } from '../../src/verify/history/linearizability.ts';
+import { type ModelName, modelNames } from '../../src/verify/history/model.ts';
+import type { ClientValue } from '../../src/verify/history/value.ts';
 
 /**
  * Parses a compact notation. `a w 1` and `b r` invoke a write and a read, and `a ok` and `b ok 1`
@@ -115,52 +116,66 @@ test('a violation names the operation that cannot be linearized', () => {
   });
 });
 
-test('histories survive printing and parsing, and malformed lines are rejected', () => {
-  const events = history('a w 1\na ok\nb r\nb ok 1');
-  expect(parseClientHistory(printClientHistory(events))).toEqual({ kind: 'ok', value: events });
-  expect(parseClientHistory('{"process": 1}').kind).toBe('err');
-  expect(parseClientHistory('nonsense').kind).toBe('err');
-});
+type Values = ReadonlyMap<ClientValue, string>;
 
-/** Decides linearizability by trying all orders. */
-function byDefinition(operations: readonly ClientOperation[]): boolean {
-  const search = (left: readonly ClientOperation[], value: unknown): boolean => {
-    if (left.every((each) => each.returned === null)) return true;
-    return left.some((next) => {
-      const before = left.some(
-        (o) => o !== next && o.returned !== null && o.returned < next.invoked,
-      );
-      if (before || (next.f === 'read' && next.value !== value)) return false;
-      if (next.f === 'cas' && next.expected !== value) return false;
-      return search(
-        left.filter((each) => each !== next),
-        next.f === 'read' ? value : next.value,
-      );
-    });
-  };
-  return search(operations, null);
+/** Applies actions to values that are held as strings of digits. Returns null if one is illegal. */
+function applied(before: Values, actions: readonly Action[]): Values | null {
+  const values = new Map(before);
+  const digits = (value: ClientValue = null): string => [value].flat().join('');
+  for (const { f, key, value, expected } of actions) {
+    const held = values.get(key) ?? '';
+    if (f === 'read' && digits(value) !== held) return null;
+    if (f === 'cas' && digits(expected) !== held) return null;
+    values.set(key, (f === 'append' ? held : '') + digits(value));
+  }
+  return values;
 }
 
-test('the checker agrees with brute force on small random histories', () => {
-  const value = fc.constantFrom('1', '2', '3');
+/** Decides linearizability by trying all orders. */
+function byDefinition(left: readonly ClientOperation[], values: Values = new Map()): boolean {
+  if (left.every((each) => each.returned === null)) return true;
+  return left.some((next) => {
+    if (left.some(({ returned }) => returned !== null && returned < next.invoked)) return false;
+    const after = applied(values, actionsOf(next));
+    const rest = left.filter((each) => each !== next);
+    return after !== null && byDefinition(rest, after);
+  });
+}
+
+function anyAction(model: ModelName): fc.Arbitrary<Action> {
+  const key = fc.constantFrom('x', 'x', 'y');
+  const digit = fc.constantFrom('1', '2');
+  const list = fc.array(digit, { maxLength: 2 });
+  const whole: fc.Arbitrary<ClientValue> = {
+    register: fc.constantFrom(null, '1', '2'),
+    'string-append': list.map((digits) => digits.join('')),
+    'list-append': list,
+  }[model];
+  const f = fc.constantFrom('read' as const, 'read' as const, 'write' as const, 'cas' as const);
+  const plain = fc.record({ f, key, value: whole, expected: whole });
+  const append = fc.record({ f: fc.constant('append' as const), key, value: digit });
+  return model === 'register' ? plain : fc.oneof(plain, append);
+}
+
+test.each(modelNames)('the checker agrees with brute force on small %s histories', (name) => {
   const operation = fc.record({
-    f: fc.constantFrom('read' as const, 'write' as const, 'cas' as const),
-    value,
-    expected: value,
+    action: anyAction(name),
+    second: fc.option(anyAction(name), { freq: 2 }),
     pending: fc.boolean(),
     span: fc.tuple(fc.integer({ min: 0, max: 30 }), fc.integer({ min: 1, max: 12 })),
   });
   const tally = { linearizable: 0, violated: 0, unknown: 0 };
   fc.assert(
-    fc.property(fc.array(operation, { minLength: 1, maxLength: 6 }), (drawn) => {
-      const operations = drawn.map((each, at): ClientOperation => {
-        const invoked = each.span[0] * 10 + at;
-        const returned = each.pending && each.f !== 'read' ? null : invoked + each.span[1] * 10;
-        const { f, expected } = each;
-        const result = { process: at, f, key: 'x', value: each.value, invoked, returned };
-        return f === 'cas' ? { ...result, expected } : result;
+    fc.property(fc.array(operation, { minLength: 1, maxLength: 7 }), (drawn) => {
+      const operations = drawn.map(({ action, second, pending, span }, at): ClientOperation => {
+        const invoked = span[0] * 10 + at;
+        const actions = second === null ? [action] : [action, second];
+        const isPending = pending && actions.every(({ f }) => f !== 'read');
+        const times = { process: at, invoked, returned: isPending ? null : invoked + span[1] * 10 };
+        if (second === null) return { ...times, ...action };
+        return { ...times, f: 'txn', key: null, value: null, actions };
       });
-      const verdict = checkLinearizable(operations).kind;
+      const verdict = checkLinearizable(operations, undefined, { name, initial: null }).kind;
       tally[verdict]++;
       expect(verdict).toBe(byDefinition(operations) ? 'linearizable' : 'violated');
     }),
@@ -182,25 +197,10 @@ test('unanswered writes that are never read cost no work', () => {
   expect(verdictOf(`${lost}\na w x\na ok\nb r\nb ok x`, 100)).toBe('linearizable');
 });
 
-const line = (fields: object): string => `${JSON.stringify(fields)}\n`;
-const write = { process: 'a', operation: 'write', key: 'x', value: 1 };
-
-test.each([
-  ['{"process": 1', 1, 'not a JSON object'],
-  ['[1]', 1, 'not a JSON object'],
-  [line({ ...write, type: 'okay' }), 1, '`type` is "okay", expected invoke, ok, fail, info'],
-  [line({ ...write, type: 'ok', operation: 'add' }), 1, '`operation` is "add"'],
-  [line({ ...write, type: 'invoke', process: null }), 1, '`process` is null'],
-  [line({ ...write, type: 'invoke', operation: 'cas' }), 1, 'the value of a cas is 1'],
-  [
-    `${line({ ...write, type: 'invoke', time: 2 })}\n${line({ ...write, type: 'ok', time: 1 })}`,
-    3,
-    'the time 1 comes after 2',
-  ],
-  [`\n${line({ ...write, type: 'ok' })}`, 2, 'process a is answered, and has no open operation'],
-] as const)('the error names the malformed line: %s', (text, at, message) => {
-  const parsed = parseHistoryLines(text);
-  const found = isOk(parsed) ? operationsOf(parsed.value.events, parsed.value.lines) : parsed;
-  if (isOk(found)) throw new Error('the history was accepted');
-  expect(found.error[0]?.message).toContain(`line ${at}: ${message}`);
+test('many timed-out writes of few values do not exhaust the work limit', () => {
+  const lost = Array.from({ length: 60 }, (_, i) => `p${i} w ${i % 5}\np${i} info`);
+  const rounds = Array.from({ length: 20 }, (_, i) => `a w ${i % 5}\na ok\na r\na ok ${i % 5}`);
+  const text = [...lost, ...rounds].join('\n');
+  expect(verdictOf(text, 10_000)).toBe('linearizable');
+  expect(verdictOf(`${text}\na r\na ok`, 10_000)).toBe('violated');
 });

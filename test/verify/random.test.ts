@@ -97,16 +97,15 @@ test('Paxos itself passes, and its histories are linearizable', () => {
   expect(report.invariants.every((each) => each.verdict === 'held')).toBe(true);
 });
 
-test('short histories of a plan are found in the original', () => {
+test('long histories of a plan are found in the original', () => {
   const original = load(text('kvs'));
   const partitioned = load(
     readFileSync(new URL('../data/verify/kvs-partitioned.ir', import.meta.url), 'utf8'),
   );
-  const compared = { ...options, seeds: 0, comparedSeeds: 12 };
-  expect(testRandomly(original, partitioned, compared)).toMatchObject({
-    finding: null,
-    report: { compared: 12, comparedUnknown: 0 },
-  });
+  const compared = { ...options, seeds: 0, comparedSeeds: 1, comparedCommands: 100 };
+  const { finding, report } = testRandomly(original, partitioned, compared);
+  expect(finding).toBe(null);
+  expect(report).toMatchObject({ compared: report.scheduled, comparedCommandsMax: 100 });
 });
 
 test('verify reports the seed of a failing run and is deterministic', () => {

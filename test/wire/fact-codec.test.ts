@@ -2,6 +2,8 @@
 
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { defined } from '../../src/base/assert.ts';
+import { messageBytesMax, oversizeFault } from '../../src/exec/message-limits.ts';
 import type { Fact } from '../../src/exec/value.ts';
 import { ByteReader } from '../../src/wire/byte-reader.ts';
 import { ByteWriter } from '../../src/wire/byte-writer.ts';
@@ -41,6 +43,29 @@ function encoded(codec: FactCodec, fact: Fact): Buffer {
   codec.encode(fact, writer);
   return Buffer.from(writer.written());
 }
+
+test.each(['all', 'lattices'])('the simulator measures `%s` as the encoder does', (name) => {
+  const { columns, ...declared } = defined(
+    program.channels.find((each) => each.name === name),
+    'a channel',
+  );
+  // With its 4-byte length and the 2-byte tag, the padding fills a message exactly.
+  const padding = 'x'.repeat(messageBytesMax - 6);
+  const channel = {
+    ...declared,
+    columns: [...columns, { name: 'padding', type: { kind: 'string' } } as const],
+  };
+  const faultOf = (fact: Fact, room: number): string | undefined =>
+    oversizeFault(program, { channel, toClients: false }, [...fact, padding.slice(room)])?.kind;
+  const property = fc.property(facts(name), (fact) => {
+    const { length } = encoded(codecOf(name), fact);
+    expect([faultOf(fact, length), faultOf(fact, length - 1)]).toEqual([
+      undefined,
+      'message-too-large',
+    ]);
+  });
+  fc.assert(property, { seed: 1, numRuns: 30 });
+});
 
 function decoded(codec: FactCodec, bytes: Buffer): Fact {
   const reader = new ByteReader();

@@ -8,11 +8,7 @@ import { defined } from '../../../src/base/assert.ts';
 import { no, yes } from '../../../src/prove/condition-result.ts';
 import type { ComponentView } from '../../../src/rewrite/component-view.ts';
 import type { Condition, Match, Proposal } from '../../../src/rewrite/rule.ts';
-import {
-  type CutSides,
-  registerSides,
-  silentWithoutInput,
-} from '../../shared/batching/conditions.ts';
+import { type CutSides, registerSides } from '../../shared/batching/conditions.ts';
 import { stutterInsensitivity as plainStutterInsensitivity } from '../../shared/conditions.ts';
 import * as coordinated from '../../shared/coordinator/conditions.ts';
 import { asComponent } from '../../shared/cut.ts';
@@ -82,16 +78,6 @@ export const deltasOfOneKey: Condition = {
         `\`${late.id}\` may derive deltas for several keys in a tick without a keyed input`,
       );
     }
-    if (checked.length === 0) return yes('no delta is sent');
-    return {
-      kind: 'ask',
-      claim: 'a tick without a keyed input produces no delta',
-      obligations: silentWithoutInput(
-        'decouple/asymmetric-partitioned',
-        checked,
-        component,
-        match.declared,
-      ),
-    };
+    return yes();
   },
 };

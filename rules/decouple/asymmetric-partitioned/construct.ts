@@ -6,6 +6,7 @@
 
 import type { PartitioningPolicy } from '../../../src/analysis/partitioning/policies.ts';
 import { unusedName } from '../../../src/base/unused-name.ts';
+import type { ProtocolWitness } from '../../../src/certify/witness.ts';
 import { holds, lacks, next, wildcardsFor } from '../../../src/ir/build.ts';
 import { atomOf, atomsOf, type Clause, type Literal } from '../../../src/ir/clause.ts';
 import { type Expression, ME, variable, variablesOf } from '../../../src/ir/expression.ts';
@@ -60,6 +61,7 @@ export interface KeyedStreams extends Construction {
   readonly broadcasts: readonly string[];
   /** The acknowledgement channel. Its leading columns are the key. */
   readonly taken: string;
+  readonly witness: Pick<ProtocolWitness, 'barrier' | 'stream'>;
 }
 
 /**
@@ -109,6 +111,7 @@ export function buildKeyedStreams(spec: KeyedStreamsSpec, fresh: Fresh): KeyedSt
     numbered: barrier?.numbered ?? [],
     broadcasts: barrier?.broadcasts ?? [],
     taken: names.taken,
+    witness: { barrier: barrier?.witness ?? null, stream: built.witness },
   };
 }
 

@@ -79,6 +79,7 @@ function proposalOf(site: Site, moved: MovedClauses, { policy, spec }: KeyedForm
     relayed: [],
     forwards: forwardsOf(built),
     partitioning: { ...policy, ...numbers, [built.taken]: spec.key.map((_, at) => at) },
+    protocol: { kind: 'protocol', keys: policy, ...built.witness },
     summary: `sends ${crossed} in batches from processes partitioned by ${text}${barrier}`,
   };
 }

@@ -8,6 +8,7 @@ import {
   nothingOnDisk,
 } from '../../shared/batching/conditions.ts';
 import { redirectable } from '../../shared/conditions.ts';
+import { protocolWitness } from '../../shared/cut.ts';
 import { examples } from './cases.ts';
 import {
   coHashed,
@@ -20,7 +21,6 @@ import {
   stutterInsensitivity,
 } from './conditions.ts';
 import { keyedCuts } from './match.ts';
-import { boundedAsymmetricPartitioned } from './model.ts';
 
 /**
  * Asymmetric decoupling onto several processes: moves an upstream component as
@@ -71,7 +71,7 @@ export const decoupleAsymmetricPartitioned: RefinementRule = refinement({
     deltasOfOneKey,
     coHashed,
   ],
-  bounded: boundedAsymmetricPartitioned,
+  witness: protocolWitness,
   // Conditions without a rejected example: the matcher closes the moved set under its dependencies
   // and searches for valid keys, so `independent(move, stay)`, `keyed-inputs` and `co-hashing` only
   // confirm its result.

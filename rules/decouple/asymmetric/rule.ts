@@ -21,8 +21,7 @@ import {
   type MovedClauses,
 } from '../../shared/batching/match.ts';
 import { ownsState, redirectable } from '../../shared/conditions.ts';
-import { drafterFor, forwardsOf, readersIn } from '../../shared/cut.ts';
-import { boundedAsymmetric } from './model.ts';
+import { drafterFor, forwardsOf, protocolWitness, readersIn } from '../../shared/cut.ts';
 
 /** Proposes every movable set that derives a relation which the staying clauses read. */
 function* asymmetricCuts(site: Site): Iterable<Proposal> {
@@ -79,6 +78,7 @@ function proposalOf(site: Site, moved: MovedClauses, spec: AckStreamSpec): Propo
     move: batched.move.map(draft),
     relayed: [],
     forwards: forwardsOf(batched),
+    protocol: { kind: 'protocol', keys: {}, barrier: null, stream: batched.witness },
     summary: `sends ${sent.join(', ')} from a process that forwards ${crossed} in batches`,
   };
 }
@@ -175,7 +175,7 @@ export const decoupleAsymmetric: RefinementRule = refinement({
     nothingOnDisk,
     deltasRequireInput,
   ],
-  bounded: boundedAsymmetric,
+  witness: protocolWitness,
   // Conditions without a rejected example: the matcher closes the moved set under its dependencies,
   // so `independent(move, stay)` and `owns-its-state` hold by construction.
   examples,

@@ -12,16 +12,14 @@ import {
   redirectable,
   stayIndependent,
 } from '../../shared/conditions.ts';
-import { cutLemma } from '../../shared/cut-lemma.ts';
+import { cutsClauseAsWritten } from '../../shared/cut-as-written.ts';
 import {
-  functionalLemma,
   moveFunctional,
   oneDelivery,
   repeatsHarmless,
   startsAtSharedChannel,
   tailCuts,
 } from '../../shared/functional.ts';
-import { boundedFunctional } from '../../shared/model/functional.ts';
 
 /**
  * Moves the functional tail of a sending clause, such as a broadcast or a signature, to its own
@@ -61,14 +59,13 @@ export const decoupleFunctional: RefinementRule = refinement({
     keepsOrder,
     repeatsHarmless,
     lateSendsMayBeLost,
-    cutLemma,
-    functionalLemma,
+    cutsClauseAsWritten,
   ],
-  bounded: () => boundedFunctional('decouple/functional'),
+  witness: () => ({ kind: 'tail' }),
   // Conditions without a rejected example: the moved clause only reads a new forward and sends, so
-  // `redirectable`, `independent(stay, move)` and `one-delivery` hold by construction. `functional`
-  // fails only if the analysis is wrong. `cut-keeps-the-clause` rejects a cut through a clause with
-  // an inlined definition, but the clause as written is proposed too.
+  // `redirectable`, `independent(stay, move)` and `one-delivery` hold by construction.
+  // `cut-keeps-the-clause` rejects a cut through a clause with an inlined definition, but the
+  // clause as written is proposed too.
   examples: {
     fires: [{ program: program({}), role: 'server' }],
     rejects: [

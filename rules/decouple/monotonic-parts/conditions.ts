@@ -8,7 +8,7 @@ import {
   functionsOfPersistedState,
   monotone,
 } from '../../../src/analysis/monotonicity/monotonicity.ts';
-import type { Clause } from '../../../src/ir/clause.ts';
+import { atomOf, type Clause } from '../../../src/ir/clause.ts';
 import type { ConditionResult } from '../../../src/prove/condition-result.ts';
 import { no, yes } from '../../../src/prove/condition-result.ts';
 import { fromFinding } from '../../../src/prove/questions.ts';
@@ -19,15 +19,14 @@ import { lateComponents } from '../../shared/conditions.ts';
 export const lateMonotonic: Condition = {
   name: 'monotonic(late)',
   holds: (match) => {
-    const claim = 'late facts never retract a message';
     const found = lateComponents(match).map((component): ConditionResult => {
       const context = { ...match, program: component.program };
-      return fromFinding(monotone(component).finding, claim, context);
+      return fromFinding(monotone(component).finding, context);
     });
     const failed = found.find(({ kind }) => kind === 'no');
     if (failed !== undefined) return failed;
     const obligations = found.flatMap((each) => (each.kind === 'ask' ? each.obligations : []));
-    return obligations.length === 0 ? yes(claim) : { kind: 'ask', claim, obligations };
+    return obligations.length === 0 ? yes() : { kind: 'ask', obligations };
   },
 };
 
@@ -50,7 +49,7 @@ export const joinsOnlyPersistent: Condition = {
         );
       }
     }
-    return yes('late facts join only with persistent relations');
+    return yes();
   },
 };
 
@@ -67,12 +66,15 @@ function isArrival(component: Component, clause: Clause): boolean {
 export const unwatched: Condition = {
   name: 'unwatched',
   holds: (match) => {
-    const { observed } = match.site.component;
+    const mentioned = match.base.invariants
+      .flatMap(({ body, conclusion }) => [...body, ...conclusion])
+      .flatMap((literal) => atomOf(literal)?.relation ?? []);
+    const observed = match.site.component.observed.filter((name) => mentioned.includes(name));
     const late = new Set(
       lateComponents(match).flatMap(({ clauses }) => clauses.map(({ head }) => head.relation)),
     );
     const watched = observed.find((name) => late.has(name));
-    if (watched === undefined) return yes('no invariant mentions a relation that is derived late');
+    if (watched === undefined) return yes();
     return no(`an invariant mentions \`${watched}\``);
   },
 };

@@ -7,12 +7,10 @@ import {
   mutualIndependence,
   stutterInsensitivity,
 } from '../../shared/conditions.ts';
-import { cutLemma } from '../../shared/cut-lemma.ts';
-import { monotonicLemma, singleSender } from '../../shared/monotonic.ts';
+import { latticesLawful, singleSender } from '../../shared/monotonic.ts';
 import { examples } from './cases.ts';
 import { joinsOnlyPersistent, lateMonotonic, unwatched } from './conditions.ts';
 import { monotonicPartsCuts } from './match.ts';
-import { boundedMonotonicParts } from './model.ts';
 
 /**
  * Puts relations that no clause reads together on two processes, even if they are mutually
@@ -56,12 +54,11 @@ export const decoupleMonotonicParts: RefinementRule = refinement({
     singleSender,
     lateSendsMayBeLost,
     unwatched,
-    cutLemma,
-    monotonicLemma,
+    latticesLawful,
   ],
-  bounded: boundedMonotonicParts,
-  // Conditions without a rejected example: the matcher proposes sides with disjoint references and
-  // cuts clauses as written, so `mutually-independent` and `cut-keeps-the-clause` hold by
-  // construction. `monotonic` has the solver confirm the syntactic check `monotonic(late)`.
+  witness: () => ({ kind: 'lagging' }),
+  // `mutually-independent` has no rejected example, because the matcher proposes sides with disjoint
+  // references.
+  // `lattice-laws` has its counterexample in test/prove/lattice-laws.test.ts.
   examples,
 });

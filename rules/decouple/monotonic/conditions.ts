@@ -19,7 +19,7 @@ export const inputsPersist: Condition = {
       stay.component.clauses.filter((clause) => clause.id === forward.name).flatMap(atomsOf),
     );
     const transient = sent.find((atom) => !persistent.has(atom.relation));
-    if (transient === undefined) return yes('every forwarded relation is persistent');
+    if (transient === undefined) return yes();
     return no(`\`${transient.relation}\` is not persistent, but its copy would be`);
   },
 };
@@ -28,7 +28,7 @@ export const inputsPersist: Condition = {
 export const moveMonotonic: Condition = {
   name: 'monotonic(move)',
   holds: (match) =>
-    fromFinding(monotone(asComponent(match.move)).finding, 'more facts never retract a message', {
+    fromFinding(monotone(asComponent(match.move)).finding, {
       ...match,
       program: match.move.program,
     }),

@@ -8,11 +8,10 @@ import {
   stayIndependent,
   stutterInsensitivity,
 } from '../../shared/conditions.ts';
-import { monotonicLemma, singleSender } from '../../shared/monotonic.ts';
+import { latticesLawful, singleSender } from '../../shared/monotonic.ts';
 import { examples } from './cases.ts';
 import { inputsPersist, moveMonotonic } from './conditions.ts';
 import { monotonicCuts } from './match.ts';
-import { boundedMonotonic } from './model.ts';
 
 /**
  * Monotonic decoupling: sends a message from a separate process that keeps copies of the relations
@@ -56,11 +55,11 @@ export const decoupleMonotonic: RefinementRule = refinement({
     keepsOrder,
     singleSender,
     lateSendsMayBeLost,
-    monotonicLemma,
+    latticesLawful,
   ],
-  bounded: boundedMonotonic,
+  witness: () => ({ kind: 'lagging' }),
   // Conditions without a rejected example: the moved clause only reads new copies and sends, so
-  // `redirectable` and `independent(stay, move)` hold by construction. `monotonic` has the solver
-  // confirm the syntactic check `monotonic(move)`.
+  // `redirectable` and `independent(stay, move)` hold by construction.
+  // `lattice-laws` has its counterexample in test/prove/lattice-laws.test.ts.
   examples,
 });

@@ -1,30 +1,22 @@
 /** The refinement rule `decouple/mutually-independent`. */
 
-import { interfaceOf } from '../../../src/analysis/component.ts';
-import { atomsOf, readsOf } from '../../../src/ir/clause.ts';
-import { encodeClauses } from '../../../src/prove/encode/clause.ts';
-import { nonInterference } from '../../../src/prove/lemmas/non-interference.ts';
-import { type ComponentView, externalInputs } from '../../../src/rewrite/component-view.ts';
+import { atomsOf } from '../../../src/ir/clause.ts';
+import { externalInputs } from '../../../src/rewrite/component-view.ts';
 import {
-  type Condition,
   type Examples,
   type Proposal,
   type RefinementRule,
   refinement,
   type Site,
 } from '../../../src/rewrite/rule.ts';
-import type { Obligation } from '../../../src/smt/obligation.ts';
 import {
-  cachedLemmas,
   keepsOrder,
   mutualIndependence,
-  noDependencies,
   ownsState,
   redirectable,
   stutterInsensitivity,
 } from '../../shared/conditions.ts';
-import { asComponent, independentGroups, type KnownClause, limitPieces } from '../../shared/cut.ts';
-import { boundedMutuallyIndependent } from './model.ts';
+import { independentGroups, type KnownClause, limitPieces } from '../../shared/cut.ts';
 
 /**
  * Proposes to move all movable groups together, and then each by itself. Groups that clients
@@ -53,38 +45,6 @@ function moveGroup(site: Site, group: readonly KnownClause[]): Proposal {
     forwards: [],
     summary: `${heads.map((name) => `\`${name}\``).join(', ')} on a process of its own`,
   };
-}
-
-/**
- * Non-interference: two states that agree on a component's own references yield the same outputs.
- */
-const nonInterferenceLemma: Condition = {
-  name: 'mutually-independent',
-  holds: (match) => ({
-    kind: 'ask',
-    claim: 'what a component derives depends only on its own references',
-    obligations: [...interference(match.stay, match.move), ...interference(match.move, match.stay)],
-  }),
-};
-
-function interference(view: ComponentView, other: ComponentView): Obligation[] {
-  const own = interfaceOf(asComponent(view));
-  const theirs = interfaceOf(asComponent(other));
-  const foreign = new Set([...theirs.references, ...theirs.heads]);
-  const names = own.references.filter((name) => !foreign.has(name));
-  return view.component.clauses.flatMap((clause) => {
-    const read = new Set(readsOf(clause));
-    const shared = names.filter((name) => read.has(name));
-    return cachedLemmas(clause, `independent ${shared.join()}`, () =>
-      encodeClauses(view, clause, noDependencies).map((encoded) =>
-        nonInterference({
-          rule: 'decouple/mutually-independent',
-          clause: encoded,
-          shared: { kind: 'relations', names: new Set(shared) },
-        }),
-      ),
-    );
-  });
 }
 
 const program = ({ voting = '', reply = '' }): string => `
@@ -154,17 +114,10 @@ export const decoupleMutuallyIndependent: RefinementRule = refinement({
   theorem:
     'two stutter-insensitive components without common references, each with its own clock, process their inputs in an order that is also possible with a single clock (technical report, A.1)',
   choose: groupCuts,
-  where: [
-    redirectable,
-    mutualIndependence,
-    ownsState,
-    stutterInsensitivity,
-    keepsOrder,
-    nonInterferenceLemma,
-  ],
-  bounded: boundedMutuallyIndependent,
+  where: [redirectable, mutualIndependence, ownsState, stutterInsensitivity, keepsOrder],
+  witness: () => ({ kind: 'split' }),
   // Conditions without a rejected example: the matcher proposes groups with disjoint names and
-  // leaves the group that clients address in place, so `redirectable`, `owns-its-state` and both
-  // forms of `mutually-independent` hold by construction.
+  // leaves the group that clients address in place, so `redirectable`, `owns-its-state` and
+  // `mutually-independent` hold by construction.
   examples,
 });

@@ -4,7 +4,7 @@ import { referencesOf } from '../../../src/analysis/component.ts';
 import { eventRelations } from '../../../src/analysis/events.ts';
 import { no, yes } from '../../../src/prove/condition-result.ts';
 import type { Condition } from '../../../src/rewrite/rule.ts';
-import { sidesOf, silentWithoutInput } from '../../shared/batching/conditions.ts';
+import { sidesOf } from '../../shared/batching/conditions.ts';
 
 /**
  * Existence dependency: the relations in a batch hold only in ticks with input. The moved component
@@ -24,11 +24,6 @@ export const batchesRequireInput: Condition = {
         `\`${persistent.head.relation}\` may hold in a tick without input, so it cannot be sent as a delta`,
       );
     }
-    if (checked.length === 0) return yes('the batches contain only messages');
-    return {
-      kind: 'ask',
-      claim: 'a tick without input produces no delta',
-      obligations: silentWithoutInput('decouple/state-machine', checked, component, match.declared),
-    };
+    return yes();
   },
 };

@@ -16,6 +16,7 @@ import {
 import { eventRelations } from '../../../src/analysis/events.ts';
 import { groupBy } from '../../../src/base/collections.ts';
 import { reachable } from '../../../src/base/graph.ts';
+import type { StreamNames as StreamWitness } from '../../../src/certify/witness.ts';
 import { holds, lacks, next, persistWhile, variables } from '../../../src/ir/build.ts';
 import type { Clause } from '../../../src/ir/clause.ts';
 import type { Channel, Relation } from '../../../src/ir/program.ts';
@@ -36,6 +37,7 @@ import {
   streamChannels,
   streamNames,
   streamRelations,
+  streamWitness,
 } from '../../shared/batching/stream.ts';
 import {
   asComponent,
@@ -112,6 +114,7 @@ function proposalOf(site: Site, component: Component, moved: MovedClauses): Prop
     move: built.move.map(draft),
     relayed: [],
     forwards: forwardsOf(built),
+    protocol: { kind: 'protocol', keys: {}, barrier: null, stream: built.witness },
     summary: `sends ${quoted(sent)} from a process that gets ${quoted(spec.inputs.map(({ name }) => name))} in batches`,
   };
 }
@@ -144,6 +147,7 @@ export interface Follower extends Construction {
   /** Clauses added to the staying component. */
   readonly senders: readonly Clause[];
   readonly move: readonly Clause[];
+  readonly witness: StreamWitness;
 }
 
 /**
@@ -165,6 +169,7 @@ function buildFollower({ role, inputs, moved }: FollowerSpec, fresh: Fresh): Fol
     relations: [...streamRelations(stream, names), ...crossings.map((each) => each.relation)],
     channels: streamChannels(stream, names),
     measured: [...senders, ...receivers],
+    witness: streamWitness(stream, names),
     senders,
     move: [
       ...receivers,

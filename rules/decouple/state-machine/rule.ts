@@ -3,10 +3,10 @@
 import { type RefinementRule, refinement } from '../../../src/rewrite/rule.ts';
 import { mayBeLost, nothingOnDisk } from '../../shared/batching/conditions.ts';
 import { ownsState, stayIndependent } from '../../shared/conditions.ts';
+import { protocolWitness } from '../../shared/cut.ts';
 import { examples } from './cases.ts';
 import { batchesRequireInput } from './conditions.ts';
 import { stateMachineCuts } from './match.ts';
-import { boundedStateMachine } from './model.ts';
 
 /**
  * State-machine decoupling: moves a downstream component to a process that follows the staying
@@ -44,7 +44,7 @@ export const decoupleStateMachine: RefinementRule = refinement({
     'a tick of the staying component and the tick that applies its batch together form a tick of the original, because batches contain every message that the moved component reads and are applied atomically, one at a time and in order, and a component without input is idle (technical report, A.4)',
   choose: stateMachineCuts,
   where: [stayIndependent, ownsState, batchesRequireInput, nothingOnDisk, mayBeLost],
-  bounded: boundedStateMachine,
+  witness: protocolWitness,
   // Conditions without a rejected example: the matcher also moves every clause that reads or
   // derives the moved state and every persistent relation that the moved clauses read, so
   // `independent(stay, move)`, `owns-its-state` and `existence` hold by construction.

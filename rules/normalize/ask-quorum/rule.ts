@@ -21,7 +21,6 @@ import {
   rotationBalanced,
   sameReplies,
 } from '../../shared/quorum/conditions.ts';
-import { boundedAskQuorum } from './model.ts';
 
 /** Proposes a thrifty version of each broadcast that needs only a quorum of replies. */
 function* proposeThriftyQuorums(program: Program): Iterable<PassProposal<QuorumChange>> {
@@ -65,7 +64,7 @@ const examples: Examples = {
  * f + 1 members, chosen round-robin. After a retransmission it sends to all for a while (ADR 13).
  *
  *     before   copy@s(x) :~ asked(x), store(s)
- *     after    copy@s(x) :~ asked(x), store(s), (ordinal(s) + (x + x / 3)) % 3 < 2
+ *     after    copy@s(x) :~ asked(x), store(s), (ordinal(s) + (x % 3 + x / 3)) % 3 < 2
  *
  * Every history is a history of the original in which the other messages were lost. This needs no
  * argument about quorums, because the clauses that count replies are unchanged. Liveness is only
@@ -86,7 +85,7 @@ export const askQuorum: PassRule = passRule({
     'to a member outside the quorum the message appears lost; retransmissions go to all members, so a stopped member does not block a command',
   choose: proposeThriftyQuorums,
   where: [unwatched, maybeLost, retransmits, rotationBalanced, mayTakeLonger, sameReplies],
-  bounded: boundedAskQuorum,
+  witness: () => ({ kind: 'none' }),
   // No counterexample: `takes-turns` and `may-take-longer` are cost conditions.
   examples,
 });

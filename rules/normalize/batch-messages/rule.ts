@@ -3,8 +3,9 @@
 import { duplicateInsensitive } from '../../../src/analysis/delivery.ts';
 import { binary, call, holds, is, now, volatile } from '../../../src/ir/build.ts';
 import type { Clause, HeadArgument } from '../../../src/ir/clause.ts';
-import { changeRole, freshName, freshVariables, mapClauses } from '../../../src/ir/edit.ts';
+import { changeRole, mapClauses } from '../../../src/ir/edit.ts';
 import { type Expression, int, variable, WILDCARD } from '../../../src/ir/expression.ts';
+import { freshName } from '../../../src/ir/names.ts';
 import type { Channel, Program, Role } from '../../../src/ir/program.ts';
 import { INT, type Type } from '../../../src/ir/type.ts';
 import {
@@ -28,7 +29,6 @@ import {
   unwatched,
 } from '../../shared/channel/conditions.ts';
 import { sendsSeveral } from '../../shared/channel/multiplicity.ts';
-import { boundedBatches } from '../../shared/model/detours.ts';
 
 /** Proposes a batch channel for each unrouted channel that has a single sending clause. */
 function* proposeBatches(program: Program): Iterable<PassProposal<ClauseChange>> {
@@ -94,12 +94,7 @@ function sendBatch(clause: Clause, batch: Channel): Clause {
  */
 function unpackBatch(program: Program, reader: Role, channel: Channel, batch: Channel): Role {
   const indices = freshName(program, `${channel.name}Place`);
-  const fresh = (hint: string): string => freshVariables(program, [hint])[0] ?? hint;
-  const [items, one, at] = [
-    variable(fresh('items')),
-    variable(fresh('one')),
-    variable(fresh('at')),
-  ];
+  const [items, one, at] = [variable('items'), variable('one'), variable('at')];
   const item = call('get', items, at, one);
   const { name, columns, dependencies } = channel;
   const message =
@@ -146,7 +141,7 @@ const duplicatesHarmless: PassCondition<ClauseChange> = {
   holds: (match) => {
     const { channel } = changedChannel(match);
     const found = duplicateInsensitive(match.before, channel, 'same-incarnation');
-    return requireFinding(found, `a duplicate \`${channel.name}\` message has no effect`);
+    return requireFinding(found);
   },
 };
 
@@ -215,7 +210,7 @@ export const batchMessages: PassRule = passRule({
     'the messages of a batch were sent in one tick, and the original may also deliver them in one tick',
   choose: proposeBatches,
   where: [sentOften(2), unwatched, sentTogether, channelReliable, duplicatesHarmless],
-  bounded: boundedBatches,
+  witness: () => ({ kind: 'none' }),
   // No counterexample: `sent-often` is a cost condition.
   examples,
 });

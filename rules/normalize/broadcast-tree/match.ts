@@ -3,6 +3,7 @@
  */
 
 import { defined } from '../../../src/base/assert.ts';
+import type { BroadcastTree } from '../../../src/certify/witness.ts';
 import {
   binary,
   call,
@@ -21,8 +22,8 @@ import {
   wildcardsFor,
 } from '../../../src/ir/build.ts';
 import type { Clause } from '../../../src/ir/clause.ts';
-import { freshName, freshVariables } from '../../../src/ir/edit.ts';
 import { type Expression, int, variable, WILDCARD } from '../../../src/ir/expression.ts';
+import { distinctNames, freshName } from '../../../src/ir/names.ts';
 import type { Channel, Program, Role } from '../../../src/ir/program.ts';
 import { baseRole } from '../../../src/ir/schema.ts';
 import { membersOf } from '../../../src/ir/size.ts';
@@ -39,9 +40,8 @@ import {
 
 /** The clause sends to the branches, and each branch sends to its share of the receivers. */
 export interface TreeChange extends ClauseChange {
-  /** The name of the new role whose partitions are the branches. */
-  readonly branch: string;
-  readonly branches: number;
+  /** The names of the generated parts. */
+  readonly witness: BroadcastTree;
 }
 
 interface Tree extends LocatedClause {
@@ -81,8 +81,15 @@ export function* proposeTrees(program: Program): Iterable<PassProposal<TreeChang
           change: {
             channel: channel.name,
             clause: clause.id,
-            branch: tree.name('Branch'),
-            branches,
+            witness: {
+              kind: 'tree',
+              root: role.name,
+              channel: channel.name,
+              branch: tree.name('Branch'),
+              counter: tree.name('Turn'),
+              queue: tree.name('Waits'),
+              pause: tree.name('Rests'),
+            },
           },
           after: withTree(program, tree),
           summary: `${clause.id} sends \`${channel.name}\` to its ${members} receivers through ${branches} branches`,
@@ -94,7 +101,7 @@ export function* proposeTrees(program: Program): Iterable<PassProposal<TreeChang
 
 function treeOf(program: Program, place: LocatedClause, channel: Channel, branches: number): Tree {
   const hints = ['to', 'turn', 'branch', ...channel.columns.map(({ name }) => name)];
-  const [to = '', sequence = '', branch = '', ...message] = freshVariables(program, hints);
+  const [to = '', sequence = '', branch = '', ...message] = distinctNames(hints);
   const types = [INT, INT, ...channel.columns.map(({ type }) => type)];
   return {
     ...place,

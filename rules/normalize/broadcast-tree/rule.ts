@@ -7,9 +7,8 @@ import {
   sentTogether,
   unwatched,
 } from '../../shared/channel/conditions.ts';
-import { boundedTree } from '../../shared/model/detours.ts';
 import { examples } from './cases.ts';
-import { lostWithBranch, oneBranchEach, soleSender, worthATree } from './conditions.ts';
+import { lostWithBranch, soleSender, worthATree } from './conditions.ts';
 import { proposeTrees } from './match.ts';
 
 /**
@@ -47,10 +46,8 @@ export const broadcastTree: PassRule = passRule({
     sentTogether,
     lostWithBranch,
     soleSender,
-    oneBranchEach,
   ],
-  bounded: boundedTree,
-  // No counterexample: `worth-a-tree`, `sent-often` and `has-machines` are cost conditions, and
-  // `one-branch-each` checks the generated clauses.
+  witness: ({ change }) => change.witness,
+  // No counterexample: `worth-a-tree`, `sent-often` and `has-machines` are cost conditions.
   examples,
 });

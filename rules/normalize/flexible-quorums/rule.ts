@@ -5,7 +5,6 @@ import { substitutionExamples } from '../../shared/quorum/system/cases.ts';
 import { quorumSystemConditions } from '../../shared/quorum/system/conditions.ts';
 import { proposeSubstitutions } from '../../shared/quorum/system/match.ts';
 import type { QuorumSystem } from '../../shared/quorum/system/quorum-system.ts';
-import { thresholdsMeet } from './model.ts';
 
 const name = 'normalize/flexible-quorums';
 
@@ -42,7 +41,7 @@ export const flexibleQuorums: PassRule = passRule({
     'instance-checked: invariants proved for any quorums whose two phases intersect hold for these sizes; nothing else is claimed about histories',
   choose: (program) => proposeSubstitutions(program, name, halves),
   where: quorumSystemConditions,
-  bounded: thresholdsMeet,
+  witness: () => ({ kind: 'none' }),
   // No counterexample here: `sent-often`, `takes-turns`, `may-take-longer` and `has-machines` are
   // cost conditions. `unwatched`, `may-be-lost`, `told-again` and `answers-alike` have theirs in
   // `normalize/ask-quorum`. `quorums-meet` and `survives-as-many` check `halves`.

@@ -26,8 +26,8 @@ interface Fusion {
 }
 
 /**
- * Finds relations that one `:-` clause derives, one atom of a sending clause reads, and no
- * invariant mentions.
+ * Finds relations that one `:-` clause derives, one atom of a sending clause reads, and nothing
+ * else observes.
  */
 function fusions(
   egraph: EGraph<Payload>,
@@ -116,7 +116,8 @@ ${invariant}
  *
  * This is the unfolding step of Tamaki and Sato (1984): within a tick, a relation with one defining
  * clause equals that clause's body. The definition is removed, so the rule does not apply if the
- * relation has a second defining clause, a second reader, or an invariant that mentions it.
+ * relation has a second defining clause, a second reader, initial facts, a lattice column or a
+ * disk, or if an invariant mentions it.
  */
 export const fuseClauses: EquationRule = equation({
   name: 'normalize/fuse-clauses',

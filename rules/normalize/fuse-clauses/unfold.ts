@@ -1,7 +1,9 @@
 /** Unfolding: replaces an atom by the body of the clause that derives its relation. */
 
-import type { Atom, Clause, Literal } from '../../../src/ir/clause.ts';
-import { type Expression, substitute, variable, variablesOf } from '../../../src/ir/expression.ts';
+import { type Atom, atomOf, type Clause, type Literal } from '../../../src/ir/clause.ts';
+import { type Expression, substitute, variable } from '../../../src/ir/expression.ts';
+import { distinctNames, variablesOfClause } from '../../../src/ir/names.ts';
+import { boundBy } from '../../../src/ir/pattern.ts';
 
 /**
  * Unfolds `definition` into the one atom of `reader` that reads it. Returns null unless the atom's
@@ -38,6 +40,14 @@ export function unfoldClause(reader: Clause, definition: Clause): Clause | null 
       value: substitute(value, renaming),
     }),
   );
+  // The reader looks facts up by the columns that it joins on. If the definition computes such a
+  // column, the unfolded clause could only scan.
+  const stored = argumentsOf(body);
+  const joined = [
+    ...argumentsOf(rest),
+    ...rest.flatMap((each) => (each.kind === 'bind' ? [each.variable] : [])),
+  ];
+  if ([...seen].some((name) => joined.includes(name) && !stored.includes(name))) return null;
   return { ...reader, body: [...body, ...values, ...rest] };
 }
 
@@ -56,24 +66,17 @@ function isMapped(
 
 /** Maps every variable of the definition to a name that neither clause uses. */
 function renameApart(definition: Clause, reader: Clause): Map<string, Expression> {
-  const taken = new Set([...variableOccurrences(definition), ...variableOccurrences(reader)]);
-  const renaming = new Map<string, Expression>();
-  for (const name of variableOccurrences(definition)) {
-    let fresh = `${name}1`;
-    for (let number = 2; taken.has(fresh); number += 1) fresh = `${name}${number}`;
-    taken.add(fresh);
-    renaming.set(name, variable(fresh));
-  }
-  return renaming;
+  const own = variablesOfClause(definition);
+  const hints = own.map((name) => `${name}1`);
+  const fresh = distinctNames(hints, [...own, ...variablesOfClause(reader)]);
+  return new Map(own.map((name, at) => [name, variable(fresh[at] ?? name)]));
 }
 
-/** Lists the variables of a body, with repetitions. */
-function variableOccurrences(clause: Clause): readonly string[] {
-  return clause.body.flatMap((literal) => {
-    if (literal.kind === 'condition') return variablesOf(literal.expression);
-    if (literal.kind === 'bind') return [literal.variable, ...variablesOf(literal.value)];
-    return literal.atom.args.flatMap(variablesOf);
-  });
+/** Returns the variables that positive atoms bind, by which their facts can be looked up. */
+function argumentsOf(literals: readonly Literal[]): readonly string[] {
+  return literals.flatMap((literal) =>
+    literal.kind === 'negated' ? [] : (atomOf(literal)?.args.flatMap(boundBy) ?? []),
+  );
 }
 
 function rename(literal: Literal, renaming: ReadonlyMap<string, Expression>): Literal {

@@ -27,6 +27,31 @@ channel size(n: int): front -> client reliable bag
 ${tail}
 `;
 
+/** `both` shows that `back` got `put` and `poke` in one tick. */
+const withDisk = `
+role client external
+role front {
+  durable relation log(x: int)
+  log(x) :- put(_, x)
+  persist log
+  passed@me(c, x) :~ put(c, x)
+  missing@c(x) :~ ask(c, x), !log(x)
+}
+role back of front {
+  both@c(x) :~ passed(c, x), poke(_)
+}
+role side {
+  poke@b(x) :~ tap(x), back(b)
+}
+channel put(c: client, x: int): client -> front reliable
+channel ask(c: client, x: int): client -> front reliable
+channel tap(x: int): client -> side reliable
+channel poke(x: int): side -> back reliable
+channel passed(c: client, x: int): front -> back reliable
+channel both(x: int): back -> client
+channel missing(x: int): front -> client
+`;
+
 export const examples: Examples = {
   fires: [{ program: program({}), role: 'front' }],
   rejects: [
@@ -52,6 +77,11 @@ export const examples: Examples = {
       program: program({ front: 'size@c(1) :~ put(c, _)' }),
       role: 'front',
       condition: 'said-in-one-place',
+    },
+    {
+      program: withDisk,
+      role: 'front',
+      condition: 'flushed-first',
     },
   ],
 };

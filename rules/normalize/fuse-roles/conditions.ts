@@ -4,10 +4,10 @@ import { componentOfRole, sentBy } from '../../../src/analysis/component.ts';
 import { duplicateInsensitive } from '../../../src/analysis/delivery.ts';
 import { defined } from '../../../src/base/assert.ts';
 import type { Role } from '../../../src/ir/program.ts';
-import { inboundChannels, roleNamed } from '../../../src/ir/schema.ts';
+import { channelNamed, inboundChannels, roleNamed } from '../../../src/ir/schema.ts';
 import { no, yes } from '../../../src/prove/condition-result.ts';
 import type { PassCondition, PassMatch } from '../../../src/rewrite/rule.ts';
-import type { RoleFusion } from './match.ts';
+import { hasDisk, type RoleFusion } from './match.ts';
 
 function pairOf({ before, change }: PassMatch<RoleFusion>): readonly [role: Role, part: Role] {
   const named = (name: string): Role => defined(roleNamed(before, name), 'a role of the program');
@@ -19,7 +19,7 @@ export const oneProcessEach: PassCondition<RoleFusion> = {
   name: 'one-process',
   holds: (match) => {
     const partitioned = pairOf(match).find(({ parts }) => parts !== null);
-    if (partitioned === undefined) return yes('neither role is partitioned');
+    if (partitioned === undefined) return yes();
     return no(
       `\`${partitioned.name}\` is partitioned, and fusing would combine the facts of its partitions`,
     );
@@ -36,7 +36,7 @@ export const noClientSends: PassCondition<RoleFusion> = {
     const known = inboundChannels(match.before, name).find(
       ({ from }) => roleNamed(match.before, from)?.external === true,
     );
-    if (known === undefined) return yes(`no client sends to \`${name}\``);
+    if (known === undefined) return yes();
     return no(`clients send \`${known.name}\` to \`${name}\``);
   },
 };
@@ -52,7 +52,7 @@ export const namesDisjoint: PassCondition<RoleFusion> = {
     const both = [...part.relations, ...own, ...part.timers].find(({ name }) =>
       taken.includes(name),
     );
-    if (both === undefined) return yes('the two roles declare no conflicting names');
+    if (both === undefined) return yes();
     return no(`\`${role.name}\` and \`${part.name}\` each declare their own \`${both.name}\``);
   },
 };
@@ -71,7 +71,25 @@ export const sharedSendsHarmless: PassCondition<RoleFusion> = {
       .find(
         (channel) => channel.flags.lossy || duplicateInsensitive(before, channel).kind !== 'holds',
       );
-    if (both === undefined) return yes('merging equal messages of the two roles has no effect');
+    if (both === undefined) return yes();
     return no(`both send \`${both.name}\`, and equal messages of one tick would merge`);
+  },
+};
+
+/**
+ * If the role that goes first in a fused tick has a disk, the second has only local inputs. After a
+ * lost flush the original takes no further input, but one fused tick would take the inputs of both.
+ */
+export const flushedFirst: PassCondition<RoleFusion> = {
+  name: 'flushed-first',
+  holds: ({ before, after, change }) => {
+    const named = (name: string): Role => defined(roleNamed(before, name), 'a role of the program');
+    const [first, second] = [named(change.first), named(change.second)];
+    const hasOtherInput =
+      inboundChannels(before, second.name).some(({ name }) => channelNamed(after, name)) ||
+      second.timers.length > 0 ||
+      second.clauses.some(({ body }) => body.some(({ kind }) => kind === 'expired'));
+    if (!hasOtherInput || !hasDisk(first)) return yes();
+    return no(`\`${second.name}\` could take input in a tick whose flush \`${first.name}\` loses`);
   },
 };

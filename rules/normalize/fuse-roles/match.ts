@@ -13,6 +13,9 @@ import { channelUse, sends } from '../../shared/channel/channel-use.ts';
 export interface RoleFusion {
   readonly role: string;
   readonly part: string;
+  /** The order in which the original takes the two halves of a fused tick. */
+  readonly first: string;
+  readonly second: string;
 }
 
 export function* proposeFusions(program: Program): Iterable<PassProposal<RoleFusion>> {
@@ -22,16 +25,23 @@ export function* proposeFusions(program: Program): Iterable<PassProposal<RoleFus
     // Localize one direction only. A request and its reply in the same tick would form a cycle.
     const down = localizableChannels(program, role, part);
     const local = down.length > 0 ? down : localizableChannels(program, part, role);
+    // Without local messages either order will do, and a disk is harmless only in the second half.
+    const isDownward = local.length > 0 ? down.length > 0 : !hasDisk(role);
+    const [first, second] = isDownward ? [role.name, part.name] : [part.name, role.name];
     const localized = local
       .map(({ name }) => `, and derives \`${name}\` without a message`)
       .join('');
     yield {
       at: role.name,
-      change: { role: role.name, part: part.name },
+      change: { role: role.name, part: part.name, first, second },
       after: renameRole(fuseInto(program, role, part, local), part.name, role.name),
       summary: `runs \`${part.name}\` in \`${role.name}\`${localized}`,
     };
   }
+}
+
+export function hasDisk({ relations }: Role): boolean {
+  return relations.some(({ durable }) => durable);
 }
 
 /**

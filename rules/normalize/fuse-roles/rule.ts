@@ -2,9 +2,14 @@
 
 import { type PassRule, passRule } from '../../../src/rewrite/rule.ts';
 import { examples } from './cases.ts';
-import { namesDisjoint, noClientSends, oneProcessEach, sharedSendsHarmless } from './conditions.ts';
+import {
+  flushedFirst,
+  namesDisjoint,
+  noClientSends,
+  oneProcessEach,
+  sharedSendsHarmless,
+} from './conditions.ts';
 import { proposeFusions } from './match.ts';
-import { boundedFuse } from './model.ts';
 
 /**
  * The inverse of decoupling: runs a component of a member in the member's own process. This saves a
@@ -24,6 +29,8 @@ import { boundedFuse } from './model.ts';
  * - `redirectable`: a client that sends to the component directly.
  * - `owns-its-state`: two distinct relations with the same name, which would merge.
  * - `said-in-one-place`: equal messages from both roles, which would become one.
+ * - `flushed-first`: a sender with a disk, if the receiver has other inputs. The receiver could
+ *   answer one of them in a tick whose write is then lost.
  */
 export const fuseRoles: PassRule = passRule({
   name: 'normalize/fuse-roles',
@@ -32,7 +39,7 @@ export const fuseRoles: PassRule = passRule({
   theorem:
     'a tick of the fused role is a tick of each of the two roles, with the local messages delivered in between',
   choose: proposeFusions,
-  where: [oneProcessEach, noClientSends, namesDisjoint, sharedSendsHarmless],
-  bounded: boundedFuse,
+  where: [oneProcessEach, noClientSends, namesDisjoint, sharedSendsHarmless, flushedFirst],
+  witness: ({ change: { first, second } }) => ({ kind: 'fusion', first, second }),
   examples,
 });

@@ -23,9 +23,9 @@ import {
   requireFinding,
   unwatchedAtoms,
 } from '../../shared/channel/conditions.ts';
-import { wholeRoleView } from '../../shared/channel/encoding.ts';
+import { bodyHolds, member, wholeRoleView } from '../../shared/channel/encoding.ts';
 import { groupDeterminesFacts } from '../../shared/channel/pre-aggregation.ts';
-import { bodyHolds, member } from '../../shared/cut-lemma.ts';
+import { repeatsUnanswered } from '../../shared/repeats.ts';
 import type { Aggregation } from './match.ts';
 
 /** As `unwatched`, for the channel and every relation that carries its unaggregated values. */
@@ -42,18 +42,24 @@ export const carriersUnwatched: PassCondition<Aggregation> = unwatchedAtoms(
 export const repeatsHarmless: PassCondition<Aggregation> = {
   name: 'repeats-harmless',
   holds: (match) => {
-    if (groupDeterminesFacts.holds(match).kind === 'yes') {
-      return yes('a group has the same messages whenever it is sent');
-    }
+    if (sendsWholeGroups(match)) return yes();
     const found = duplicateInsensitive(
       match.before,
       changedChannel(match).channel,
       'same-incarnation',
     );
-    if (found.kind !== 'holds') return requireFinding(found, '');
-    return requireFinding(analyzeReaderStuttering(match), 'a duplicate message has no effect');
+    if (found.kind !== 'holds') return requireFinding(found);
+    const answered = repeatsUnanswered(changedChannel(match));
+    if (answered.kind === 'no') return answered;
+    return requireFinding(analyzeReaderStuttering(match));
   },
 };
+
+/** Checks that a group always has the same messages. Another clause could send a part of it. */
+export function sendsWholeGroups(match: PassMatch<Aggregation>): boolean {
+  const isOnlySender = changedChannel(match).senders.length === 1;
+  return isOnlySender && groupDeterminesFacts.holds(match).kind === 'yes';
+}
 
 /** No clause negates a carrier. `none@c() :~ ask(c), !copy(_, 2)` observes a dominated message. */
 export const bestReadAsPresent: PassCondition<Aggregation> = {
@@ -63,8 +69,7 @@ export const bestReadAsPresent: PassCondition<Aggregation> = {
     const absent = readersOf(match).find((place) =>
       [...carriers.keys()].some((name) => !isReadAsPresent(place, name)),
     );
-    if (absent === undefined)
-      return yes('no clause tests for the absence of a message that is no longer sent');
+    if (absent === undefined) return yes();
     return no(`\`${absent.clause.id}\` depends on more than the presence of a message`);
   },
 };
@@ -78,7 +83,6 @@ export const bestIsEnough: PassCondition<Aggregation> = {
   name: 'best-is-enough',
   holds: (match) => ({
     kind: 'ask',
-    claim: 'among messages that differ only in these columns, the readers need only the best',
     obligations: readersOf(match).map((place) => bestSufficesFor(match, place)),
   }),
 };
@@ -112,7 +116,6 @@ function bestSufficesFor(
   return obligation({
     rule: 'normalize/push-aggregation',
     lemma: 'best-is-enough',
-    kind: 'instance',
     title: `${clause.id} gets the same result from only the best \`${changedChannel(match).channel.name}\` messages`,
     hypotheses: [
       {

@@ -15,7 +15,7 @@ import {
   repeatsHarmless,
 } from './conditions.ts';
 import { proposeAggregations } from './match.ts';
-import { boundedAggregation } from './model.ts';
+import { aggregationWitness } from './witness.ts';
 
 /**
  * Pushes a reader's `min` or `max` to the sender. Of the messages of one tick that differ only in
@@ -57,6 +57,6 @@ export const pushAggregation: PassRule = passRule({
     repeatsHarmless,
     bestIsEnough,
   ],
-  bounded: boundedAggregation,
+  witness: aggregationWitness,
   examples,
 });

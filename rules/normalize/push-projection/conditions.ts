@@ -8,13 +8,7 @@ import { variablesOf } from '../../../src/ir/expression.ts';
 import type { Channel, Program } from '../../../src/ir/program.ts';
 import { baseRole } from '../../../src/ir/schema.ts';
 import { no, yes } from '../../../src/prove/condition-result.ts';
-import { showAtoms } from '../../../src/prove/encode/relational.ts';
-import type { PassCondition, PassMatch } from '../../../src/rewrite/rule.ts';
-import * as smt from '../../../src/smt/build.ts';
-import type { Formula, Term, Variable } from '../../../src/smt/formula.ts';
-import { type Obligation, obligation } from '../../../src/smt/obligation.ts';
-import { functionSymbol } from '../../../src/smt/sort.ts';
-import { substitute, substitution } from '../../../src/smt/substitute.ts';
+import type { PassCondition } from '../../../src/rewrite/rule.ts';
 import {
   changedChannel,
   columnArguments,
@@ -25,8 +19,6 @@ import {
   requireFinding,
   unwatchedAtoms,
 } from '../../shared/channel/conditions.ts';
-import { clauseAfter, encodeInRole, roleAfter } from '../../shared/channel/encoding.ts';
-import { bodyHolds, member } from '../../shared/cut-lemma.ts';
 import type { Projection } from './match.ts';
 
 /** No invariant refers to the dropped column, as `copy(_, x, y) => y == hash(x)` does to `y`. */
@@ -37,7 +29,8 @@ export const columnUnwatched: PassCondition<Projection> = unwatchedAtoms(
 
 /**
  * The column does not separate groups. Without `k`, `copy@n(k, count<x>)` would count all groups
- * together, and a lattice column would merge messages that differed only in `k`.
+ * together, and a lattice column would merge messages that differed only in `k`. Nor does the column
+ * supply groups, as `count<x> default 0 over d(k)` does.
  */
 export const keepsGroups: PassCondition<Projection> = {
   name: 'keeps-groups',
@@ -55,7 +48,13 @@ export const keepsGroups: PassCondition<Projection> = {
       const folds = clause.head.args.some((arg, at) => arg.kind !== 'plain' && at !== column);
       return args.length === 0 || (folds && args[column]?.kind === 'plain');
     });
-    if (grouping === undefined) return yes('no aggregate groups by the column');
+    const supplying = senders.find(({ clause }) => {
+      const arg = columnArguments(clause, channel)[column];
+      return arg?.kind === 'aggregate' && arg.fallback !== null;
+    });
+    if (supplying !== undefined)
+      return no(`\`${supplying.clause.id}\` takes its groups from the default of the column`);
+    if (grouping === undefined) return yes();
     return no(`\`${grouping.clause.id}\` groups its facts by the column`);
   },
 };
@@ -73,7 +72,7 @@ export const oneMessageEach: PassCondition<Projection> = {
     const [column] = match.change.columns;
     const name = channel.columns[column]?.name ?? '';
     if (isDetermined(match.before, channel, senders, column)) {
-      return yes(`the remaining columns of \`${channel.name}\` determine \`${name}\``);
+      return yes();
     }
     if (channel.flags.lossy) {
       return no(
@@ -83,16 +82,13 @@ export const oneMessageEach: PassCondition<Projection> = {
     const stateDriven = senders.find(
       ({ role, clause }) => !eventClause(componentOfRole(match.before, role.name), clause),
     );
-    if (stateDriven === undefined) return yes('only messages of the same tick merge');
+    if (stateDriven === undefined) return yes();
     if (duplicateInsensitive(match.before, channel).kind !== 'holds') {
       return no(
         `\`${stateDriven.clause.id}\` would send messages that differ only in \`${name}\` once, and the reader can observe that`,
       );
     }
-    return requireFinding(
-      analyzeReaderStuttering(match),
-      'the reader cannot observe that some messages arrive only once',
-    );
+    return requireFinding(analyzeReaderStuttering(match));
   },
 };
 
@@ -139,80 +135,10 @@ export const keepsPartitioningKey: PassCondition<Projection> = {
     const shares = channel.columns.map((_, at) => match.facts.topValueShare(channel.name, at) ?? 1);
     const own = shares[column] ?? 1;
     const rest = shares.filter((_, at) => at !== column);
-    if (own >= 1 || Math.min(1, ...rest) <= own)
-      return yes('another column is at least as good a partitioning key');
+    if (own >= 1 || Math.min(1, ...rest) <= own) return yes();
     const name = channel.columns[column]?.name ?? '';
     return no(
       `\`${name}\` is a better partitioning key for \`${channel.name}\` than any other column`,
     );
   },
 };
-
-/**
- * Each reader derives the same facts without the column. A projected message is present exactly if
- * the original is present with some value in the column.
- */
-export const columnUnread: PassCondition<Projection> = {
-  name: 'column-unread',
-  holds: (match) => ({
-    kind: 'ask',
-    claim: 'the readers derive the same facts without the column',
-    obligations: changedChannel(match).readers.map((place) => readerUnaffected(match, place)),
-  }),
-};
-
-function readerUnaffected(
-  match: PassMatch<Projection>,
-  { role, clause }: LocatedClause,
-): Obligation {
-  const { channel } = changedChannel(match);
-  const [column] = match.change.columns;
-  const before = encodeInRole(match.before, role, clause);
-  const after = encodeInRole(match.after, roleAfter(match, role), clauseAfter(match.after, clause));
-  const project = <T>(args: readonly T[]): readonly T[] => args.filter((_, at) => at !== column);
-  const whole = before.body.filter(({ relation }) => relation.name === channel.name);
-  const absent = before.negated.filter(({ relation }) => relation.name === channel.name);
-  const witnesses = whole.flatMap(({ args }): readonly (readonly [Variable, Term])[] => {
-    const dropped = args[column];
-    return dropped?.kind === 'variable' ? [[dropped, witnessOf(dropped, project(args))]] : [];
-  });
-  const some = substitution(witnesses);
-  const isWhole = (args: readonly Term[]): Formula => member(channel.name, args);
-  return obligation({
-    rule: 'normalize/push-projection',
-    lemma: 'column-unread',
-    kind: 'instance',
-    title: `${clause.id} derives the same facts from \`${channel.name}\` without the column`,
-    hypotheses: [
-      {
-        name: 'projected',
-        text: 'a projected message is present exactly if an original message was present',
-        formula: smt.and([
-          ...whole.map(({ args }) => smt.implies(isWhole(args), isWhole(project(args)))),
-          ...whole.map(({ args }) =>
-            smt.implies(isWhole(project(args)), substitute(isWhole(args), some)),
-          ),
-          ...absent.map(({ args }) =>
-            smt.iff(member(channel.name, args), member(channel.name, project(args))),
-          ),
-        ]),
-      },
-    ],
-    goal: smt.and([
-      smt.implies(bodyHolds(before), bodyHolds(after)),
-      smt.implies(bodyHolds(after), substitute(bodyHolds(before), some)),
-      smt.equalAll(before.head.args, after.head.args),
-      smt.equalAll(
-        before.head.args.map((each) => substitute(each, some)),
-        after.head.args,
-      ),
-    ]),
-    show: showAtoms([...before.body, before.head], ''),
-  });
-}
-
-/** A Skolem function: some value that the dropped column has, given the other columns. */
-function witnessOf(dropped: Variable, others: readonly Term[]): Term {
-  const sorts = others.map((each) => each.sort);
-  return smt.apply(functionSymbol(`some ${dropped.name}`, sorts, dropped.sort), others);
-}

@@ -4,14 +4,12 @@ import { type PassRule, passRule } from '../../../src/rewrite/rule.ts';
 import { notOrdered, notRouted } from '../../shared/channel/conditions.ts';
 import { examples } from './cases.ts';
 import {
-  columnUnread,
   columnUnwatched,
   keepsGroups,
   keepsPartitioningKey,
   oneMessageEach,
 } from './conditions.ts';
 import { proposeProjections } from './match.ts';
-import { boundedProjection } from './model.ts';
 
 /**
  * Removes a channel column that no clause reads.
@@ -27,7 +25,7 @@ import { boundedProjection } from './model.ts';
  *
  * - `unwatched`: an invariant that refers to the column.
  * - `not-routed`: a channel that is routed by the column.
- * - `keeps-groups`: an aggregate that groups by the column.
+ * - `keeps-groups`: an aggregate that groups by the column, or whose default is in the column.
  * - `keeps-order`: an ordered channel, whose messages of one tick are sorted by their columns.
  * - `one-message-each`: `copy@n(c, 0, x) :~ seen(c, x), store(n)`. After `seen(c, 1)` and then
  *   `seen(c, 2)`, it would send `copy(c, 0)` only once, which a counting reader observes.
@@ -46,10 +44,12 @@ export const pushProjection: PassRule = passRule({
     notOrdered,
     oneMessageEach,
     keepsPartitioningKey,
-    columnUnread,
   ],
-  bounded: boundedProjection,
-  // No counterexample: `keeps-spread` is a cost condition, and `column-unread` checks the matcher,
-  // which proposes only unread columns.
+  witness: ({ change: { channel } }) => ({
+    kind: 'mapping',
+    channel,
+    images: [{ channel, where: [] }],
+  }),
+  // No counterexample: `keeps-spread` is a cost condition.
   examples,
 });

@@ -28,19 +28,16 @@ import {
   unwatched,
 } from '../../shared/channel/conditions.ts';
 import {
-  clauseAfter,
   encodeInRole,
+  sameBindings,
   wholeRoleView,
   withoutWildcards,
 } from '../../shared/channel/encoding.ts';
 import {
   predicateAtReader,
-  predicateAtSender,
   predicatesOnMessage,
   withSendGuard,
 } from '../../shared/channel/predicates.ts';
-import { sameBindings } from '../../shared/cut-lemma.ts';
-import { boundedSelection } from '../../shared/model/selection.ts';
 
 /** Only messages that satisfy a predicate are sent. */
 interface Selection extends FilterChange {
@@ -100,7 +97,6 @@ const readersImplyPredicate: PassCondition<Selection> = {
     const { predicate } = match.change;
     return {
       kind: 'ask',
-      claim: `every clause that reads \`${channel.name}\` implies the predicate`,
       obligations: readers.flatMap(({ role, clause }) => {
         const reader = withoutWildcards(clause, channel);
         return presentAtoms(reader, channel.name).map((atom) =>
@@ -118,29 +114,6 @@ const readersImplyPredicate: PassCondition<Selection> = {
             },
           ),
         );
-      }),
-    };
-  },
-};
-
-/** Each rewritten sender drops exactly the messages that fail the predicate. */
-const sendersFilterExactly: PassCondition<Selection> = {
-  name: 'sends-what-is-asked',
-  holds: (match) => {
-    const { channel, senders } = changedChannel(match);
-    const { predicate } = match.change;
-    return {
-      kind: 'ask',
-      claim: 'exactly the original messages that satisfy the predicate are sent',
-      obligations: senders.map(({ role, clause }) => {
-        const view = wholeRoleView(match.before, role);
-        const expected = withCondition(clause, predicateAtSender(clause, channel, predicate));
-        return sameBindings([view, expected], [view, clauseAfter(match.after, clause)], {
-          rule: 'normalize/push-selection',
-          lemma: 'sends-what-is-asked',
-          title: `${clause.id} sends exactly its original messages that satisfy the predicate`,
-          show: [],
-        });
       }),
     };
   },
@@ -228,15 +201,11 @@ export const pushSelection: PassRule = passRule({
   theorem:
     'a message that no clause uses has the effect of an empty tick, so a history without it is a history in which it arrives in a tick of its own',
   choose: proposeSelections,
-  where: [
-    unwatched,
-    readAsPresent,
-    senderDecides,
-    readerStutterInsensitive,
-    readersImplyPredicate,
-    sendersFilterExactly,
-  ],
-  bounded: () => boundedSelection('normalize/push-selection'),
-  // No counterexample: `sends-what-is-asked` checks the generated clauses.
+  where: [unwatched, readAsPresent, senderDecides, readerStutterInsensitive, readersImplyPredicate],
+  witness: ({ change: { channel, predicate } }) => ({
+    kind: 'mapping',
+    channel,
+    images: [{ channel, where: [predicate] }],
+  }),
   examples,
 });

@@ -2,7 +2,6 @@
 
 import { defined } from '../../../src/base/assert.ts';
 import { type Atom, type Literal, presentAtoms } from '../../../src/ir/clause.ts';
-import { dropUnusedVariables } from '../../../src/ir/edit.ts';
 import { type Expression, substitute as substituted } from '../../../src/ir/expression.ts';
 import { keyColumn } from '../../../src/ir/partition-key.ts';
 import { showAtoms } from '../../../src/prove/encode/relational.ts';
@@ -13,15 +12,8 @@ import { type Obligation, obligation } from '../../../src/smt/obligation.ts';
 import { substitute, substitution } from '../../../src/smt/substitute.ts';
 import type { LocatedClause } from '../../shared/channel/channel-use.ts';
 import { changedChannel } from '../../shared/channel/channel-use.ts';
-import {
-  clauseAfter,
-  encodeInRole,
-  roleAfter,
-  wholeRoleView,
-  withoutWildcards,
-} from '../../shared/channel/encoding.ts';
-import { bodyHolds, sameBindings } from '../../shared/cut-lemma.ts';
-import { joinLiterals, type SemiJoin, tableIn } from './match.ts';
+import { bodyHolds, encodeInRole, withoutWildcards } from '../../shared/channel/encoding.ts';
+import { type SemiJoin } from './match.ts';
 
 /** A reader uses a message only if the message joins a row of the table. */
 export const readersJoin: PassCondition<SemiJoin> = {
@@ -30,7 +22,6 @@ export const readersJoin: PassCondition<SemiJoin> = {
     const { channel, readers } = changedChannel(match);
     return {
       kind: 'ask',
-      claim: `every clause that reads \`${channel.name}\` joins it with the table`,
       obligations: readers.flatMap((place) =>
         presentAtoms(withoutWildcards(place.clause, channel), channel.name).map((atom) =>
           readerJoins(match, place, atom),
@@ -69,7 +60,6 @@ function readerJoins(
   return obligation({
     rule: 'normalize/push-semi-join',
     lemma: 'every-reader-asks',
-    kind: 'instance',
     title: `${clause.id} uses only the \`${channel.name}\` messages that are still sent`,
     hypotheses: [],
     goal: smt.implies(bodyHolds(own), smt.or(matches)),
@@ -96,31 +86,3 @@ function joinConditions(match: PassMatch<SemiJoin>, message: Atom): readonly Lit
     (expression): Literal => ({ kind: 'condition', expression }),
   );
 }
-
-/** Each rewritten sender drops exactly the messages that join no row. */
-export const senderJoins: PassCondition<SemiJoin> = {
-  name: 'sends-what-is-asked',
-  holds: (match) => {
-    const { channel, senders } = changedChannel(match);
-    const { row } = match.change;
-    const joining = senders.flatMap(({ role, clause }) => {
-      const after = clauseAfter(match.after, clause);
-      return after === clause ? [] : [{ role, clause, after }];
-    });
-    return {
-      kind: 'ask',
-      claim: 'exactly the original messages that join the table are sent',
-      obligations: joining.map(({ role, clause, after }) => {
-        const view = wholeRoleView(match.after, roleAfter(match, role));
-        const literals = joinLiterals(clause, channel, row, tableIn(match.before, role, row.of));
-        const withJoin = dropUnusedVariables({ ...clause, body: [...clause.body, ...literals] });
-        return sameBindings([view, withJoin], [view, after], {
-          rule: 'normalize/push-semi-join',
-          lemma: 'sends-what-is-asked',
-          title: `${clause.id} sends exactly its original messages that join the table`,
-          show: [],
-        });
-      }),
-    };
-  },
-};

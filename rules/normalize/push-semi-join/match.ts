@@ -13,7 +13,7 @@ import {
   type Literal,
   variablesIn,
 } from '../../../src/ir/clause.ts';
-import { dropUnusedVariables, freshName, mapClauses } from '../../../src/ir/edit.ts';
+import { dropUnusedVariables, mapClauses } from '../../../src/ir/edit.ts';
 import {
   type Expression,
   substitute,
@@ -21,6 +21,7 @@ import {
   variablesOf,
   WILDCARD,
 } from '../../../src/ir/expression.ts';
+import { freshName } from '../../../src/ir/names.ts';
 import { conditionsOf } from '../../../src/ir/predicate.ts';
 import { printAtom } from '../../../src/ir/print/clause.ts';
 import { printExpression } from '../../../src/ir/print/expression.ts';
@@ -76,9 +77,14 @@ export function* proposeSemiJoins(program: Program): Iterable<PassProposal<SemiJ
 /** Returns null if every sender already has the join. */
 function semiJoin(
   program: Program,
-  { channel }: ChannelUse,
+  { channel, senders }: ChannelUse,
   row: JoinedRow,
 ): PassProposal<SemiJoin> | null {
+  const lacking = senders.find(
+    ({ role, clause }) => !isJoined(clause, channel, row, tableIn(program, role, row.of)),
+  );
+  if (lacking === undefined) return null;
+  // Every sender gets the join, because one that reads the table may lack the conditions.
   const joining = mapClauses(program, (clause, role) =>
     sends(clause, channel.name)
       ? joined(clause, channel, row, tableIn(program, role, row.of))
@@ -91,13 +97,11 @@ function semiJoin(
     const isKnown = role.statics.some(({ name }) => name === table.name);
     return isKnown ? role : { ...role, statics: [...role.statics, table] };
   });
-  const first = joining.roles.find((role, at) => role !== program.roles[at]);
-  if (first === undefined) return null;
   const testedColumns = [...row.args, ...row.conditions]
     .flatMap(variablesOf)
     .filter((name) => channel.columns.some((column) => column.name === name));
   return {
-    at: first.name,
+    at: lacking.role.name,
     change: { channel: channel.name, row, testedColumns },
     after: { ...joining, roles },
     summary: `sends \`${channel.name}\` only if it joins \`${printRow(row)}\`, as its readers require`,
@@ -107,7 +111,7 @@ function semiJoin(
 /**
  * Returns the table's name in the role: that of an identical table, else its own or a fresh one.
  */
-export function tableIn(program: Program, role: Role, table: StaticRelation): string {
+function tableIn(program: Program, role: Role, table: StaticRelation): string {
   const same = role.statics.find((each) => isSameTable(each, table));
   if (same !== undefined) return same.name;
   const isFree = visibleIn(program, role).get(table.name) === undefined;
@@ -133,23 +137,25 @@ function printRow({ of, args, conditions }: JoinedRow): string {
   return [atom, ...conditions.map(printExpression)].join(', ');
 }
 
-/** Adds the join to a sender. Returns the same object if the sender already has it. */
 function joined(clause: Clause, channel: Channel, row: JoinedRow, table: string): Clause {
-  const [first, ...conditions] = joinLiterals(clause, channel, row, table);
-  const used = printAtom(messagePart(first.atom, row, channel));
-  const isJoined = clause.body.some(
+  const body = [...clause.body, ...joinLiterals(clause, channel, row, table)];
+  return dropUnusedVariables({ ...clause, body });
+}
+
+/** Whether a sender already looks its message up in the table. */
+function isJoined(clause: Clause, channel: Channel, row: JoinedRow, table: string): boolean {
+  const [{ atom }] = joinLiterals(clause, channel, row, table);
+  const used = printAtom(messagePart(atom, row, channel));
+  return clause.body.some(
     (literal) =>
       literal.kind === 'atom' &&
       literal.atom.relation === table &&
       printAtom(messagePart(literal.atom, row, channel)) === used,
   );
-  return isJoined
-    ? clause
-    : dropUnusedVariables({ ...clause, body: [...clause.body, first, ...conditions] });
 }
 
 /** Translates the pattern into a sender's variables. Aggregated columns are left untranslated. */
-export function joinLiterals(
+function joinLiterals(
   clause: Clause,
   channel: Channel,
   { args, conditions }: JoinedRow,
@@ -157,11 +163,16 @@ export function joinLiterals(
 ): readonly [Literal & { readonly kind: 'atom' }, ...Literal[]] {
   const sent = columnArguments(clause, channel);
   const taken = new Set(variablesIn(clause.body));
-  const values = args.flatMap(variablesOf).map((name): readonly [string, Expression] => {
+  const names = [...new Set(args.flatMap(variablesOf))];
+  const values = names.map((name): readonly [string, Expression] => {
     const column = channel.columns.findIndex((each) => each.name === name);
-    if (column < 0) return [name, variable(unusedName(name, taken))];
+    if (column < 0) {
+      const fresh = unusedName(name, taken);
+      taken.add(fresh);
+      return [name, variable(fresh)];
+    }
     const arg = sent[column];
-    return [name, arg?.kind === 'plain' ? arg.value : variable(name)];
+    return [name, arg?.kind === 'plain' ? beforeBinds(clause, arg.value) : variable(name)];
   });
   const given = new Map(values);
   const atom = { relation: table, args: args.map((arg) => substitute(arg, given)), at: null };
@@ -171,6 +182,13 @@ export function joinLiterals(
       return { kind: 'condition', expression: substitute(each, given) };
     }),
   ];
+}
+
+/** Replaces a variable that `=` defines by its value, because an atom cannot bind it again. */
+function beforeBinds(clause: Clause, value: Expression): Expression {
+  if (value.kind !== 'variable') return value;
+  const bind = clause.body.find((each) => each.kind === 'bind' && each.variable === value.name);
+  return bind?.kind === 'bind' ? beforeBinds(clause, bind.value) : value;
 }
 
 /** Replaces the arguments that do not come from the message by wildcards. */

@@ -7,9 +7,8 @@ import {
   senderDecides,
   unwatched,
 } from '../../shared/channel/conditions.ts';
-import { boundedSelection } from '../../shared/model/selection.ts';
 import { examples } from './cases.ts';
-import { readersJoin, senderJoins } from './conditions.ts';
+import { readersJoin } from './conditions.ts';
 import { proposeSemiJoins } from './match.ts';
 
 /**
@@ -39,15 +38,11 @@ export const pushSemiJoin: PassRule = passRule({
   theorem:
     'a message that joins no row has the effect of an empty tick, so a history without it is a history in which it arrives in a tick of its own',
   choose: proposeSemiJoins,
-  where: [
-    unwatched,
-    readAsPresent,
-    senderDecides,
-    readerStutterInsensitive,
-    readersJoin,
-    senderJoins,
-  ],
-  bounded: () => boundedSelection('normalize/push-semi-join'),
-  // No counterexample: `sends-what-is-asked` checks the generated clauses.
+  where: [unwatched, readAsPresent, senderDecides, readerStutterInsensitive, readersJoin],
+  witness: ({ change: { channel, row } }) => ({
+    kind: 'mapping',
+    channel,
+    images: [{ channel, where: row.conditions, joins: { table: row.of.name, args: row.args } }],
+  }),
   examples,
 });

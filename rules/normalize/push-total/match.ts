@@ -4,23 +4,25 @@
  */
 
 import { defined } from '../../../src/base/assert.ts';
+import { unusedName } from '../../../src/base/unused-name.ts';
 import {
   type Clause,
   type HeadArgument,
   type Literal,
   presentAtoms,
+  variablesIn,
 } from '../../../src/ir/clause.ts';
 import { occurrences, replaceClause } from '../../../src/ir/edit.ts';
-import { type Expression, variable } from '../../../src/ir/expression.ts';
+import { type Expression, variable, variablesOf } from '../../../src/ir/expression.ts';
 import type { Channel, Program } from '../../../src/ir/program.ts';
 import type { PassProposal } from '../../../src/rewrite/rule.ts';
-import type { ClauseChange, ColumnsChange } from '../../shared/channel/channel-use.ts';
+import type { ClauseChange } from '../../shared/channel/channel-use.ts';
 import { type ChannelUse, internalChannels } from '../../shared/channel/channel-use.ts';
 import { sendsSeveral } from '../../shared/channel/multiplicity.ts';
 import { aggregateBeforeSending, plainValues } from '../../shared/channel/pre-aggregation.ts';
 
 /** The clause sends the count or sum over `columns` that the channel's only reader computed. */
-export interface TotalPushdown extends ClauseChange, ColumnsChange {}
+export interface TotalPushdown extends ClauseChange, Total {}
 
 export function* proposeTotals(program: Program): Iterable<PassProposal<TotalPushdown>> {
   for (const use of internalChannels(program)) {
@@ -55,7 +57,7 @@ function totalBefore(program: Program, use: ChannelUse): PassProposal<TotalPushd
   const names = total.of.map((at) => channel.columns[at]?.name ?? '');
   return {
     at: sender.role.name,
-    change: { channel: channel.name, clause: sender.clause.id, columns },
+    change: { channel: channel.name, clause: sender.clause.id, ...total },
     after: {
       ...reading,
       channels: reading.channels.map((each) => (each === channel ? narrowed : each)),
@@ -83,6 +85,10 @@ function totalIn(clause: Clause, { name, columns }: Channel): Total | null {
   if (atom === undefined || atoms.length > 1 || folds.length > 1) return null;
   if (fold?.kind !== 'aggregate' || fold.fallback !== null) return null;
   if (fold.aggregate !== 'count' && fold.aggregate !== 'sum') return null;
+  // A sum may overflow, and the sender cannot apply the reader's guards to it.
+  const named = atom.args.flatMap(variablesOf);
+  const isGuarded = clause.body.length > 1 || new Set(named).size < named.length;
+  if (fold.aggregate === 'sum' && isGuarded) return null;
   const grouped = new Set(
     clause.head.args.flatMap((arg) =>
       arg.kind === 'plain' && arg.value.kind === 'variable' ? [arg.value.name] : [],
@@ -110,7 +116,7 @@ function readTotal(
   remains: (at: number) => boolean,
   totalColumn: number,
 ): Clause {
-  const value = variable(`${channel.name}Total`);
+  const value = variable(unusedName(`${channel.name}Total`, new Set(variablesIn(clause.body))));
   const args = clause.head.args.map(
     (arg): HeadArgument => (arg.kind === 'plain' ? arg : { kind: 'plain', value }),
   );

@@ -1,6 +1,7 @@
 /** The whole-program pass `normalize/push-total`. */
 
 import { type PassCondition, type PassRule, passRule } from '../../../src/rewrite/rule.ts';
+import { changedChannel, changedSender } from '../../shared/channel/channel-use.ts';
 import {
   channelReliable,
   notOrdered,
@@ -10,7 +11,6 @@ import {
 import { groupDeterminesFacts } from '../../shared/channel/pre-aggregation.ts';
 import { examples } from './cases.ts';
 import { proposeTotals, type TotalPushdown } from './match.ts';
-import { boundedTotal } from './model.ts';
 
 /** No invariant mentions the channel, even in a premise, because its messages now carry totals. */
 const channelUnmentioned: PassCondition<TotalPushdown> = unwatchedAtoms(
@@ -46,6 +46,13 @@ export const pushTotal: PassRule = passRule({
     'messages sent in one tick may be received in one tick; a group that is sent twice has the same facts and the same total',
   choose: proposeTotals,
   where: [channelUnmentioned, channelReliable, notRouted, notOrdered, groupDeterminesFacts],
-  bounded: boundedTotal,
+  witness: (match) => {
+    const { channel, operator, of, columns, totalColumn } = match.change;
+    const all = [...changedChannel(match).channel.columns.keys()];
+    const groups = all.filter((column) => !columns.includes(column));
+    const role = changedSender(match).role.name;
+    const results = [totalColumn];
+    return { kind: 'combined', role, channel, operator, groups, of, results, orders: {} };
+  },
   examples,
 });

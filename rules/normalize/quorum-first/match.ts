@@ -2,8 +2,8 @@
 
 import { defined } from '../../../src/base/assert.ts';
 import { atom, holds, lacks, now, persistWhile } from '../../../src/ir/build.ts';
-import { freshName } from '../../../src/ir/edit.ts';
 import { int, ME, variable } from '../../../src/ir/expression.ts';
+import { freshName } from '../../../src/ir/names.ts';
 import type { Channel, Program, Role } from '../../../src/ir/program.ts';
 import { renameRelations } from '../../../src/ir/rename.ts';
 import { roleNamed } from '../../../src/ir/schema.ts';
@@ -28,16 +28,16 @@ const LATE_MS = 1000;
 
 export function* proposeDeferrals(program: Program): Iterable<PassProposal<Deferral>> {
   for (const { role, channel, change } of quorumBroadcasts(program)) {
-    const readers = defined(roleNamed(program, channel.to), 'the receiver is a role').relations;
-    const isDone = readers.some((relation) => relation.name === heldName(channel));
+    const { clauses } = defined(roleNamed(program, channel.to), 'the receiver is a role');
+    const isDone = clauses.some(({ id }) => id === deferringId(channel));
     // A lattice column would merge deferred messages with later ones.
     if (isDone || channel.columns.some(({ type }) => type.kind === 'lattice')) continue;
     yield deferral(program, role, change, channel);
   }
 }
 
-/** Names the relation of deferred messages. Its presence marks a channel as already rewritten. */
-function heldName({ name }: Channel): string {
+/** The id of the clause that defers messages. It marks a channel as already rewritten. */
+function deferringId({ name }: Channel): string {
   return `${name}Held`;
 }
 
@@ -52,7 +52,7 @@ function deferral(
 ): PassProposal<Deferral> {
   const urgent = freshName(program, `${channel.name}Urgent`);
   const taken = freshName(program, `${channel.name}Taken`);
-  const held = heldName(channel);
+  const held = freshName(program, `${channel.name}Held`);
   const roles = program.roles.map((role) => {
     const withUrgent =
       role === sender ? sendToOthersInFallback(program, role, change, urgent) : role;
@@ -94,7 +94,12 @@ function deferAtReceiver(
     clauses: [
       ...role.clauses.map((clause) => renameRelations(clause, { reads, disk: none, heads: none })),
       now(taken, x, [holds(channel.name, x), memberInQuorum(ME, rotation, change, '<')]),
-      now(held, x, [holds(channel.name, x), memberInQuorum(ME, rotation, change, '>=')]),
+      now(
+        held,
+        x,
+        [holds(channel.name, x), memberInQuorum(ME, rotation, change, '>=')],
+        deferringId(channel),
+      ),
       now(taken, x, [late], `${taken}Late`),
       now(taken, x, [holds(urgent, x)], `${taken}Urgent`),
       persistWhile(held, x, lacks(taken, x)),

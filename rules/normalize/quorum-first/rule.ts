@@ -9,9 +9,8 @@ import {
   rotationBalanced,
 } from '../../shared/quorum/conditions.ts';
 import { examples } from './cases.ts';
-import { obsoleteWhenDue, takenOrHeld, unwatchedArrival } from './conditions.ts';
+import { obsoleteWhenDue, unwatchedArrival } from './conditions.ts';
 import { proposeDeferrals } from './match.ts';
-import { boundedQuorumFirst } from './model.ts';
 
 /**
  * Where a program waits for f + 1 of 2f + 1 replies, f + 1 members, chosen round-robin, process the
@@ -52,11 +51,9 @@ export const quorumFirst: PassRule = passRule({
     retransmits,
     rotationBalanced,
     mayTakeLonger,
-    takenOrHeld,
     obsoleteWhenDue,
   ],
-  bounded: boundedQuorumFirst,
-  // No counterexample: `takes-turns`, `may-take-longer` and `useless-later` are cost conditions,
-  // and `taken-or-held` checks the generated clauses.
+  witness: () => ({ kind: 'none' }),
+  // No counterexample: `takes-turns`, `may-take-longer` and `useless-later` are cost conditions.
   examples,
 });

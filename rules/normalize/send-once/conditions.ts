@@ -4,18 +4,12 @@ import { hasLattice } from '../../../src/analysis/clause-shape.ts';
 import { componentOfRole } from '../../../src/analysis/component.ts';
 import { duplicateInsensitive } from '../../../src/analysis/delivery.ts';
 import { recoverable } from '../../../src/analysis/recoverability.ts';
-import { defined } from '../../../src/base/assert.ts';
-import type { Clause } from '../../../src/ir/clause.ts';
 import { baseRole } from '../../../src/ir/schema.ts';
 import { no, yes } from '../../../src/prove/condition-result.ts';
-import { encodeClause } from '../../../src/prove/encode/clause.ts';
 import type { PassCondition } from '../../../src/rewrite/rule.ts';
-import * as smt from '../../../src/smt/build.ts';
-import { obligation } from '../../../src/smt/obligation.ts';
 import { changedChannel } from '../../shared/channel/channel-use.ts';
 import { analyzeReaderStuttering, requireFinding } from '../../shared/channel/conditions.ts';
-import { wholeRoleView } from '../../shared/channel/encoding.ts';
-import { bodyHolds, member, sameBindings } from '../../shared/cut-lemma.ts';
+import { repeatsUnanswered } from '../../shared/repeats.ts';
 import type { SendOnce } from './match.ts';
 
 /** The average number of times that a message must be sent for recording it to pay. */
@@ -26,12 +20,12 @@ export const nothingLost: PassCondition<SendOnce> = {
   name: 'nothing-lost',
   holds: (match) => {
     const { channel } = changedChannel(match);
-    if (!channel.flags.lossy) return yes(`\`${channel.name}\` is reliable`);
+    if (!channel.flags.lossy) return yes();
     return no(`\`${channel.name}\` is lossy, so the repeated messages act as retransmissions`);
   },
 };
 
-/** The reader is insensitive to duplicates and cannot count ticks. */
+/** The reader is insensitive to duplicates, does not answer them, and cannot count ticks. */
 export const repeatsHarmless: PassCondition<SendOnce> = {
   name: 'repeats-harmless',
   holds: (match) => {
@@ -40,8 +34,10 @@ export const repeatsHarmless: PassCondition<SendOnce> = {
     // `restarts-together` ensures that no duplicate reaches a reader that restarted after the first
     // copy.
     const found = duplicateInsensitive(before, channel, 'same-incarnation');
-    if (found.kind !== 'holds') return requireFinding(found, '');
-    return requireFinding(analyzeReaderStuttering(match), 'a duplicate message has no effect');
+    if (found.kind !== 'holds') return requireFinding(found);
+    const answered = repeatsUnanswered(changedChannel(match));
+    if (answered.kind === 'no') return answered;
+    return requireFinding(analyzeReaderStuttering(match));
   },
 };
 
@@ -70,7 +66,7 @@ export const restartsTogether: PassCondition<SendOnce> = {
         `\`${channel.to}\` may restart alone and lose a \`${channel.name}\` message in transit`,
       );
     }
-    return yes('sender and reader are components of one member, and restart together');
+    return yes();
   },
 };
 
@@ -82,7 +78,7 @@ export const plainColumns: PassCondition<SendOnce> = {
     const merging = senders.some(({ role }) =>
       hasLattice(componentOfRole(match.before, role.name), channel.name),
     );
-    if (!merging) return yes('sent messages are recorded exactly');
+    if (!merging) return yes();
     return no(`\`${channel.name}\` merges its facts in a lattice column`);
   },
 };
@@ -93,53 +89,7 @@ export const repeatsOften: PassCondition<SendOnce> = {
   holds: (match) => {
     const { channel } = changedChannel(match);
     const repeated = match.facts.repetitions(channel.name);
-    if (repeated === null || repeated >= REPETITIONS_MIN)
-      return yes('messages are sent repeatedly');
+    if (repeated === null || repeated >= REPETITIONS_MIN) return yes();
     return no(`\`${channel.name}\` messages may not repeat often enough`);
-  },
-};
-
-/** The generated clauses suppress only messages that were sent in an earlier tick. */
-export const sentBefore: PassCondition<SendOnce> = {
-  name: 'told-before',
-  holds: (match) => {
-    const { change } = match;
-
-    const [before, after] = [match.before, match.after].map((program) => {
-      const role = program.roles.find(({ clauses }) =>
-        clauses.some(({ id }) => id === change.clause),
-      );
-      const place = defined(role, 'clauses keep their ids');
-      const byId = (id: string): Clause | undefined => place.clauses.find((each) => each.id === id);
-      return { view: wholeRoleView(program, place), byId };
-    });
-    const old = defined(before, 'both programs are present');
-    const now = defined(after, 'both programs are present');
-    const clause = defined(old.byId(change.clause), 'the changed clause exists');
-    const guarded = defined(now.byId(change.clause), 'clauses keep their ids');
-    const records = defined(now.byId(`${change.clause}Tells`), 'the rewrite adds this clause');
-    const sends = encodeClause(old.view, clause, () => []);
-    const wasSent = member(change.sent, sends.head.args);
-    const named = { rule: 'normalize/send-once', lemma: 'told-before', show: [] };
-    return {
-      kind: 'ask',
-      claim: 'every suppressed message was sent in an earlier tick',
-      obligations: [
-        obligation({
-          ...named,
-          kind: 'instance',
-          title: `${clause.id} sends its original messages, except those it has recorded`,
-          hypotheses: [],
-          goal: smt.iff(
-            smt.and([bodyHolds(sends), smt.not(wasSent)]),
-            bodyHolds(encodeClause(now.view, guarded, () => [])),
-          ),
-        }),
-        sameBindings([now.view, clause], [now.view, { ...records, head: clause.head }], {
-          ...named,
-          title: `\`${change.sent}\` records the messages that ${clause.id} sends`,
-        }),
-      ],
-    };
   },
 };

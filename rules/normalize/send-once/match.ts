@@ -6,8 +6,9 @@
 import { componentOfRole } from '../../../src/analysis/component.ts';
 import { eventClause, roleEvents } from '../../../src/analysis/events.ts';
 import { type Clause, headVariables, type Literal } from '../../../src/ir/clause.ts';
-import { freshName, persistClause } from '../../../src/ir/edit.ts';
+import { persistClause } from '../../../src/ir/edit.ts';
 import { variablesOf } from '../../../src/ir/expression.ts';
+import { freshName } from '../../../src/ir/names.ts';
 import type { Channel, Program, Role } from '../../../src/ir/program.ts';
 import type { PassProposal } from '../../../src/rewrite/rule.ts';
 import type { ClauseChange } from '../../shared/channel/channel-use.ts';

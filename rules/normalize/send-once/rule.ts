@@ -1,6 +1,9 @@
 /** The whole-program pass `normalize/send-once`. */
 
+import { at } from '../../../src/base/assert.ts';
 import { type PassRule, passRule } from '../../../src/rewrite/rule.ts';
+import { changedChannel, changedSender } from '../../shared/channel/channel-use.ts';
+import { collectedOrders } from '../../shared/repeats.ts';
 import { examples } from './cases.ts';
 import {
   nothingLost,
@@ -8,10 +11,8 @@ import {
   repeatsHarmless,
   repeatsOften,
   restartsTogether,
-  sentBefore,
 } from './conditions.ts';
 import { proposeSendOnce } from './match.ts';
-import { boundedSendOnce } from './model.ts';
 
 /**
  * Makes a clause that resends the same state to another component of its member on every event send
@@ -31,7 +32,8 @@ import { boundedSendOnce } from './model.ts';
  * - `restarts-together`: a reader in another member, which may restart and lose the message. The
  *   original resends it on the next event (docs/theory.md#faults).
  * - `plain-columns`: a lattice column, which would record the merge of the sent values.
- * - `repeats-harmless`: a reader that counts arrivals, `total(n + 1) :+ total(n), copy(_)`.
+ * - `repeats-harmless`: a reader that counts arrivals, `total(n + 1) :+ total(n), copy(_)`, or
+ *   that passes each one on.
  */
 export const sendOnce: PassRule = passRule({
   name: 'normalize/send-once',
@@ -40,9 +42,13 @@ export const sendOnce: PassRule = passRule({
   theorem:
     'a reader that persists its messages and restarts with its sender is unaffected by receiving one again',
   choose: proposeSendOnce,
-  where: [nothingLost, restartsTogether, plainColumns, repeatsHarmless, repeatsOften, sentBefore],
-  bounded: boundedSendOnce,
-  // No counterexample: `repeats-often` is a cost condition, and `told-before` checks the generated
-  // clauses.
+  where: [nothingLost, restartsTogether, plainColumns, repeatsHarmless, repeatsOften],
+  witness: (match) => {
+    const { channel, sent: record } = match.change;
+    const reader = at(changedChannel(match).readers, 0).role;
+    const role = changedSender(match).role.name;
+    return { kind: 'sent-once', role, channel, record, orders: collectedOrders(reader, channel) };
+  },
+  // No counterexample: `repeats-often` is a cost condition.
   examples,
 });

@@ -1,16 +1,13 @@
 /** The side conditions of `normalize/share-definitions`. */
 
 import { defined } from '../../../src/base/assert.ts';
-import { renameInClause } from '../../../src/ir/edit.ts';
 import { printExpression } from '../../../src/ir/print/expression.ts';
 import type { Relation, Role } from '../../../src/ir/program.ts';
 import { printType } from '../../../src/ir/type.ts';
 import { no, yes } from '../../../src/prove/condition-result.ts';
 import type { PassCondition, PassMatch } from '../../../src/rewrite/rule.ts';
 import { unwatchedRelation } from '../../shared/channel/conditions.ts';
-import { wholeRoleView } from '../../shared/channel/encoding.ts';
-import { sameBindings } from '../../shared/cut-lemma.ts';
-import { canonical, definitionOf, type Sharing } from './match.ts';
+import { type Sharing } from './match.ts';
 
 interface Duplicates {
   readonly role: Role;
@@ -35,9 +32,7 @@ export const sameStorage: PassCondition<Sharing> = {
   holds: (match) => {
     const { role, name, instead } = duplicatesOf(match);
     if (storageSignature(role, name) === storageSignature(role, instead)) {
-      return yes(
-        `\`${name}\` and \`${instead}\` have the same schema, durability and initial facts`,
-      );
+      return yes();
     }
     return no(`\`${name}\` and \`${instead}\` differ in schema, durability or initial facts`);
   },
@@ -56,45 +51,4 @@ function storageSignature(role: Role, name: string): string {
   const declared = dependencies.map(({ from, to }) => [from.map(at), to.map(at)]);
   const types = columns.map((each: Relation['columns'][number]) => printType(each.type));
   return JSON.stringify([types, declared, durable, facts]);
-}
-
-/** Corresponding clauses of the two definitions derive the same facts. */
-export const sameDefinition: PassCondition<Sharing> = {
-  name: 'same-definition',
-  holds: (match) => {
-    const { role, name, instead } = duplicatesOf(match);
-    const view = wholeRoleView(match.before, role);
-    const back = new Map([[canonicalName(role, name), instead]]);
-    const clausesOf = (of: string): readonly ReturnType<typeof canonical>[] =>
-      definitionOf(role, of)
-        .map((clause) => renameInClause(canonical(clause, of), back, new Map()))
-        .sort((a, b) => (shapeOf(a) < shapeOf(b) ? -1 : 1));
-    const others = clausesOf(instead);
-    return {
-      kind: 'ask',
-      claim: `\`${name}\` has the same definition as \`${instead}\``,
-      obligations: clausesOf(name).map((clause, at) =>
-        sameBindings(
-          [view, clause],
-          [view, defined(others[at], 'both definitions have equally many clauses')],
-          {
-            rule: 'normalize/share-definitions',
-            lemma: 'same-definition',
-            title: `${clause.id} derives the same facts as ${others[at]?.id ?? ''}`,
-            show: [],
-          },
-        ),
-      ),
-    };
-  },
-};
-
-/** Returns the placeholder that `canonical` uses for a relation in its own definition. */
-function canonicalName(role: Role, name: string): string {
-  const [first] = definitionOf(role, name);
-  return first === undefined ? name : canonical(first, name).head.relation;
-}
-
-function shapeOf({ id: _id, ...rest }: ReturnType<typeof canonical>): string {
-  return JSON.stringify(rest);
 }

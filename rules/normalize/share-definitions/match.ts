@@ -66,10 +66,6 @@ function withoutDuplicate(role: Role, name: string, instead: string): Role {
   };
 }
 
-export function definitionOf(role: Role, name: string): readonly Clause[] {
-  return role.clauses.filter((clause) => isDefinition(clause) && clause.head.relation === name);
-}
-
 function isDefinition({ kind }: Clause): boolean {
   return kind !== 'send';
 }
@@ -80,7 +76,7 @@ function definitionText(clauses: readonly Clause[], name: string): string {
 }
 
 /** Sorts a clause's literals by shape, and numbers its variables in order of occurrence. */
-export function canonical(clause: Clause, name: string): Clause {
+function canonical(clause: Clause, name: string): Clause {
   const self = new Map([[name, ITSELF]]);
   const shape = (literal: Literal): string => {
     const blank = new Map(variablesIn([literal]).map((each) => [each, variable('v')]));

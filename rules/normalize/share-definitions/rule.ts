@@ -2,9 +2,8 @@
 
 import { type PassRule, passRule } from '../../../src/rewrite/rule.ts';
 import { examples } from './cases.ts';
-import { duplicateUnwatched, sameDefinition, sameStorage } from './conditions.ts';
+import { duplicateUnwatched, sameStorage } from './conditions.ts';
 import { proposeSharing } from './match.ts';
-import { boundedSharing } from './model.ts';
 
 /**
  * Common subexpression elimination for relations: two relations of a role with the same definition,
@@ -29,9 +28,12 @@ export const shareDefinitions: PassRule = passRule({
   theorem:
     'by induction over ticks and strata, relations with equal definitions and equal initial facts hold the same facts in every tick',
   choose: proposeSharing,
-  where: [duplicateUnwatched, sameStorage, sameDefinition],
-  bounded: boundedSharing,
-  // No counterexample: `same-definition` checks the matcher, which proposes only definitions with
-  // the same canonical text.
+  where: [duplicateUnwatched, sameStorage],
+  witness: ({ change: { role, name, instead } }) => ({
+    kind: 'sharing',
+    role,
+    removed: name,
+    kept: instead,
+  }),
   examples,
 });

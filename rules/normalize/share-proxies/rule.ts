@@ -2,8 +2,8 @@
 
 import { componentRole, holds, send, variables } from '../../../src/ir/build.ts';
 import { atomsOf, type Clause } from '../../../src/ir/clause.ts';
-import { freshName, freshVariables } from '../../../src/ir/edit.ts';
 import { ME, variable } from '../../../src/ir/expression.ts';
+import { distinctNames, freshName } from '../../../src/ir/names.ts';
 import type { Program } from '../../../src/ir/program.ts';
 import { channelNamed } from '../../../src/ir/schema.ts';
 import { membersOf } from '../../../src/ir/size.ts';
@@ -16,7 +16,6 @@ import {
 } from '../../../src/rewrite/rule.ts';
 import { bodyWithoutDestination, sendsRows } from '../../shared/channel/channel-use.ts';
 import { hasMachines, notOrdered, sentOften, unwatched } from '../../shared/channel/conditions.ts';
-import { boundedProxies } from '../../shared/model/detours.ts';
 import {
   type Broadcast,
   broadcasts,
@@ -74,10 +73,7 @@ function withProxies(
     '<',
   );
   const toItself = restrict(send(via, ME, clause.head.args, bodyWithoutDestination(clause)), '>=');
-  const [to = '', ...names] = freshVariables(program, [
-    'to',
-    ...channel.columns.map(({ name }) => name),
-  ]);
+  const [to = '', ...names] = distinctNames(['to', ...channel.columns.map(({ name }) => name)]);
   const message = variables(names);
   const forwarding = send(channel.name, variable(to), message, [
     holds(via, message),
@@ -173,7 +169,7 @@ export const shareProxies: PassRule = passRule({
     retransmits,
     sameReplies,
   ],
-  bounded: boundedProxies,
+  witness: () => ({ kind: 'none' }),
   // No counterexample here: `sent-often`, `takes-turns` and `has-machines` are cost conditions, and
   // `answers-alike` has one in `normalize/ask-quorum`.
   examples,

@@ -13,11 +13,11 @@ import {
   clauseAfter,
   encodeInRole,
   roleAfter,
+  sameBindings,
   wholeRoleView,
   withoutWildcards,
 } from '../../shared/channel/encoding.ts';
 import { predicateAtReader, predicateAtSender } from '../../shared/channel/predicates.ts';
-import { sameBindings } from '../../shared/cut-lemma.ts';
 import { type ChannelSplit, kindWatched, negation } from './match.ts';
 
 /**
@@ -35,7 +35,7 @@ export const watchedByKind: PassCondition<ChannelSplit> = {
         return atom !== null && kindWatched(atom, channel, isApart) === 'open';
       }),
     );
-    if (watching === undefined) return yes('no invariant refers to both kinds at once');
+    if (watching === undefined) return yes();
     return no(
       `the invariant \`${watching.name}\` refers to \`${channel.name}\` messages of both kinds`,
     );
@@ -53,7 +53,6 @@ export const takesOneKind: PassCondition<ChannelSplit> = {
     const { apart, isApart } = match.change;
     return {
       kind: 'ask',
-      claim: `every clause that reads \`${channel.name}\` uses only one kind of message`,
       obligations: readers.flatMap(({ role, clause }) => {
         const isOfApart = readsOf(clauseAfter(match.after, clause)).includes(apart);
         const kind = isOfApart ? isApart : negation(isApart);
@@ -84,7 +83,6 @@ export const sentByKind: PassCondition<ChannelSplit> = {
     const { apart, isApart } = match.change;
     return {
       kind: 'ask',
-      claim: 'each message is sent on the channel of its kind',
       obligations: senders.flatMap((sender) => [
         sentOnChannel(match, sender, { name: channel.name, kind: negation(isApart) }),
         sentOnChannel(match, sender, { name: apart, kind: isApart }),

@@ -3,9 +3,11 @@
  * their own channel.
  */
 
+import type { ChannelImage } from '../../../src/certify/witness.ts';
 import { type Atom, type Clause, type Literal, readsOf } from '../../../src/ir/clause.ts';
-import { freshName, renameInClause, replaceClauses } from '../../../src/ir/edit.ts';
+import { renameInClause, replaceClauses } from '../../../src/ir/edit.ts';
 import { type Expression, variablesOf } from '../../../src/ir/expression.ts';
+import { freshName } from '../../../src/ir/names.ts';
 import {
   conjunction,
   conjuncts,
@@ -14,6 +16,7 @@ import {
   isTriviallyTrue,
   sameExpression,
 } from '../../../src/ir/predicate.ts';
+import { printClause } from '../../../src/ir/print/clause.ts';
 import { printExpression } from '../../../src/ir/print/expression.ts';
 import type { Channel, Program } from '../../../src/ir/program.ts';
 import { roleNamed } from '../../../src/ir/schema.ts';
@@ -40,6 +43,8 @@ export interface ChannelSplit extends FilterChange {
   readonly apart: string;
   /** A Boolean expression over the channel's column names. */
   readonly isApart: Expression;
+  /** What each of the two channels carries. */
+  readonly images: readonly ChannelImage[];
 }
 
 /** The maximum number of predicates tried per channel. */
@@ -152,9 +157,21 @@ function split(
     after.roles.flatMap((role) => role.clauses.map(({ head }) => head.relation)),
   );
   if (!sent.has(apart) || !sent.has(channel.name) || isTogether(after, channel, apart)) return null;
+  const sendersOf = (...kinds: readonly KindOf[]): readonly string[] =>
+    senders
+      .filter((_, at) => kinds.includes(known[at] ?? 'open'))
+      .map(({ clause }) => printClause(clause));
+  const images = [
+    { channel: channel.name, where: [negation(isApart)], neverSentBy: sendersOf('apart') },
+    {
+      channel: apart,
+      where: [isApart],
+      neverSentBy: isDivided ? sendersOf('rest') : sendersOf('rest', 'open'),
+    },
+  ];
   return {
     at: senders[0]?.role.name ?? channel.from,
-    change: { channel: channel.name, apart, isApart, testedColumns: variablesOf(isApart) },
+    change: { channel: channel.name, apart, isApart, images, testedColumns: variablesOf(isApart) },
     after,
     summary: `moves \`${channel.name}\` messages with \`${printExpression(isApart)}\` to the new channel \`${apart}\``,
   };

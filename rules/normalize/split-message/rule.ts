@@ -5,7 +5,6 @@ import { notOrdered, readAsPresent, senderDecides } from '../../shared/channel/c
 import { examples } from './cases.ts';
 import { sentByKind, takesOneKind, watchedByKind } from './conditions.ts';
 import { proposeSplits } from './match.ts';
-import { boundedSplitMessage } from './model.ts';
 
 /**
  * Splits a channel that carries two kinds of message, each with its own readers, into two channels.
@@ -33,7 +32,7 @@ export const splitMessage: PassRule = passRule({
     'every message is sent, delivered and lost as before, on a channel that encodes a predicate which its readers test anyway',
   choose: proposeSplits,
   where: [watchedByKind, readAsPresent, notOrdered, senderDecides, takesOneKind, sentByKind],
-  bounded: boundedSplitMessage,
+  witness: ({ change: { channel, images } }) => ({ kind: 'mapping', channel, images }),
   // No counterexample: if `sent-by-kind` rejects a sender of both kinds, the next proposal divides
   // that sender in two.
   examples,

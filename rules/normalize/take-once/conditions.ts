@@ -4,7 +4,7 @@ import { hasLattice } from '../../../src/analysis/clause-shape.ts';
 import { componentOfRole } from '../../../src/analysis/component.ts';
 import { repetitionUnobservable } from '../../../src/analysis/delivery.ts';
 import { defined } from '../../../src/base/assert.ts';
-import { atomOf, type Clause } from '../../../src/ir/clause.ts';
+import { type Clause } from '../../../src/ir/clause.ts';
 import type { Role } from '../../../src/ir/program.ts';
 import { roleNamed } from '../../../src/ir/schema.ts';
 import { no, yes } from '../../../src/prove/condition-result.ts';
@@ -12,8 +12,6 @@ import { asDeclared } from '../../../src/prove/encode/dependencies.ts';
 import { fromFinding } from '../../../src/prove/questions.ts';
 import { type PassCondition, type PassMatch, RATE_MIN } from '../../../src/rewrite/rule.ts';
 import { unwatchedRelation } from '../../shared/channel/conditions.ts';
-import { wholeRoleView } from '../../shared/channel/encoding.ts';
-import { sameBindings } from '../../shared/cut-lemma.ts';
 import { copiedColumns, type TakeOnce } from './match.ts';
 
 /** The share of messages that must have the most frequent value in each copied column. */
@@ -26,7 +24,8 @@ interface ResolvedChange extends TakeOnce {
   readonly deriving: Clause;
 }
 
-function resolveChange({ before, after, change }: PassMatch<TakeOnce>): ResolvedChange {
+/** Looks up the role and the clause that the change names. */
+export function resolveChange({ before, after, change }: PassMatch<TakeOnce>): ResolvedChange {
   const known = 'the changed role and clause exist';
   const old = defined(roleNamed(before, change.role), known);
   const deriving = defined(
@@ -51,7 +50,7 @@ export const plainColumns: PassCondition<TakeOnce> = {
     const { before, deriving } = resolveChange(match);
     const { relation } = deriving.head;
     if (!hasLattice(componentOfRole(match.before, before.name), relation)) {
-      return yes('derived facts are recorded exactly');
+      return yes();
     }
     return no(`\`${relation}\` merges its facts in a lattice column`);
   },
@@ -66,8 +65,7 @@ export const repeatsHarmless: PassCondition<TakeOnce> = {
   holds: (match) => {
     const { after, delta } = resolveChange(match);
     const found = repetitionUnobservable(componentOfRole(match.after, after.name), delta);
-    const claim = 'a fact that is derived again is either still present or has no consequences';
-    return fromFinding(found, claim, { program: match.after, declared: asDeclared });
+    return fromFinding(found, { program: match.after, declared: asDeclared });
   },
 };
 
@@ -88,44 +86,8 @@ export const newFactsRare: PassCondition<TakeOnce> = {
       return no(`\`${deriving.id}\` rarely derives a fact`);
     }
     if (columns.every((at) => (topValueShare(channel, at) ?? 1) >= REPEATED_SHARE_MIN)) {
-      return yes(`nearly all \`${channel}\` messages derive the same fact`);
+      return yes();
     }
     return no(`\`${channel}\` messages derive new facts too often`);
-  },
-};
-
-/** The generated clauses suppress only facts that were derived in an earlier tick. */
-export const derivedBefore: PassCondition<TakeOnce> = {
-  name: 'derived-before',
-  holds: (match) => {
-    const { before, after, deriving, derived, delta } = resolveChange(match);
-    const byId = (id: string): Clause =>
-      defined(
-        after.clauses.find((each) => each.id === id),
-        'the rewrite adds this clause',
-      );
-    const now = byId(deriving.id);
-    const records = byId(`${deriving.id}Tells`);
-    const derives = byId(`${deriving.id}Derives`);
-    const [old, rewritten] = [
-      wholeRoleView(match.before, before),
-      wholeRoleView(match.after, after),
-    ];
-    const unguarded = now.body.filter((each) => atomOf(each)?.relation !== derived);
-    const named = { rule: 'normalize/take-once', lemma: 'derived-before', show: [] };
-    return {
-      kind: 'ask',
-      claim: 'every suppressed fact was derived in an earlier tick',
-      obligations: [
-        sameBindings([old, deriving], [rewritten, { ...now, body: unguarded }], {
-          ...named,
-          title: `${deriving.id} derives its original facts, except those it has recorded`,
-        }),
-        sameBindings([rewritten, { ...derives, kind: 'next' }], [rewritten, records], {
-          ...named,
-          title: `\`${derived}\` records each \`${delta}\` fact`,
-        }),
-      ],
-    };
   },
 };

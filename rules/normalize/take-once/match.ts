@@ -5,8 +5,9 @@
 
 import { persistenceOf } from '../../../src/analysis/clause-shape.ts';
 import { type Clause, type Head, presentAtoms, readsOf } from '../../../src/ir/clause.ts';
-import { freshName, persistClause } from '../../../src/ir/edit.ts';
+import { persistClause } from '../../../src/ir/edit.ts';
 import { variable } from '../../../src/ir/expression.ts';
+import { freshName } from '../../../src/ir/names.ts';
 import type { Program, Relation, Role } from '../../../src/ir/program.ts';
 import { inboundChannels } from '../../../src/ir/schema.ts';
 import type { PassProposal } from '../../../src/rewrite/rule.ts';

@@ -1,16 +1,16 @@
 /** The whole-program pass `normalize/take-once`. */
 
 import { type PassRule, passRule } from '../../../src/rewrite/rule.ts';
+import { collectedOrders } from '../../shared/repeats.ts';
 import { examples } from './cases.ts';
 import {
-  derivedBefore,
   derivedUnwatched,
   newFactsRare,
   plainColumns,
   repeatsHarmless,
+  resolveChange,
 } from './conditions.ts';
 import { proposeTakeOnce } from './match.ts';
-import { boundedTakeOnce } from './model.ts';
 
 /**
  * Derives a persisted fact from a channel only the first time. Replies often repeat a value, such
@@ -39,9 +39,13 @@ export const takeOnce: PassRule = passRule({
   theorem:
     'deriving a fact again has no effect while it is persisted, and no consequences once it is garbage-collected for good',
   choose: proposeTakeOnce,
-  where: [derivedUnwatched, plainColumns, newFactsRare, repeatsHarmless, derivedBefore],
-  bounded: boundedTakeOnce,
-  // No counterexample: `news-are-rare` is a cost condition, and `derived-before` checks the
-  // generated clauses.
+  where: [derivedUnwatched, plainColumns, newFactsRare, repeatsHarmless],
+  witness: (match) => {
+    const { role, before, deriving, derived: record } = resolveChange(match);
+    const { relation } = deriving.head;
+    const orders = collectedOrders(before, relation);
+    return { kind: 'derived-once', role, relation, record, orders };
+  },
+  // No counterexample: `news-are-rare` is a cost condition.
   examples,
 });

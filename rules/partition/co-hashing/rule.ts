@@ -14,10 +14,10 @@ import {
   keyedInputs,
   messagesCarryKey,
   POLICIES_MAX,
+  partitionWitness,
   plausiblePolicy,
   printPolicy,
 } from '../../shared/partitioning.ts';
-import { boundedCoHashing } from './model.ts';
 
 /**
  * Partitions a component by key columns, chosen so that facts that meet are on the same partition.
@@ -51,7 +51,7 @@ export const partitionCoHashing: RefinementRule = refinement({
     'if all facts of every proof tree are on one partition, each partition derives what the original derives from its share, and the partitions of a stutter-insensitive component interleave freely (technical report, B.1)',
   choose: columnPartitionings,
   where: [keyedInputs, stutterInsensitivity, keepsOrder, messagesCarryKey, coHashLemma],
-  bounded: boundedCoHashing,
+  witness: partitionWitness,
   examples: {
     fires: [{ program: program({}), role: 'server' }],
     rejects: [

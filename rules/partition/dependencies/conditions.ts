@@ -6,10 +6,11 @@
 import { equationsOf, inferDependencies } from '../../../src/analysis/dependencies/inference.ts';
 import { expressionOf } from '../../../src/analysis/partitioning/key-functions.ts';
 import { readsOf } from '../../../src/ir/clause.ts';
-import { type Expression, subexpressions } from '../../../src/ir/expression.ts';
+import { type Expression } from '../../../src/ir/expression.ts';
+import { undefinedCase } from '../../../src/ir/partial-operations.ts';
 import { keyExpression } from '../../../src/ir/partition-key.ts';
 import { printExpression } from '../../../src/ir/print/expression.ts';
-import type { Program, Role } from '../../../src/ir/program.ts';
+import type { Role } from '../../../src/ir/program.ts';
 import { visibleIn } from '../../../src/ir/schema.ts';
 import { no, yes } from '../../../src/prove/condition-result.ts';
 import {
@@ -28,7 +29,7 @@ import type { Condition, Match } from '../../../src/rewrite/rule.ts';
 import type { Obligation } from '../../../src/smt/obligation.ts';
 import { cachedLemmas } from '../../shared/conditions.ts';
 import { asComponent } from '../../shared/cut.ts';
-import { keysOf, lemmaCacheKey, printPolicy } from '../../shared/partitioning.ts';
+import { keysOf, lemmaCacheKey } from '../../shared/partitioning.ts';
 
 const RULE = 'partition/dependencies';
 
@@ -46,7 +47,6 @@ export const dependencyLemma: Condition = {
     const read = new Set(site.component.clauses.flatMap(readsOf));
     return {
       kind: 'ask',
-      claim: `facts that meet have the same key: ${printPolicy(site, policy)}`,
       obligations: [
         ...equationLemmas(RULE, site, read),
         ...site.component.clauses.flatMap((clause) => {
@@ -83,46 +83,17 @@ export const totalKeys: Condition = {
       key.flatMap((keyTerm) => (typeof keyTerm === 'number' ? [] : [{ name, keyTerm }])),
     );
     const assumed = new Set<string>();
+    const assumeTotal = (name: string): boolean => {
+      assumed.add(`\`${name}\` gives a value for all arguments`);
+      return true;
+    };
     for (const { name, keyTerm } of keyTerms) {
-      const partial = undefinedCase(site.program, keyTerm, assumed);
+      const partial = undefinedCase(site.program, keyTerm, assumeTotal);
       if (partial !== null) return no(`the key of \`${name}\` has no value where ${partial}`);
     }
-    return yes('every message has a key', [...assumed]);
+    return yes([...assumed]);
   },
 };
-
-/**
- * Describes a case in which the expression is undefined, or returns null if it is total. Adds the
- * assumptions that this depends on to `assumed`.
- */
-function undefinedCase(program: Program, of: Expression, assumed: Set<string>): string | null {
-  for (const each of subexpressions(of)) {
-    const found = undefinedCase(program, each, assumed);
-    if (found !== null) return found;
-  }
-  if (of.kind === 'binary') {
-    const { operator, right } = of;
-    if (operator === '/' || operator === '%') {
-      return isNonZero(program, right) ? null : `\`${operator}\` divides by zero`;
-    }
-    assumed.add('integers stay within 2^53');
-    return null;
-  }
-  if (of.kind !== 'call') return null;
-  const declared = program.functions.find((each) => each.name === of.function);
-  if (declared !== undefined) {
-    if (declared.body !== null) return undefinedCase(program, declared.body, assumed);
-    assumed.add(`\`${of.function}\` gives a value for all arguments`);
-    return null;
-  }
-  return null;
-}
-
-function isNonZero(program: Program, of: Expression): boolean {
-  if (of.kind === 'int') return of.value !== 0;
-  if (of.kind !== 'parameter') return false;
-  return program.parameters.some(({ name, value }) => name === of.name && value !== 0);
-}
 
 /**
  * Returns the equations between the columns of each relation or channel that a role reads, such as

@@ -2,11 +2,10 @@
 
 import { type RefinementRule, refinement } from '../../../src/rewrite/rule.ts';
 import { keepsOrder, stutterInsensitivity } from '../../shared/conditions.ts';
-import { keyedInputs, messagesCarryKey } from '../../shared/partitioning.ts';
+import { keyedInputs, messagesCarryKey, partitionWitness } from '../../shared/partitioning.ts';
 import { examples } from './cases.ts';
 import { dependencyLemma, totalKeys } from './conditions.ts';
 import { functionPartitionings } from './match.ts';
-import { boundedDependencies } from './model.ts';
 
 /**
  * Partitions a component by functions of columns, for cases in which no plain columns agree.
@@ -44,6 +43,6 @@ export const partitionDependencies: RefinementRule = refinement({
     totalKeys,
     dependencyLemma,
   ],
-  bounded: boundedDependencies,
+  witness: partitionWitness,
   examples,
 });

@@ -18,7 +18,7 @@ import {
   restoredAlike,
 } from '../../shared/coordinator/conditions.ts';
 import { coordinatorProposals } from '../../shared/coordinator/match.ts';
-import { boundedPartial } from '../../shared/model/partial.ts';
+import { protocolWitness } from '../../shared/cut.ts';
 
 type Rejection = Examples['rejects'][number];
 
@@ -136,7 +136,7 @@ export const partitionPartial: RefinementRule = refinement({
     restoredAlike,
     coHashed,
   ],
-  bounded: boundedPartial,
+  witness: protocolWitness,
   // Conditions without a rejected example: the matcher searches for valid policies, so
   // `keyed-inputs` and `co-hashing` only confirm its result.
   examples,

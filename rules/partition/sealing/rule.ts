@@ -1,11 +1,7 @@
 /** The refinement rule `partition/sealing`. */
 
-import { requiredReads } from '../../../src/analysis/clause-shape.ts';
-import { readsOf } from '../../../src/analysis/component.ts';
-import { eventRelations } from '../../../src/analysis/events.ts';
-import type { Clause } from '../../../src/ir/clause.ts';
+import { presentAtoms } from '../../../src/ir/clause.ts';
 import { no, yes } from '../../../src/prove/condition-result.ts';
-import type { ComponentView } from '../../../src/rewrite/component-view.ts';
 import {
   type Condition,
   type Examples,
@@ -26,21 +22,19 @@ import {
   restoredAlike,
 } from '../../shared/coordinator/conditions.ts';
 import { coordinatorProposals } from '../../shared/coordinator/match.ts';
-import { onlyPersists, type Split } from '../../shared/coordinator/split.ts';
-import { asComponent } from '../../shared/cut.ts';
-import { boundedSealing } from '../../shared/model/partial.ts';
+import { isTransient } from '../../shared/coordinator/split.ts';
+import { asComponent, protocolWitness } from '../../shared/cut.ts';
 
 /**
  * The shares of an aggregate can be combined: counted values include the key, so partitions count
- * disjoint sets, and the aggregate gains facts only in a barrier round.
+ * disjoint sets, and the aggregate holds only during a barrier round.
  */
 const sumsAddUp: Condition = {
   name: 'sums-add-up',
   holds: (match) => {
     const { split, policy } = candidateOf(match);
     const component = asComponent(match.site);
-    const nonGrowing = nonGrowingNames(match.site, split);
-    for (const { relation, clause, fold, column, over } of split.sums) {
+    for (const { relation, clause, fold, column, over, trigger } of split.sums) {
       const folded = clause.head.args[column];
       const named = new Set(
         folded?.kind === 'aggregate'
@@ -52,45 +46,27 @@ const sumsAddUp: Condition = {
         const arg = typeof keyTerm === 'number' ? over.args[keyTerm] : undefined;
         return arg?.kind === 'variable' && named.has(arg.name);
       });
-      if ((fold === 'count' || fold === 'sum') && !(isShown && key.length > 0)) {
+      if (fold === 'sum') {
+        return no(
+          `a partition's share of \`${relation.name}\` may overflow where the total does not`,
+        );
+      }
+      if (fold === 'count' && !(isShown && key.length > 0)) {
         return no(`two partitions may count the same value of \`${relation.name}\``);
       }
-      if (!requiredReads(component, clause).some((read) => nonGrowing.has(read.relation))) {
-        return no(`\`${relation.name}\` may gain facts without a replicated input`);
+      if (trigger === null || !isTransient(component, trigger.relation)) {
+        return no(`\`${relation.name}\` may hold between barrier rounds`);
       }
     }
-    return yes('partitions aggregate disjoint facts, and only in barrier rounds');
+    const unsealed = split.sumSends.find(
+      (clause) =>
+        !split.sums.some(({ relation }) => presentAtoms(clause, relation.name).length > 0),
+    );
+    return unsealed === undefined
+      ? yes()
+      : no(`\`${unsealed.id}\` reads only the absence of a sum`);
   },
 };
-
-/** Returns the replicated names that gain no facts in a tick without replicated inputs. */
-function nonGrowingNames(
-  site: ComponentView,
-  { replicatedInputs, replicated }: Split,
-): ReadonlySet<string> {
-  const component = asComponent(site);
-  const events = eventRelations(component);
-  const own = new Set(replicated.map((clause) => clause.head.relation));
-  const nonGrowing = new Set([...own, ...replicatedInputs.map(({ name }) => name)]);
-  const neverGrows = (clause: Clause): boolean => {
-    if (requiredReads(component, clause).some((read) => events.has(read.relation))) return true;
-    if (clause.kind === 'next') return onlyPersists(clause);
-    // New `stable` facts become visible only in a round.
-    return (
-      clause.head.args.every((arg) => arg.kind === 'plain') &&
-      readsOf(component, clause).every(
-        ({ mode, relation }) =>
-          mode === 'stable' || (mode === 'positive' && nonGrowing.has(relation)),
-      )
-    );
-  };
-  for (let before = Number.POSITIVE_INFINITY; before > nonGrowing.size; ) {
-    before = nonGrowing.size;
-    for (const clause of replicated)
-      if (!neverGrows(clause)) nonGrowing.delete(clause.head.relation);
-  }
-  return nonGrowing;
-}
 
 const program = ({ size = 'count<k>', flags = '' }): string => `
 role client external
@@ -165,7 +141,7 @@ export const partitionSealing: RefinementRule = refinement({
     restoredAlike,
     coHashed,
   ],
-  bounded: boundedSealing,
+  witness: protocolWitness,
   // Conditions without a rejected example here are covered by `partition/partial`: `redirectable`,
   // `keyed-inputs`, `replicated-alike`, `stutter-insensitive`, `keeps-order`, `messages-carry-key`,
   // `restored-alike` and `co-hashing`.

@@ -10,6 +10,7 @@
  */
 
 import { unusedName } from '../../../src/base/unused-name.ts';
+import type { StreamNames as StreamWitness } from '../../../src/certify/witness.ts';
 import {
   atom,
   binary,
@@ -47,6 +48,7 @@ import {
   streamNamer,
   streamNames,
   streamRelations,
+  streamWitness,
 } from './stream.ts';
 
 /** A clause, with the key of the stream that its results belong to. */
@@ -86,6 +88,7 @@ export interface AckStream extends Construction {
   readonly receivers: readonly Clause[];
   readonly move: readonly Clause[];
   readonly names: AckNames;
+  readonly witness: StreamWitness;
 }
 
 /** Generates both ends of an acknowledged stream around the moved clauses. */
@@ -116,6 +119,13 @@ export function buildAckStream(spec: AckStreamSpec, fresh: Fresh): AckStream {
     receivers,
     move: [...inner.map(local), ...senders, ...held.flatMap((each) => each.clauses.map(local))],
     names,
+    witness: {
+      ...streamWitness(stream, names),
+      acknowledgements: {
+        ...{ open: names.open, closed: names.closed, waits: names.waits, taken: names.taken },
+        held: held.map(({ channel, relation: { name } }) => ({ of: channel, copy: name })),
+      },
+    },
   };
 }
 
@@ -207,6 +217,7 @@ function pendingBatchClauses(names: AckNames): readonly Clause[] {
 }
 
 export interface Held {
+  readonly channel: string;
   readonly relation: Relation;
   readonly clauses: readonly Clause[];
 }
@@ -231,6 +242,7 @@ function holdBack(
   const held = [...k, b, variable('to'), ...y];
   const acknowledged = holds(closed, [...k, b]);
   return {
+    channel: head.relation,
     relation: relation(name, [...keyColumns, BATCH, { name: 'to', type: address }, ...columns]),
     clauses: [
       { ...clause, body: [...body, lacks(waits, [...key, WILDCARD])] },

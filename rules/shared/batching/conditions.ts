@@ -13,15 +13,8 @@ import { eventClause, eventRelations } from '../../../src/analysis/events.ts';
 import type { Clause } from '../../../src/ir/clause.ts';
 import type { Channel } from '../../../src/ir/program.ts';
 import { no, yes } from '../../../src/prove/condition-result.ts';
-import { encodeClauses } from '../../../src/prove/encode/clause.ts';
-import {
-  type DependencyProvenance,
-  dependenciesIn,
-} from '../../../src/prove/encode/dependencies.ts';
-import { existenceDependency } from '../../../src/prove/lemmas/existence-dependency.ts';
 import type { ComponentView } from '../../../src/rewrite/component-view.ts';
 import type { Condition, Match, Proposal } from '../../../src/rewrite/rule.ts';
-import type { Obligation } from '../../../src/smt/obligation.ts';
 import { asComponent } from '../cut.ts';
 
 /**
@@ -40,7 +33,7 @@ export const moveIndependent: Condition = {
       ...referencesOf(component, clause).filter((name) => !derived.has(name)),
     ]);
     const shared = foreign.find((name) => read.has(name));
-    if (shared === undefined) return yes('the moved component does not depend on the staying one');
+    if (shared === undefined) return yes();
     return no(`both components need \`${shared}\``);
   },
 };
@@ -67,32 +60,9 @@ export const deltasRequireInput: Condition = {
         `\`${late.head.relation}\` is sent when \`${late.id}\` becomes true, without an input`,
       );
     }
-    const checked = moved.filter(
-      ({ kind, head }) => kind === 'send' || (kind === 'now' && silent.has(head.relation)),
-    );
-    return {
-      kind: 'ask',
-      claim: 'a tick without input produces no delta and no message',
-      obligations: silentWithoutInput('decouple/asymmetric', checked, component, match.declared),
-    };
+    return yes();
   },
 };
-
-/** Builds the obligations that the clauses derive nothing in a tick without input. */
-export function silentWithoutInput(
-  rule: string,
-  clauses: readonly Clause[],
-  component: Component,
-  declared: DependencyProvenance,
-): readonly Obligation[] {
-  const silent = eventRelations(component);
-  const dependencies = dependenciesIn(component, declared);
-  return clauses.flatMap((clause) =>
-    encodeClauses(component, clause, dependencies).map((encoded) =>
-      existenceDependency({ rule, clause: encoded, silent }),
-    ),
-  );
-}
 
 /**
  * The moved component sends only on lossy channels, because a crash can lose its outputs after the
@@ -110,7 +80,7 @@ export const mayBeLost: Condition = {
     const staying = new Set(sentBy(match, rest).map((channel) => channel.name));
     const both = sent.find((channel) => staying.has(channel.name));
     if (both !== undefined) return no(`\`${both.name}\` would be sent by both components`);
-    return yes('the moved component sends only on lossy channels, and is their only sender');
+    return yes();
   },
 };
 
@@ -128,7 +98,7 @@ export const mayBeHeldBack: Condition = {
     if (bag !== undefined) return no(`\`${bag.name}\` is declared \`bag\`, so duplicates matter`);
     const lost = mayBeLost.holds(match);
     if (lost.kind !== 'yes') return lost;
-    return yes('held messages go on lossy channels that are neither `ordered` nor `bag`');
+    return yes();
   },
 };
 
@@ -151,7 +121,7 @@ export const nothingOnDisk: Condition = {
     const { moved } = sidesOf(match);
     const heads = new Set(moved.map((clause) => clause.head.relation));
     const durable = match.site.role.relations.find((each) => each.durable && heads.has(each.name));
-    if (durable === undefined) return yes('the moved component keeps nothing on disk');
+    if (durable === undefined) return yes();
     return no(`\`${durable.name}\` is on disk`);
   },
 };

@@ -6,6 +6,8 @@
  * buffers the facts and applies one complete batch per tick.
  */
 
+import { at } from '../../../src/base/assert.ts';
+import type { StreamNames as StreamWitness } from '../../../src/certify/witness.ts';
 import {
   atom,
   binary,
@@ -268,4 +270,17 @@ function differ(left: readonly Expression[], right: readonly Expression[]): Expr
   return left
     .map((each, at) => binary(each, '!=', right[at] ?? each))
     .reduce((one, other) => binary(one, '||', other));
+}
+
+/** Returns the names that the certificate checker needs, for a stream without acknowledgements. */
+export function streamWitness({ crossings }: Stream, names: StreamNames): StreamWitness {
+  const { opens, last, batch, wakeUp, size, taking } = names;
+  return {
+    ...{ opens, last, batch, wakeUp, size, taking },
+    crossings: crossings.map(({ of, delta, relation: { name } }, index) => {
+      const { count: counted, sent, received, receivedCount } = at(names.crossings, index);
+      return { of, delta, applied: name, size: counted, sent, received, receivedCount };
+    }),
+    acknowledgements: null,
+  };
 }

@@ -26,10 +26,10 @@ import {
 } from './channel-use.ts';
 
 /** Converts the result of a static analysis. An undecided result counts as a rejection. */
-export function requireFinding(found: Finding, claim: string): ConditionResult {
+export function requireFinding(found: Finding): ConditionResult {
   switch (found.kind) {
     case 'holds':
-      return yes(claim);
+      return yes();
     case 'fails':
       return no([...new Set(found.reasons.map((each) => each.text))].join('; '));
     case 'open':
@@ -65,7 +65,7 @@ export function unwatchedAtoms<Change extends ChannelChange>(
           body.some((each) => affects(each, true)) ||
           conclusion.some((each) => affects(each, false)),
       );
-      if (watching === undefined) return yes('no invariant depends on what is no longer sent');
+      if (watching === undefined) return yes();
       return no(`the invariant \`${watching.name}\` refers to \`${change.channel}\``);
     },
   };
@@ -82,7 +82,7 @@ export function unwatchedRelation<Change>(
       const watching = match.before.invariants.find(({ body, conclusion }) =>
         [...body, ...conclusion].some((literal) => atomOf(literal)?.relation === name),
       );
-      if (watching === undefined) return yes(`no invariant refers to \`${name}\``);
+      if (watching === undefined) return yes();
       return no(`the invariant \`${watching.name}\` refers to \`${name}\``);
     },
   };
@@ -97,7 +97,7 @@ export const readAsPresent: PassCondition<ChannelChange> = {
   holds: (match) => {
     const { channel, readers } = changedChannel(match);
     const absent = readers.find((place) => !isReadAsPresent(place, channel.name));
-    if (absent === undefined) return yes(`no clause tests for the absence of \`${channel.name}\``);
+    if (absent === undefined) return yes();
     return no(`\`${absent.clause.id}\` tests for the absence of \`${channel.name}\``);
   },
 };
@@ -108,8 +108,7 @@ export const readAsPresent: PassCondition<ChannelChange> = {
  */
 export const readerStutterInsensitive: PassCondition<ChannelChange> = {
   name: 'stutter-insensitive',
-  holds: (match) =>
-    requireFinding(analyzeReaderStuttering(match), 'the reader cannot observe the number of ticks'),
+  holds: (match) => requireFinding(analyzeReaderStuttering(match)),
 };
 
 /** Runs the stutter-insensitivity analysis on the channel's receiving role. */
@@ -135,8 +134,7 @@ export const senderDecides: PassCondition<FilterChange> = {
         args[channel.columns.findIndex((each) => each.name === name)]?.kind === 'plain';
       return folds || !testedColumns.every(isPlain);
     });
-    if (folded === undefined)
-      return yes('the predicate uses only unaggregated columns of every sender');
+    if (folded === undefined) return yes();
     return no(`\`${folded.clause.id}\` aggregates its facts, so it cannot filter them first`);
   },
 };
@@ -152,7 +150,7 @@ export const notRouted: PassCondition<ColumnsChange> = {
     const routed = names.find((name) =>
       channel.route.some((each) => variablesOf(each).includes(name)),
     );
-    if (routed === undefined) return yes('no changed column is used for routing');
+    if (routed === undefined) return yes();
     return no(`\`${channel.name}\` is routed by \`${routed}\``);
   },
 };
@@ -166,7 +164,7 @@ export const notOrdered: PassCondition<ChannelChange> = {
   name: 'keeps-order',
   holds: (match) => {
     const { channel } = changedChannel(match);
-    if (!channel.flags.ordered) return yes(`\`${channel.name}\` is unordered`);
+    if (!channel.flags.ordered) return yes();
     return no(`\`${channel.name}\` is \`ordered\`, and the rewrite could reorder its messages`);
   },
 };
@@ -175,9 +173,7 @@ export const notOrdered: PassCondition<ChannelChange> = {
 export const hasMachines: PassCondition<unknown> = {
   name: 'has-machines',
   holds: ({ after, facts }) =>
-    facts.fits(after)
-      ? yes('there are enough machines for the new processes')
-      : no('the new processes would exceed the machine limit'),
+    facts.fits(after) ? yes() : no('the new processes would exceed the machine limit'),
 };
 
 /** Cost condition: the clause sends each receiver at least `least` messages per command. */
@@ -191,8 +187,7 @@ export function sentOften(least: number): PassCondition<ClauseChange> {
       const receivers = isBroadcast(match.before, clause, channel)
         ? membersOf(match.before, channel.to)
         : 1;
-      if (rate === null || rate >= least * receivers)
-        return yes(`\`${clause.id}\` sends often enough for the rewrite to pay`);
+      if (rate === null || rate >= least * receivers) return yes();
       return no(`\`${clause.id}\` sends each receiver fewer than ${least} messages per command`);
     },
   };
@@ -208,7 +203,7 @@ export const sentTogether: PassCondition<ClauseChange> = {
   holds: (match) => {
     const { role, clause } = changedSender(match);
     if (eventClause(componentOfRole(match.before, role.name), clause)) {
-      return yes('the clause sends its whole result in the tick of its event');
+      return yes();
     }
     return no(`\`${clause.id}\` has no triggering event, so it sends only newly derived facts`);
   },
@@ -221,7 +216,7 @@ export const channelReliable: PassCondition<ChannelChange> = {
   name: 'nothing-lost',
   holds: (match) => {
     const { channel } = changedChannel(match);
-    if (!channel.flags.lossy) return yes(`\`${channel.name}\` is reliable`);
+    if (!channel.flags.lossy) return yes();
     return no(`\`${channel.name}\` may lose the one message that replaces several`);
   },
 };

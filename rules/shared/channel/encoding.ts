@@ -8,6 +8,10 @@ import { encodeClause } from '../../../src/prove/encode/clause.ts';
 import type { Clause as EncodedClause } from '../../../src/prove/encode/relational.ts';
 import { type ComponentView, viewComponent } from '../../../src/rewrite/component-view.ts';
 import type { PassMatch } from '../../../src/rewrite/rule.ts';
+import * as smt from '../../../src/smt/build.ts';
+import type { Formula, Term } from '../../../src/smt/formula.ts';
+import { type Obligation, obligation } from '../../../src/smt/obligation.ts';
+import { boolSort, functionSymbol } from '../../../src/smt/sort.ts';
 
 /** Returns a view of the whole role as one component, in which clauses can be encoded. */
 export function wholeRoleView(program: Program, role: Role): ComponentView {
@@ -47,4 +51,52 @@ export function withoutWildcards(clause: Clause, channel: Channel): Clause {
     return { ...literal, atom: { ...literal.atom, args } };
   });
   return { ...clause, body };
+}
+
+/**
+ * Builds the obligation that two clauses have equivalent bodies and equal heads, for any contents
+ * of the relations.
+ */
+export function sameBindings(
+  [view, clause]: readonly [ComponentView, Clause],
+  [otherView, other]: readonly [ComponentView, Clause],
+  named: Pick<Obligation, 'rule' | 'lemma' | 'title' | 'show'>,
+): Obligation {
+  const before = encodeClause(view, clause, () => []);
+  const after = encodeClause(otherView, other, () => []);
+  return obligation({
+    ...named,
+    hypotheses: [],
+    goal: smt.and([
+      smt.iff(bodyHolds(before), bodyHolds(after)),
+      smt.equalAll(before.head.args, after.head.args),
+    ]),
+  });
+}
+
+/**
+ * Encodes a clause body as a formula over its variables, with relations as uninterpreted
+ * predicates.
+ */
+export function bodyHolds(clause: EncodedClause): Formula {
+  return smt.and([
+    ...clause.body.map(({ relation, args }) => member(relation.name, args)),
+    ...clause.negated.map(({ relation, args }) => smt.not(member(relation.name, args))),
+    ...clause.conditions.map(({ formula }) => formula),
+  ]);
+}
+
+/**
+ * Encodes that a relation contains a fact. A null argument is a wildcard. The wildcard positions
+ * are part of the predicate's name, which then means that some fact has the remaining columns.
+ */
+export function member(relation: string, args: readonly (Term | null)[]): Formula {
+  const known = args.filter((arg) => arg !== null);
+  const pattern = args.map((arg) => (arg === null ? '_' : '.')).join('');
+  const symbol = functionSymbol(
+    `${relation}/${pattern}`,
+    known.map((arg) => arg.sort),
+    boolSort,
+  );
+  return smt.apply(symbol, known);
 }

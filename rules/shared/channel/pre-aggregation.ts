@@ -2,7 +2,6 @@
 
 import { componentOfRole, namesOf } from '../../../src/analysis/component.ts';
 import { inferDependencies, termsOf } from '../../../src/analysis/dependencies/inference.ts';
-import { unusedName } from '../../../src/base/unused-name.ts';
 import { volatile } from '../../../src/ir/build.ts';
 import {
   atomOf,
@@ -11,13 +10,15 @@ import {
   type Literal,
   variablesIn,
 } from '../../../src/ir/clause.ts';
-import { freshName, occurrences, replaceClause } from '../../../src/ir/edit.ts';
+import { occurrences, replaceClause } from '../../../src/ir/edit.ts';
 import {
   type Expression,
   subexpressions,
   variable,
   variablesOf,
 } from '../../../src/ir/expression.ts';
+import { distinctNames, freshName } from '../../../src/ir/names.ts';
+import { isPartialLiteral, undefinedCase } from '../../../src/ir/partial-operations.ts';
 import type { Program } from '../../../src/ir/program.ts';
 import { isStatic } from '../../../src/ir/schema.ts';
 import type { Column } from '../../../src/ir/type.ts';
@@ -38,12 +39,14 @@ export function aggregateBeforeSending(
 ): Program {
   const { head, body } = clause;
   const receivers = receiversIn(program, clause);
-  if (receivers.length === 0) {
+  // Conditions on the receivers also guard the rest of the clause, which must not lose them.
+  const losesGuards = receivers.length > 1 && mayFault(program, body, args);
+  if (receivers.length === 0 || losesGuards) {
     return replaceClause(program, clause, [{ ...clause, head: { ...head, args } }]);
   }
   const name = freshName(program, `${head.relation}Folded`);
-  const taken = new Set(variablesIn(receivers));
-  const values = columns.map((column) => variable(unusedName(column.name, taken)));
+  const hints = columns.map((column) => column.name);
+  const values = distinctNames(hints, variablesIn(receivers)).map(variable);
   const relation = volatile(name, columns);
   const folding: Clause = {
     id: `${clause.id}Folds`,
@@ -62,6 +65,19 @@ export function aggregateBeforeSending(
     role === program.roles[at] ? role : { ...role, relations: [...role.relations, relation] },
   );
   return { ...after, roles };
+}
+
+function mayFault(
+  program: Program,
+  body: readonly Literal[],
+  args: readonly HeadArgument[],
+): boolean {
+  const values = args.flatMap((arg) => (arg.kind === 'plain' ? [arg.value] : arg.of));
+  return (
+    args.some((arg) => arg.kind === 'aggregate' && arg.aggregate === 'sum') ||
+    values.some((value) => undefinedCase(program, value) !== null) ||
+    body.some((literal) => isPartialLiteral(program, literal))
+  );
 }
 
 /** Returns the literals that enumerate the receivers, or none if they involve other variables. */
@@ -122,7 +138,7 @@ export const groupDeterminesFacts: PassCondition<ClauseChange & ColumnsChange> =
     if (role.size !== null && usesMe(clause)) {
       return no(`two members of \`${role.name}\` may send different facts for one group`);
     }
-    return yes('a group has the same facts whenever it is sent');
+    return yes();
   },
 };
 

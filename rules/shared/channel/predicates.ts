@@ -112,7 +112,7 @@ export function isComputableFrom(
 
 /**
  * Whether the expression has the same value at the sender and cannot fail. `me` names another
- * member there. A division or a function call may fail on a message that the reader's other
+ * member there. Arithmetic or a function call may fail on a message that the reader's other
  * literals would have filtered out.
  */
 function isTotal(expression: Expression): boolean {
@@ -134,7 +134,9 @@ function isTotal(expression: Expression): boolean {
     case 'binary': {
       const { operator, left, right } = expression;
       const divides = operator === '/' || operator === '%';
-      const isSafe = !divides || (right.kind === 'int' && right.value !== 0);
+      const isSafe = divides
+        ? right.kind === 'int' && right.value !== 0
+        : !['+', '-', '*'].includes(operator);
       return isSafe && isTotal(left) && isTotal(right);
     }
     default:

@@ -120,9 +120,7 @@ export const replicatedAlike: Condition = {
         return no(`\`${clause.head.relation}\` is derived without any positive input`);
       }
     }
-    return yes(
-      'the replicated state depends only on replicated inputs, initial facts and the disk',
-    );
+    return yes();
   },
 };
 
@@ -157,7 +155,7 @@ export const mayBeLost: Condition = {
     const external = new Set(program.roles.filter((role) => role.external).map(({ name }) => name));
     const repeated = twice.find(({ flags, to }) => !flags.duplicating || external.has(to));
     if (repeated !== undefined) return no(`\`${repeated.name}\` would be sent from two places`);
-    return yes('the outputs of a barrier round go on lossy channels and are sent from one place');
+    return yes();
   },
 };
 
@@ -207,9 +205,7 @@ export const restoredAlike: Condition = {
         return no(`deletions from \`${relation}\` depend on \`${lost}\`, which a crash loses`);
       }
     }
-    return yes(
-      'the disk writes of a barrier round can be derived again from the disk of the coordinator',
-    );
+    return yes();
   },
 };
 

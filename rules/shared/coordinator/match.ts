@@ -141,6 +141,7 @@ function proposalOf(site: Site, split: Split, policy: Policy): Proposal {
     relayed: [],
     forwards: forwardsOf(built),
     partitioning: { ...policy, ...numbers },
+    protocol: { kind: 'protocol', keys: policy, barrier: built.witness, stream: null },
     summary: `partitions its facts by ${printPolicy(site.view, policy)}, and replicates what depends only on ${replicatedInputs}${counted}`,
   };
   return registerCandidate(proposal, { split, policy });

@@ -2,17 +2,25 @@
  * Names and declares the relations and channels that the barrier protocol in `protocol.ts` uses.
  */
 
+import type { BarrierNames, CounterNames } from '../../../src/certify/witness.ts';
 import type { Channel, Relation } from '../../../src/ir/program.ts';
 import { type Column, INT } from '../../../src/ir/type.ts';
 import type { ComponentView } from '../../../src/rewrite/component-view.ts';
 import type { Fresh } from '../../../src/rewrite/rule.ts';
 import { relation } from '../cut.ts';
-import { readOnDisk, relationNamed, type Split, type Sum, seeds } from './split.ts';
+import {
+  readOnDisk,
+  relationNamed,
+  replicatedOnDisk,
+  type Split,
+  type Sum,
+  seeds,
+} from './split.ts';
 
 /**
  * The generated names for facts that the coordinator broadcasts in a round. They are the messages
- * of a replicated input (`input`), the initial or recovered facts of a relation (`seed`), or its
- * newly flushed facts (`disk`).
+ * of a replicated input (`input`) or, in the first round, the facts of a replicated relation
+ * (`seed`) and those on its disk (`disk`).
  */
 export interface RoundPayload {
   readonly kind: 'input' | 'seed' | 'disk';
@@ -28,45 +36,27 @@ export interface RoundPayload {
   readonly taken: string;
   readonly size: string;
   readonly sent: string;
-  /**
-   * At a partition: the buffered facts and their number. `now` holds the input being applied or,
-   * for `disk` at the coordinator, the facts known to be on disk.
-   */
+  /** At a partition: the buffered facts, their number, and the facts being applied. */
   readonly received: string;
   readonly receivedCount: string;
   readonly now: string;
-  /**
-   * At the coordinator: inputs that wait for a round or, for `disk`, the facts already broadcast
-   * (`held`) and the newly flushed ones (`fresh`).
-   */
-  readonly held: string;
-  readonly fresh: string;
-  /**
-   * For `disk`, at a partition: the facts of this round, all facts known to be on disk, and those
-   * known in the previous tick.
-   */
-  readonly copied: DiskNames;
-}
-
-export interface DiskNames {
-  readonly fresh: string;
-  readonly now: string;
+  /** At the coordinator: inputs that wait for a round. */
   readonly held: string;
 }
 
 /**
- * The generated names for a sum. A partition counts its facts (`shares`) and sends them (`sent`).
- * The coordinator buffers them (`received`), compares `receivedCount` with the announced number
- * (`owed`), and combines them (`total`).
+ * The generated names for a sum. A partition collects its shares of a round (`shares`), counts them
+ * (`size`) and sends them (`sent`). The coordinator buffers them (`received`), counts them for each
+ * partition (`receivedCount`), and combines them (`total`).
  */
 export interface SumNames {
   readonly sum: Sum;
   readonly variables: readonly string[];
   readonly shares: string;
+  readonly size: string;
   readonly sent: string;
   readonly received: string;
   readonly receivedCount: string;
-  readonly owed: string;
   readonly total: string;
 }
 
@@ -90,9 +80,13 @@ export interface Names {
   readonly gates: readonly Gate[];
   /** Maps each replicated relation to its copy on a partition. */
   readonly copies: ReadonlyMap<string, string>;
-  /** Maps each name that is read together with a sum to its snapshot from the round. */
+  /** Maps each replicated relation that partitions read with `stable` to the copy of its disk. */
+  readonly diskCopies: ReadonlyMap<string, string>;
+  /** Maps each name that is read together with a sum to its snapshots from the round. */
   readonly kept: ReadonlyMap<string, string>;
   readonly keptDisk: ReadonlyMap<string, string>;
+  /** The counters of the ticks in which a sum can hold. */
+  readonly counters: Readonly<Record<'coordinator' | 'process', CounterNames>>;
   readonly coordinator: Readonly<Record<CoordinatorName, string>>;
   readonly process: Readonly<Record<ProcessName, string>>;
   readonly channel: Readonly<Record<ChannelName, string>>;
@@ -101,7 +95,8 @@ export interface Names {
 /**
  * Suffixes of the coordinator's control relations; they appear in plans. A round is requested
  * (`wants`), starts (`locks`), applies its inputs once all partitions are locked (`grants`),
- * releases the partitions (`unlocks`) and finishes (`ends`). `each` enumerates the partitions.
+ * releases the partitions (`unlocks`) and finishes (`ends`). `round` also holds in the first tick,
+ * which is a round without a lock. `each` enumerates the partitions.
  */
 const coordinatorNames = [
   'begun',
@@ -113,8 +108,10 @@ const coordinatorNames = [
   'lockedBy',
   'lockedCount',
   'grants',
+  'round',
   'unlocks',
   'takenBy',
+  'finished',
   'takenCount',
   'ends',
 ] as const;
@@ -159,14 +156,12 @@ export function namesFor({ view, split, copies }: NamingContext, fresh: Fresh): 
     Object.fromEntries(
       names.map((each) => [each, fresh(`${stem}${each.charAt(0).toUpperCase()}${each.slice(1)}`)]),
     ) as Record<K, string>;
-  const disk = [
-    ...readOnDisk([
-      ...split.replicated,
-      ...split.replicatedSends,
-      ...split.partitioned,
-      ...split.sumSends,
-    ]),
-  ].filter((name) => split.replicated.some((clause) => clause.head.relation === name));
+  const disk = [...replicatedOnDisk(split, copies)];
+  const counter = (side: string): CounterNames => ({
+    counts: fresh(`${stem}${side}Counts`),
+    number: fresh(`${stem}${side}Tick`),
+    counted: fresh(`${stem}${side}Ticks`),
+  });
   const payloads = [
     ...split.replicatedInputs.map(({ name, columns }) =>
       payloadNames('input', name, columns, fresh),
@@ -200,6 +195,8 @@ export function namesFor({ view, split, copies }: NamingContext, fresh: Fresh): 
       held: fresh(`${channel.name}Held`),
     })),
     copies: new Map([...heads].map((name) => [name, fresh(`${name}Copy`)])),
+    diskCopies: new Map(disk.map((name) => [name, fresh(`${name}DiskCopy`)])),
+    counters: { coordinator: counter('Sum'), process: counter('Share') },
     kept: new Map(keptNames.map((name) => [name, fresh(`${name}Then`)])),
     keptDisk: new Map(
       [...readOnDisk(split.sumSends)].map((name) => [name, fresh(`${name}DiskThen`)]),
@@ -229,12 +226,6 @@ function payloadNames(
     receivedCount: fresh(`${stem}Have`),
     now: fresh(`${stem}Now`),
     held: fresh(`${stem}Held`),
-    fresh: fresh(`${stem}New`),
-    copied: {
-      fresh: fresh(`${stem}CopyNew`),
-      now: fresh(`${stem}CopyNow`),
-      held: fresh(`${stem}CopyHeld`),
-    },
   };
 }
 
@@ -244,10 +235,10 @@ function sumNamesFor(sum: Sum, fresh: Fresh): SumNames {
     sum,
     variables: numbered(columns),
     shares: fresh(`${name}Shares`),
+    size: fresh(`${name}Size`),
     sent: fresh(`${name}Told`),
     received: fresh(`${name}Got`),
     receivedCount: fresh(`${name}Have`),
-    owed: fresh(`${name}Owed`),
     total: fresh(`${name}Total`),
   };
 }
@@ -257,6 +248,7 @@ function numbered(columns: readonly unknown[]): readonly string[] {
 }
 
 const PARTITION: Column = { name: 'part', type: INT };
+const TICK: Column = { name: 'tick', type: INT };
 
 function sizes(of: readonly unknown[]): readonly Column[] {
   return of.map((_, at) => ({ name: `n${at + 1}`, type: INT }));
@@ -272,28 +264,28 @@ export function relationsOf(names: Names, { view }: NamingContext): readonly Rel
   const columnsOf = (name: string): readonly Column[] =>
     payloads.find((each) => each.kind === 'input' && each.of === name)?.columns ??
     relationNamed(view, name).columns;
-  const flags = [c.begun, c.starting, c.wants, c.busy, c.locks, c.grants, c.ends];
+  const flags = [c.begun, c.starting, c.wants, c.busy, c.locks, c.grants, c.round, c.ends];
   const processFlags = [p.free, p.arrives, p.takes, p.opens, p.started];
   return [
     ...[...flags, ...processFlags].map((name) => relation(name, [])),
-    ...[c.each, c.lockedBy, p.locking].map((name) => relation(name, [PARTITION])),
+    ...[c.each, c.lockedBy, c.finished, p.locking].map((name) => relation(name, [PARTITION])),
     ...[c.lockedCount, c.takenCount].map((name) => relation(name, one)),
     relation(c.unlocks, sizes(payloads)),
     relation(c.takenBy, [PARTITION, ...sizes(sums)]),
     relation(p.unlocked, [PARTITION, ...sizes(payloads)]),
-    ...payloads.flatMap(
-      ({ kind, columns, taken, size, received, receivedCount, now, held, fresh, copied }) => [
-        ...[taken, received, now, held].map((name) => relation(name, columns)),
-        ...(kind === 'disk' ? [fresh, ...Object.values(copied)] : []).map((name) =>
-          relation(name, columns),
-        ),
-        ...[size, receivedCount].map((name) => relation(name, one)),
-      ],
-    ),
-    ...sums.flatMap(({ sum, shares, received, receivedCount, owed, total }) => [
-      ...[shares, receivedCount, owed].map((name) => relation(name, one)),
-      relation(received, [PARTITION, ...sum.relation.columns]),
-      relation(total, sum.relation.columns),
+    ...payloads.flatMap(({ columns, taken, size, received, receivedCount, now, held }) => [
+      ...[taken, received, now, held].map((name) => relation(name, columns)),
+      ...[size, receivedCount].map((name) => relation(name, one)),
+    ]),
+    ...sums.flatMap(({ sum, shares, size, received, receivedCount, total }) => [
+      relation(size, one),
+      relation(receivedCount, [PARTITION, ...one]),
+      relation(received, [PARTITION, TICK, ...sum.relation.columns]),
+      ...[shares, total].map((name) => relation(name, [TICK, ...sum.relation.columns])),
+    ]),
+    ...Object.values(names.counters).flatMap(({ counts, number, counted }) => [
+      relation(counts, []),
+      ...[number, counted].map((name) => relation(name, [TICK])),
     ]),
     ...gates.flatMap(({ channel: { columns }, now, held }) =>
       [now, held].map((name) => relation(name, columns)),
@@ -303,7 +295,10 @@ export function relationsOf(names: Names, { view }: NamingContext): readonly Rel
       name: copy,
       durable: false,
     })),
-    ...[...names.kept, ...names.keptDisk].map(([name, kept]) => relation(kept, columnsOf(name))),
+    ...[...names.diskCopies].map(([name, copy]) => relation(copy, columnsOf(name))),
+    ...[...names.kept, ...names.keptDisk].map(([name, kept]) =>
+      relation(kept, [TICK, ...columnsOf(name)]),
+    ),
   ];
 }
 
@@ -344,9 +339,33 @@ export function channelsOf(role: string, names: Names): readonly Channel[] {
     channel(c.lock, []),
     channel(c.locked, []),
     channel(c.unlock, sizes(payloads)),
-    channel(c.turn, sizes(sums)),
+    channel(c.turn, []),
     channel(c.taken, sizes(sums)),
     ...payloads.map(({ sent, columns }) => channel(sent, columns)),
-    ...sums.map(({ sent, sum }) => channel(sent, sum.relation.columns)),
+    ...sums.map(({ sent, sum }) => channel(sent, [TICK, ...sum.relation.columns])),
   ];
+}
+
+/** Returns the names that the certificate checker needs. */
+export function barrierWitness(names: Names, collectsGarbage: boolean): BarrierNames {
+  const { coordinator, process, channel, counters } = names;
+  const pairs = (map: ReadonlyMap<string, string>) => [...map].map(([of, copy]) => ({ of, copy }));
+  return {
+    coordinator,
+    process,
+    channel,
+    counters,
+    payloads: names.payloads.map(({ columns: _, variables: __, ...payload }) => payload),
+    gates: names.gates.map(({ channel: { name }, now, held }) => ({ of: name, now, held })),
+    copies: pairs(names.copies),
+    diskCopies: pairs(names.diskCopies),
+    sums: names.sums.map(({ sum, variables: _, ...generated }) => {
+      return { ...generated, of: sum.relation.name, trigger: sum.trigger?.relation ?? '' };
+    }),
+    snapshots: [
+      ...pairs(names.kept).map((each) => ({ ...each, isStable: false })),
+      ...pairs(names.keptDisk).map((each) => ({ ...each, isStable: true })),
+    ],
+    collectsGarbage,
+  };
 }

@@ -10,9 +10,12 @@
  * The buffered inputs come in a later tick, because one of them may have been sent by a client that
  * has already seen the round. Rounds need no numbers, since each ends before the next begins. The
  * coordinator also runs the replicated clauses, owns their disk, and sends the outputs that depend
- * only on them.
+ * only on them. It settles before a partition starts the round, so each partition only replays the
+ * coordinator's ticks.
  */
 
+import { unusedName } from '../../../src/base/unused-name.ts';
+import type { BarrierNames, CounterNames } from '../../../src/certify/witness.ts';
 import {
   atom,
   binary,
@@ -28,16 +31,22 @@ import {
   variables,
   wildcardsFor,
 } from '../../../src/ir/build.ts';
-import type { Clause, HeadArgument, Literal } from '../../../src/ir/clause.ts';
+import {
+  atomsOf,
+  type Clause,
+  type HeadArgument,
+  type Literal,
+  variablesIn,
+} from '../../../src/ir/clause.ts';
 import { type Expression, int, variable, WILDCARD } from '../../../src/ir/expression.ts';
 import type { Channel } from '../../../src/ir/program.ts';
 import { type Renaming, renameRelations } from '../../../src/ir/rename.ts';
 import type { ComponentView } from '../../../src/rewrite/component-view.ts';
 import type { Construction, Fresh } from '../../../src/rewrite/rule.ts';
 import {
+  barrierWitness,
   broadcasts,
   channelsOf,
-  type DiskNames,
   type Gate,
   type Names,
   namesFor,
@@ -47,9 +56,9 @@ import {
   toAll,
   toOne,
 } from './names.ts';
-import { onlyPersists, type Split } from './split.ts';
+import { collectsGarbage, onlyPersists, type Split } from './split.ts';
 
-const p = variable('p');
+const [p, j] = [variable('p'), variable('j')];
 
 /**
  * The clauses of the coordinator (`stay`) and of a partition (`move`), with the generated
@@ -62,6 +71,7 @@ export interface Coordinated extends Construction {
   readonly numbered: readonly Channel[];
   readonly broadcasts: readonly string[];
   readonly names: Names;
+  readonly witness: BarrierNames;
 }
 
 /** The number of partitions that the cost estimate of a coordinator assumes (ADR 9). */
@@ -97,6 +107,7 @@ export function buildCoordinated(
     numbered: channels.filter(({ name }) => sent.has(name) || name === names.channel.turn),
     broadcasts: [...sent],
     names,
+    witness: barrierWitness(names, collectsGarbage(view, split)),
   };
 }
 
@@ -113,7 +124,7 @@ function coordinatorProtocol(names: Names): readonly Clause[] {
     next(c.begun, [], [holds(c.starting, [])]),
     next(c.begun, [], [holds(c.begun, [])], `${c.begun}Stays`),
     now(c.each, [int(0)], [holds(c.locks, [])], `${c.each}1`),
-    now(c.each, [int(0)], [holds(c.grants, [])], `${c.each}2`),
+    now(c.each, [int(0)], [holds(c.round, [])], `${c.each}2`),
     now(c.each, [int(0)], [holds(c.unlocks, wildcardsFor(n))], `${c.each}3`),
     now(
       c.each,
@@ -129,27 +140,27 @@ function coordinatorProtocol(names: Names): readonly Clause[] {
     now(c.lockedBy, [p], [holds(channel.locked, [p])]),
     persistWhile(c.lockedBy, [p], lacks(c.grants, [])),
     now(c.lockedCount, [count([p], null)], [holds(c.lockedBy, [p])]),
-    now(c.grants, [], [holds(c.lockedCount, [partitionCount])], `${c.grants}1`),
-    now(c.grants, [], [holds(c.starting, [])], `${c.grants}2`),
+    // Reading the message makes `grants` an event, like the inputs that it stands for.
+    now(c.grants, [], [holds(channel.locked, [WILDCARD]), holds(c.lockedCount, [partitionCount])]),
+    now(c.round, [], [holds(c.grants, [])], `${c.round}1`),
+    now(c.round, [], [holds(c.starting, [])], `${c.round}2`),
     ...payloads.flatMap((each) => broadcastClauses(each, names)),
     // Unlock one tick later, so that the message leaves only after the round's writes are on disk.
     next(c.unlocks, n, counted),
     toEach(channel.unlock, [p, ...n], [holds(c.unlocks, n), holds(c.each, [p])]),
     now(c.takenBy, [p, ...m], [holds(channel.taken, [p, ...m])]),
     persistWhile(c.takenBy, [p, ...m], lacks(c.ends, [])),
-    now(c.takenCount, [count([p], null)], [holds(c.takenBy, [p, ...wildcardsFor(m)])]),
-    ...sums.flatMap((each, at) => combineShares(each, at, names)),
+    ...sums.flatMap((each) => combineShares(each, names)),
     now(
-      c.ends,
-      [],
+      c.finished,
+      [p],
       [
-        holds(c.takenCount, [partitionCount]),
-        ...sums.flatMap(({ owed, receivedCount }, at) => {
-          const x = m[at] ?? WILDCARD;
-          return [holds(owed, [x]), holds(receivedCount, [x])];
-        }),
+        holds(c.takenBy, [p, ...m]),
+        ...sums.map(({ receivedCount }, at) => holds(receivedCount, [p, m[at] ?? WILDCARD])),
       ],
     ),
+    now(c.takenCount, [count([p], null)], [holds(c.finished, [p])]),
+    now(c.ends, [], [holds(c.takenCount, [partitionCount])]),
   ];
 }
 
@@ -159,11 +170,11 @@ function toEach(channel: string, args: readonly Expression[], body: readonly Lit
 
 /** Generates the clauses that collect a payload for the round and broadcast it. */
 function broadcastClauses(payload: RoundPayload, { coordinator: c }: Names): readonly Clause[] {
-  const { kind, of, taken, size, sent, held, fresh, variables: columns } = payload;
+  const { kind, of, taken, size, sent, held, variables: columns } = payload;
   const x = variables(columns);
   const all = [
     toEach(sent, [p, ...x], [holds(taken, x), holds(c.each, [p])]),
-    now(size, [count(x, atom(c.grants, []))], [holds(c.grants, []), holds(taken, x)]),
+    now(size, [count(x, atom(c.round, []))], [holds(c.round, []), holds(taken, x)]),
   ];
   switch (kind) {
     case 'input':
@@ -177,44 +188,19 @@ function broadcastClauses(payload: RoundPayload, { coordinator: c }: Names): rea
     case 'seed':
       return [now(taken, x, [holds(c.starting, []), holds(of, x)]), ...all];
     case 'disk':
-      // Partitions cannot observe the coordinator's flushes, so each flush needs a round too.
       return [
-        now(fresh, x, [{ kind: 'stable', atom: atom(of, x) }, lacks(held, x)]),
-        now(c.wants, [], [holds(fresh, wildcardsFor(x))], `${c.wants}${of}Disk`),
-        now(taken, x, [holds(fresh, x), holds(c.grants, [])]),
+        now(taken, x, [holds(c.starting, []), { kind: 'stable', atom: atom(of, x) }]),
         ...all,
-        ...trackFlushed(payload, x, taken, of),
       ];
   }
 }
 
-/**
- * Generates the clauses that track which facts are known to be on disk, while the relation still
- * holds them.
- */
-function trackFlushed(
-  { now: known, held }: Pick<DiskNames, 'now' | 'held'>,
-  x: readonly Expression[],
-  taken: string,
-  of: string,
-): readonly Clause[] {
-  return [
-    now(known, x, [holds(taken, x)], `${known}1`),
-    now(known, x, [holds(held, x), holds(of, x)], `${known}2`),
-    next(held, x, [holds(taken, x)], `${held}1`),
-    next(held, x, [holds(held, x), holds(of, x)], `${held}2`),
-  ];
-}
-
 /** Generates the clauses that collect the shares of a round, count them and combine them. */
-function combineShares(
-  each: SumNames,
-  at: number,
-  { coordinator: c, sums }: Names,
-): readonly Clause[] {
-  const { sum, sent, received, receivedCount, owed, total } = each;
+function combineShares(each: SumNames, names: Names): readonly Clause[] {
+  const { sum, sent, received, receivedCount, total } = each;
+  const { coordinator: c, sums } = names;
   const x = variables(each.variables);
-  const m = sums.map((_, index) => (index === at ? variable('m') : WILDCARD));
+  const share = [p, j, ...x];
   const folded = x[sum.column] ?? WILDCARD;
   const head = x.map((value, index): HeadArgument => {
     if (index !== sum.column) return plain(value);
@@ -226,91 +212,89 @@ function combineShares(
       fallback: null,
     };
   });
-  const sized: HeadArgument = {
-    kind: 'aggregate',
-    aggregate: 'sum',
-    of: [variable('m'), p],
-    fallback: null,
-  };
+  const reported = atom(c.takenBy, [p, ...wildcardsFor(sums)]);
   return [
-    now(received, [p, ...x], [holds(sent, [p, ...x])]),
-    persistWhile(received, [p, ...x], lacks(c.ends, [])),
-    now(
-      receivedCount,
-      [count([p, ...x], atom(c.takenCount, [WILDCARD]))],
-      [holds(received, [p, ...x]), holds(c.takenCount, [WILDCARD])],
-    ),
-    now(owed, [sized], [holds(c.takenBy, [p, ...m])]),
-    now(total, head, [holds(c.ends, []), holds(received, [p, ...x])]),
+    now(received, share, [holds(sent, share)]),
+    persistWhile(received, share, lacks(c.ends, [])),
+    now(receivedCount, [p, count([j, ...x], reported)], [holds(received, share)]),
+    now(total, [j, ...head], [holds(c.ends, []), holds(received, share)]),
   ];
 }
 
 /**
- * Rewrites original clauses for the coordinator, so that they see replicated inputs and flushes
- * only in a round.
+ * Generates a counter of the ticks in which a sum can hold. A round may have several of them. All
+ * processes count the same ticks, so the numbers tell which shares and snapshots belong together.
  */
-function rewriteForCoordinator(names: Names): (clause: Clause) => Clause {
-  const { payloads } = names;
-  const renaming: Renaming = {
-    reads: new Map(
-      payloads.flatMap(({ kind, of, taken }) => (kind === 'input' ? [[of, taken]] : [])),
-    ),
-    disk: diskNames(names),
-    heads: new Map(),
-  };
-  return (clause) => renameRelations(clause, renaming);
+function counterClauses(
+  { counts, number, counted }: CounterNames,
+  { sums }: Names,
+  reads: ReadonlyMap<string, string>,
+): readonly Clause[] {
+  if (sums.length === 0) return [];
+  const triggers = sums.flatMap(({ sum: { trigger } }, at) => {
+    if (trigger === null) return [];
+    const name = reads.get(trigger.relation) ?? trigger.relation;
+    return [now(counts, [], [holds(name, wildcardsFor(trigger.args))], `${counts}${at + 1}`)];
+  });
+  return [
+    ...triggers,
+    now(number, [int(0)], [lacks(counted, [WILDCARD])], `${number}1`),
+    now(number, [j], [holds(counted, [j])], `${number}2`),
+    next(counted, [binary(j, '+', int(1))], [holds(number, [j]), holds(counts, [])]),
+    persistWhile(counted, [j], lacks(counts, [])),
+  ];
 }
 
-function diskNames({ payloads }: Names): ReadonlyMap<string, string> {
-  return new Map(payloads.flatMap(({ kind, of, now: on }) => (kind === 'disk' ? [[of, on]] : [])));
+/** Maps each replicated input to the relation in which the coordinator applies it. */
+function takenInputs({ payloads }: Names): ReadonlyMap<string, string> {
+  return new Map(
+    payloads.flatMap(({ kind, of, taken }) => (kind === 'input' ? [[of, taken]] : [])),
+  );
+}
+
+/** Rewrites original clauses for the coordinator, so that they see replicated inputs only in a round. */
+function rewriteForCoordinator(names: Names): (clause: Clause) => Clause {
+  const renaming: Renaming = { reads: takenInputs(names), disk: new Map(), heads: new Map() };
+  return (clause) => renameRelations(clause, renaming);
 }
 
 /**
  * Generates the outputs that read sums. They are sent when all shares have arrived, and read the
- * replicated state from a snapshot taken in the round.
+ * replicated state from a snapshot of the tick that the shares belong to.
  */
 function sumSendClauses({ sumSends }: Split, names: Names): readonly Clause[] {
-  const { kept: then, keptDisk, sums, payloads, coordinator: c } = names;
-  const disk = diskNames(names);
-  const replicatedInputs = new Map(
-    payloads.map(({ kind, of, taken }) => [kind === 'input' ? of : '', taken]),
-  );
-  const snapshot = (name: string, copy: string, columns: readonly string[]): readonly Clause[] => {
-    const x = variables(columns);
+  const { kept, keptDisk, sums, coordinator: c } = names;
+  const counter = names.counters.coordinator;
+  const inputs = takenInputs(names);
+  const atoms = sumSends.flatMap(atomsOf);
+  const snapshot = (kind: 'atom' | 'stable', name: string, copy: string): readonly Clause[] => {
+    const { args = [] } = atoms.find(({ relation }) => relation === name) ?? {};
+    const x = args.map((_, at) => variable(`x${at + 1}`));
+    const source = { kind, atom: atom(inputs.get(name) ?? name, x) };
     return [
-      next(copy, x, [holds(c.grants, []), holds(name, x)], `${copy}1`),
-      persistWhile(copy, x, lacks(c.ends, [])),
+      now(copy, [j, ...x], [holds(counter.counts, []), holds(counter.number, [j]), source]),
+      persistWhile(copy, [j, ...x], lacks(c.ends, [])),
     ];
   };
-  const renaming: Renaming = {
-    reads: new Map([...then, ...sums.map(({ sum, total }) => [sum.relation.name, total] as const)]),
-    disk: keptDisk,
-    heads: new Map(),
+  const totals = sums.map(({ sum, total }) => [sum.relation.name, total] as const);
+  const reads = new Map([...kept, ...totals]);
+  const numbered = (clause: Clause): Clause => {
+    const tick = variable(unusedName('j', new Set(variablesIn(clause.body))));
+    const body = clause.body.map((literal): Literal => {
+      if (literal.kind === 'condition' || literal.kind === 'bind') return literal;
+      const name = (literal.kind === 'stable' ? keptDisk : reads).get(literal.atom.relation);
+      if (name === undefined) return literal;
+      const args = [tick, ...literal.atom.args];
+      return literal.kind === 'negated' ? lacks(name, args) : holds(name, args);
+    });
+    return { ...clause, body };
   };
-  const widths = widthsOf(sumSends);
-  const columnsOf = (name: string): readonly string[] =>
-    Array.from({ length: widths.get(name) ?? 0 }, (_, at) => `x${at + 1}`);
   return [
-    ...[...then].flatMap(([name, copy]) =>
-      snapshot(replicatedInputs.get(name) ?? name, copy, columnsOf(name)),
-    ),
-    ...[...keptDisk].flatMap(([name, copy]) =>
-      snapshot(disk.get(name) ?? name, copy, columnsOf(name)),
-    ),
-    ...sumSends.map((clause) => renameRelations(clause, renaming)),
+    ...counterClauses(counter, names, inputs),
+    ...[...kept].flatMap(([name, copy]) => snapshot('atom', name, copy)),
+    ...[...keptDisk].flatMap(([name, copy]) => snapshot('stable', name, copy)),
+    ...sumSends.map(numbered),
   ];
-}
-
-function widthsOf(clauses: readonly Clause[]): ReadonlyMap<string, number> {
-  return new Map(
-    clauses.flatMap(({ body }) =>
-      body.flatMap((literal): readonly (readonly [string, number])[] =>
-        literal.kind === 'condition' || literal.kind === 'bind'
-          ? []
-          : [[literal.atom.relation, literal.atom.args.length]],
-      ),
-    ),
-  );
 }
 
 /** Generates a partition's side of the barrier protocol. */
@@ -345,19 +329,20 @@ function partitionProtocol(names: Names): readonly Clause[] {
     ),
     now(own.started, [], [holds(own.takes, [])]),
     next(own.started, [], [holds(own.started, [])], `${own.started}Stays`),
+    ...counterClauses(names.counters.process, names, partitionReads(names)),
     ...sums.flatMap((each) => shareClauses(each, names)),
     sendToSelf(
       channel.turn,
-      [p, ...m],
-      [
-        holds(own.takes, []),
-        holds(own.unlocked, [p, ...wildcardsFor(n)]),
-        ...sums.map((each, at) => holds(each.shares, [m[at] ?? WILDCARD])),
-      ],
+      [p],
+      [holds(own.takes, []), holds(own.unlocked, [p, ...wildcardsFor(n)])],
     ),
     // A message to itself arrives only after the round has settled.
-    now(own.opens, [], [holds(channel.turn, [WILDCARD, ...wildcardsFor(m)])]),
-    toCoordinator(channel.taken, [p, ...m], [holds(channel.turn, [p, ...m])]),
+    now(own.opens, [], [holds(channel.turn, [WILDCARD])]),
+    toCoordinator(
+      channel.taken,
+      [p, ...m],
+      [holds(channel.turn, [p]), ...sums.map(({ size }, at) => holds(size, [m[at] ?? WILDCARD]))],
+    ),
   ];
 }
 
@@ -385,21 +370,11 @@ function gateClauses(
 }
 
 function receiveClauses(payload: RoundPayload, at: number, names: Names): readonly Clause[] {
-  const {
-    kind,
-    of,
-    sent,
-    received,
-    receivedCount,
-    now: known,
-    copied,
-    variables: columns,
-  } = payload;
+  const { kind, of, sent, received, receivedCount, now: applied, variables: columns } = payload;
   const { arrives, takes, unlocked } = names.process;
   const x = variables(columns);
   const sizes = wildcardsFor(names.payloads);
-  const copy = names.copies.get(of) ?? of;
-  const taken = kind === 'input' ? known : kind === 'seed' ? copy : copied.fresh;
+  const copy = (kind === 'disk' ? names.diskCopies : names.copies).get(of) ?? of;
   return [
     now(received, x, [holds(sent, [WILDCARD, ...x])]),
     persistWhile(received, x, lacks(takes, [])),
@@ -409,26 +384,32 @@ function receiveClauses(payload: RoundPayload, at: number, names: Names): readon
       [holds(received, x), holds(unlocked, [WILDCARD, ...sizes])],
     ),
     now(arrives, [], [holds(sent, [WILDCARD, ...wildcardsFor(x)])], `${arrives}${at + 1}`),
-    now(taken, x, [holds(takes, []), holds(received, x)], `${received}Taken`),
-    ...(kind === 'disk' ? trackFlushed(copied, x, copied.fresh, copy) : []),
+    now(applied, x, [holds(takes, []), holds(received, x)], `${received}Taken`),
+    ...(kind === 'input' ? [] : [now(copy, x, [holds(applied, x)], `${applied}Copied`)]),
   ];
 }
 
-function shareClauses(
-  { sum, sent, shares: size, variables: columns }: SumNames,
-  names: Names,
-): readonly Clause[] {
-  const { takes, unlocked } = names.process;
-  const x = variables(columns);
-  const { name } = sum.relation;
+/** Generates the clauses that collect a partition's shares in a round, and send them after it. */
+function shareClauses(each: SumNames, names: Names): readonly Clause[] {
+  const { sum, sent, shares, size } = each;
+  const { opens } = names.process;
+  const x = variables(each.variables);
+  const share = [j, ...x];
   return [
-    toCoordinator(
-      sent,
-      [p, ...x],
-      [holds(takes, []), holds(unlocked, [p, ...wildcardsFor(names.payloads)]), holds(name, x)],
-    ),
-    now(size, [count(x, atom(takes, []))], [holds(takes, []), holds(name, x)]),
+    now(shares, share, [holds(names.counters.process.number, [j]), holds(sum.relation.name, x)]),
+    persistWhile(shares, share, lacks(opens, [])),
+    toCoordinator(sent, [p, ...share], [holds(names.channel.turn, [p]), holds(shares, share)]),
+    now(size, [count(share, atom(opens, []))], [holds(shares, share)]),
   ];
+}
+
+/** Maps the names that original clauses read to those that a partition reads instead. */
+function partitionReads({ copies, gates, payloads }: Names): ReadonlyMap<string, string> {
+  return new Map([
+    ...copies,
+    ...gates.map((gate) => [gate.channel.name, gate.now] as const),
+    ...payloads.flatMap((each) => (each.kind === 'input' ? [[each.of, each.now] as const] : [])),
+  ]);
 }
 
 /**
@@ -440,19 +421,15 @@ function rewriteForPartition(
   copied: readonly Clause[],
   names: Names,
 ): readonly Clause[] {
-  const reads = new Map([
-    ...names.copies,
-    ...names.gates.map((gate) => [gate.channel.name, gate.now] as const),
-    ...names.payloads.flatMap((each) =>
-      each.kind === 'input' ? [[each.of, each.now] as const] : [],
-    ),
-  ]);
-  const disk = new Map(
-    names.payloads.flatMap((each) =>
-      each.kind === 'disk' ? [[each.of, each.copied.now] as const] : [],
-    ),
-  );
-  const over: Renaming = { reads, disk, heads: names.copies };
+  const reads = partitionReads(names);
+  const over: Renaming = { reads, disk: names.diskCopies, heads: names.copies };
+  // The disk holds what the previous tick kept, so its copy has the same `:+` clauses.
+  const flushed = copied
+    .filter(({ kind, head }) => kind === 'next' && names.diskCopies.has(head.relation))
+    .map((clause): Clause => {
+      const renamed = renameRelations(clause, { ...over, heads: names.diskCopies });
+      return { ...renamed, id: `${clause.id}DiskCopy`, written: 'clause' };
+    });
   const inputs = new Set(split.inputs.map(({ name }) => name));
   const isOfInput = (clause: Clause): boolean =>
     clause.body.some((literal) => literal.kind === 'atom' && inputs.has(literal.atom.relation));
@@ -467,6 +444,7 @@ function rewriteForPartition(
   };
   return [
     ...copied.map((clause) => ({ ...renameRelations(clause, over), id: `${clause.id}Copy` })),
+    ...flushed,
     ...split.partitioned.map(gated),
     ...split.sums.map(({ clause }) => gated(clause)),
   ];
@@ -520,7 +498,7 @@ function profilingClauses(names: Names, copies: readonly Clause[]): readonly Cla
     ...sent(channel.lock, [], cause),
     ...replies(channel.locked, 0),
     ...sent(channel.unlock, zeros(payloads.length), cause),
-    one(channel.turn, channel.turn, zeros(sums.length), cause),
+    one(channel.turn, channel.turn, [], cause),
     ...replies(channel.taken, sums.length),
     ...replicatedInputs.flatMap(({ of, sent: name, variables: columns }) =>
       sent(name, variables(columns), holds(of, variables(columns))),

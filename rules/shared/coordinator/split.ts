@@ -12,7 +12,10 @@ import {
   readersOf,
   referencesOf,
 } from '../../../src/analysis/component.ts';
+import { eventClause, eventRelations } from '../../../src/analysis/events.ts';
 import { defined } from '../../../src/base/assert.ts';
+import { canonicalJson } from '../../../src/base/digest.ts';
+import { plain } from '../../../src/ir/build.ts';
 import { type Atom, atomOf, type Clause, type Literal } from '../../../src/ir/clause.ts';
 import { type Expression, variable } from '../../../src/ir/expression.ts';
 import type { Channel, Program, Relation, Role, StaticRelation } from '../../../src/ir/program.ts';
@@ -32,6 +35,8 @@ export interface Sum {
   readonly fold: 'count' | 'sum' | 'min' | 'max';
   /** The only body atom over partitioned facts. */
   readonly over: Atom;
+  /** A replicated atom without which the aggregate has no result, or null if there is none. */
+  readonly trigger: Atom | null;
 }
 
 /** The channels and clauses of a component, split into replicated and partitioned ones. */
@@ -134,8 +139,48 @@ function sumsOf(
     const relation = component.role.relations.find(({ name }) => name === head.relation);
     if (relation === undefined || readers.length === 0) return [];
     const { column, fold } = summable;
-    return [{ relation, clause, column, fold, over: only.atom }];
+    const required = summable.groups ?? presentIn(clause, component, partitionedNames);
+    return [{ relation, clause, column, fold, over: only.atom, trigger: required }];
   });
+}
+
+/** Returns the first positive atom that is replicated and empty whenever the node is settled. */
+function presentIn(clause: Clause, component: Component, partitioned: ReadonlySet<string>) {
+  const atoms = clause.body.flatMap((literal) => (literal.kind === 'atom' ? [literal.atom] : []));
+  const isTrigger = ({ relation }: Atom): boolean =>
+    !partitioned.has(relation) && isTransient(component, relation);
+  return atoms.find(isTrigger) ?? null;
+}
+
+/**
+ * Checks whether a relation is empty whenever the node is settled. That is true of an event. It is
+ * also true if each fact removes the fact that derives it, as in `answers(i) :- owed(i), ..` with
+ * `persist owed(i) until answers(i)`.
+ */
+export function isTransient(component: Component, name: string): boolean {
+  const events = eventRelations(component);
+  if (events.has(name) || channelsReadBy(component).has(name)) return true;
+  const derivers = (relation: string): readonly Clause[] =>
+    (derivations(component).get(relation) ?? []).filter(({ kind }) => kind !== 'send');
+  const isSame = (atom: Atom, { head }: Clause): boolean =>
+    canonicalJson(atom.args.map(plain)) === canonicalJson(head.args);
+  const isRemoved = (clause: Clause): boolean =>
+    clause.kind === 'now'
+      ? eventClause(component, clause)
+      : clause.body.some(
+          (each) =>
+            each.kind === 'negated' && each.atom.relation === name && isSame(each.atom, clause),
+        );
+  const consumes = (clause: Clause): boolean =>
+    clause.kind === 'now' &&
+    clause.body.some(
+      (each) =>
+        each.kind === 'atom' &&
+        isSame(each.atom, clause) &&
+        derivers(each.atom.relation).length > 0 &&
+        derivers(each.atom.relation).every(isRemoved),
+    );
+  return derivers(name).length > 0 && derivers(name).every(consumes);
 }
 
 interface SummableAggregate extends Pick<Sum, 'column' | 'fold'> {
@@ -172,22 +217,10 @@ function isZero(value: Expression): boolean {
   return value.kind === 'int' && value.value === 0;
 }
 
-/**
- * Returns the replicated clauses that partitions need: those that partitioned clauses or `stable`
- * literals depend on, transitively.
- */
+/** Returns the replicated clauses that partitioned clauses depend on, transitively. */
 export function neededCopies(split: Split, component: Component): readonly Clause[] {
   const users = [...split.partitioned, ...split.sums.map(({ clause }) => clause)];
-  const onDisk = readOnDisk([
-    ...split.replicated,
-    ...split.replicatedSends,
-    ...users,
-    ...split.sumSends,
-  ]);
-  const needed = new Set([
-    ...users.flatMap((clause) => referencesOf(component, clause)),
-    ...onDisk,
-  ]);
+  const needed = new Set(users.flatMap((clause) => referencesOf(component, clause)));
   for (let before = -1; before < needed.size; ) {
     before = needed.size;
     for (const clause of split.replicated) {
@@ -207,6 +240,16 @@ export function readOnDisk(clauses: readonly Clause[]): ReadonlySet<string> {
   );
 }
 
+/** Returns the replicated relations that a partition reads through `stable`. */
+export function replicatedOnDisk(split: Split, copies: readonly Clause[]): readonly string[] {
+  const read = readOnDisk([
+    ...copies,
+    ...split.partitioned,
+    ...split.sums.map((sum) => sum.clause),
+  ]);
+  return [...read].filter((name) => split.replicated.some(({ head }) => head.relation === name));
+}
+
 /** Returns the copied relations that can hold facts in the first tick, initial or recovered. */
 export function seeds(view: ComponentView, copies: readonly Clause[]): readonly Relation[] {
   const heads = new Set(copies.map((clause) => clause.head.relation));
@@ -222,6 +265,21 @@ export function seeds(view: ComponentView, copies: readonly Clause[]): readonly 
  */
 export function onlyPersists(clause: Clause): boolean {
   return persistenceOf(clause) !== null;
+}
+
+/** Checks whether a round may delete facts from the disk of a partition. */
+export function collectsGarbage(view: ComponentView, { partitioned }: Split): boolean {
+  const component = asComponent(view);
+  const events = eventRelations(component);
+  return partitioned.some(
+    ({ kind, head, body }) =>
+      kind === 'next' &&
+      relationNamed(view, head.relation).durable &&
+      body.some((each) => {
+        const name = atomOf(each)?.relation;
+        return name !== head.relation && !(name !== undefined && events.has(name));
+      }),
+  );
 }
 
 export function relationNamed(view: ComponentView, name: string): Relation {

@@ -8,8 +8,9 @@ import { awaitedCounts } from '../../../src/ir/awaited-counts.ts';
 import { binary, call, holds, is, lacks, next, now, volatile } from '../../../src/ir/build.ts';
 import { atomOf, type Clause, type Literal } from '../../../src/ir/clause.ts';
 import { parameterValues } from '../../../src/ir/constant.ts';
-import { changeRole, freshName } from '../../../src/ir/edit.ts';
+import { changeRole } from '../../../src/ir/edit.ts';
 import { type Expression, int, variable } from '../../../src/ir/expression.ts';
+import { freshName } from '../../../src/ir/names.ts';
 import type { Channel, Program, Role } from '../../../src/ir/program.ts';
 import { baseRole } from '../../../src/ir/schema.ts';
 import { membersOf } from '../../../src/ir/size.ts';
@@ -160,9 +161,9 @@ export function destinationInQuorum(
 type Compared = '<' | '>=';
 
 /**
- * Builds the test `(ordinal(of) + value + value / members) % members < quorumSize`. The term
- * `value / members` shifts the rotation in each cycle. Without it, members that are partitioned by
- * the same column would have idle partitions.
+ * Builds the test `(ordinal(of) + value % members + value / members) % members < quorumSize`, which
+ * cannot overflow. The term `value / members` shifts the rotation in each cycle. Without it,
+ * members that are partitioned by the same column would have idle partitions.
  */
 export function memberInQuorum(
   of: Expression,
@@ -170,7 +171,7 @@ export function memberInQuorum(
   { quorumSize, members }: QuorumChange,
   compared: Compared,
 ): Literal {
-  const shifted = binary(value, '+', binary(value, '/', int(members)));
+  const shifted = binary(binary(value, '%', int(members)), '+', binary(value, '/', int(members)));
   const place = binary(binary(call('ordinal', of), '+', shifted), '%', int(members));
   return is(binary(place, compared, int(quorumSize)));
 }

@@ -19,7 +19,7 @@ export const maybeLost: PassCondition<ChannelChange> = {
   holds: (match) => {
     const { channel } = changedChannel(match);
     if (channel.flags.lossy && channel.flags.duplicating) {
-      return yes(`\`${channel.name}\` may lose and duplicate messages`);
+      return yes();
     }
     return no(`\`${channel.name}\` is not both lossy and duplicating`);
   },
@@ -32,9 +32,8 @@ export const maybeLost: PassCondition<ChannelChange> = {
 export const retransmits: PassCondition<QuorumChange> = {
   name: 'told-again',
   holds: (match) => {
-    const { channel, clause, retransmission } = match.change;
-    if (retransmission !== null)
-      return yes(`${retransmission} retransmits the messages of ${clause} on a timer`);
+    const { channel, retransmission } = match.change;
+    if (retransmission !== null) return yes();
     return no(`no timer retransmits \`${channel}\` if a member of the quorum has stopped`);
   },
 };
@@ -49,7 +48,7 @@ export const sameReplies: PassCondition<unknown> = {
     if (facts.difference === null) return no('not shown: both programs must be simulated');
     const difference = facts.difference(before, after);
     if (difference !== null) return no(difference);
-    return { kind: 'seen', claim: 'clients get the same replies, even when members have stopped' };
+    return yes();
   },
 };
 
@@ -61,7 +60,7 @@ export const rotationBalanced: PassCondition<QuorumChange> = {
     const { rotationColumn } = match.change;
     const name = defined(channel.columns[rotationColumn], 'the rotation column exists').name;
     const share = match.facts.topValueShare(channel.name, rotationColumn);
-    if (share === null || share <= SHARE_MAX) return yes(`the quorum rotates by \`${name}\``);
+    if (share === null || share <= SHARE_MAX) return yes();
     return no(`\`${name}\` has the same value in too many messages to balance load`);
   },
 };
@@ -75,5 +74,5 @@ export const mayTakeLonger: PassCondition<unknown> = {
   holds: ({ facts }) =>
     facts.optimizesLatency
       ? no('a command would wait for the slowest member of the quorum')
-      : yes('a command may wait for the slowest member of the quorum'),
+      : yes(),
 };

@@ -251,7 +251,8 @@ function functionDependencies(
   const declared = program.functions.find((each) => each.name === name);
   if (declared !== undefined) {
     const parameters = declared.parameters.map((parameter) => parameter.name);
-    return { parameters, dependencies: declared.dependencies };
+    // Only the calls of an `extern` function are monitored, so only its declarations are assumed.
+    return { parameters, dependencies: declared.body === null ? declared.dependencies : [] };
   }
   if (!isBuiltin(name)) return { parameters: [], dependencies: [] };
   const { signatures, dependencies } = builtins[name];

@@ -351,7 +351,9 @@ function assumedEquations(
   }
   for (const role of connected.roles) {
     for (const table of role.statics) {
-      found.set(relationKey(role.name, table.name), keyEquations(table, 'ever'));
+      // Tables of two roles may share a name and still hold different facts.
+      const name = relationKey(role.name, table.name);
+      found.set(name, keyEquations({ ...table, name }, 'ever'));
     }
     for (const relation of role.relations) {
       const declared = trust === 'declared' ? keyEquations(relation, 'tick') : [];

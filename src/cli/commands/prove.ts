@@ -1,19 +1,19 @@
-/** `optimize prove`: checks the obligations of a plan, the rules, or declared invariants. */
+/** `optimize prove`: checks the certificate of a plan, the rules, or declared invariants. */
 
 import { join } from 'node:path';
 import { rules } from '../../../rules/index.ts';
 import { invariantProofs } from '../../api/invariant-proofs.ts';
-import { planProofs, replaySettings } from '../../api/plan-proofs.ts';
+import { planProofs } from '../../api/plan-proofs.ts';
 import {
-  concatProofs,
   overallVerdict,
   PROOFS_SCHEMA,
+  type ProofOptions,
   type Proofs,
   scriptFiles,
 } from '../../api/proofs.ts';
-import { ruleProofs } from '../../api/rule-proofs.ts';
+import { type CheckedRule, ruleProofs } from '../../api/rule-proofs.ts';
+import { counted } from '../../base/counted.ts';
 import { err, ok, type Result } from '../../base/result.ts';
-import type { PlanDocument } from '../../plan/document.ts';
 import { makeFolder } from '../../runtime/make-folder.ts';
 import type { Context } from '../context.ts';
 import { EXIT, type ExitStatus } from '../exit-status.ts';
@@ -22,12 +22,11 @@ import { checkWritableFolder, writeAtomically, writeFailure } from '../input/fil
 import { obtainPlan, type PlanFlags } from '../input/obtain-plan.ts';
 import { readAsProgram } from '../input/read-program.ts';
 import { commandMessages } from '../messages.ts';
-import { type JobResult, runJob } from '../optimizer-job.ts';
-import { defaultJobFlags, readJob } from '../options/optimizer.ts';
 import { readInteger, readSettings } from '../options/values.ts';
-import { type ClauseLocator, planClauseLocator } from '../report/clause-locations.ts';
-import { proveReport } from '../report/prove-report.ts';
+import { field, reportStream, textOf } from '../report/common.ts';
+import { invariantsReport, planReport, rulesReport } from '../report/prove-report.ts';
 import { watchInterrupts } from '../terminal/interrupt.ts';
+import type { Stream } from '../terminal/terminal.ts';
 
 export interface ProveFlags extends PlanFlags {
   readonly rules: boolean;
@@ -39,9 +38,10 @@ export interface ProveFlags extends PlanFlags {
 }
 
 /** The result of one mode. `--rules` may be combined with either of the other two. */
-interface ModeResult extends Proofs {
+interface ModeResult {
+  readonly proofs: Proofs;
+  readonly report: (verbose: boolean, stream: Stream) => readonly string[];
   readonly interrupted: ExitStatus | null;
-  readonly locate?: ClauseLocator;
 }
 
 const statuses = { proved: EXIT.yes, refuted: EXIT.no, unknown: EXIT.unknown } as const;
@@ -73,20 +73,24 @@ export async function proveCommand(
   }
   if (flags.rules || isRulesOnly) results.push(await proveRules(context, programs.value));
 
-  const proofs = concatProofs(results);
-  const written = folder === null ? null : writeScripts(folder, proofs);
+  const all = results.map(({ proofs }) => proofs);
+  const scripts = scriptFiles(all.flatMap(({ answered }) => answered));
+  const written = folder === null ? null : writeScripts(folder, scripts);
   if (written?.kind === 'err') return fail(written.error);
+  const verdict = overallVerdict(all);
   if (flags.json) {
-    const document = { schema: PROOFS_SCHEMA, obligations: proofs.obligations };
+    const details = all.map(({ answered: _, verdict: __, obligations: ___, ...own }) => own);
+    const obligations = all.flatMap((each) => each.obligations);
+    const document = Object.assign({ schema: PROOFS_SCHEMA, verdict }, ...details, { obligations });
     terminal.out.write(`${JSON.stringify(document, null, 2)}\n`);
   } else {
-    const locate = results[0]?.locate ?? ((text) => text);
-    const obligations = proofs.obligations.map((each) => ({ ...each, claim: locate(each.claim) }));
-    const view = { folder, isInvariants: flags.invariants && !flags.rules, verbose: flags.verbose };
-    terminal.out.write(proveReport({ ...proofs, obligations }, view, terminal.out));
+    const stream = reportStream(terminal.out);
+    const saved =
+      folder === null ? [] : [`${counted(scripts.size, 'SMT-LIB script')} in ${folder}`];
+    const lines = results.flatMap(({ report }) => report(flags.verbose, stream));
+    terminal.out.write(textOf([...lines, ...field('Scripts', saved, stream.columns)]));
   }
-  const interrupted = results.find((each) => each.interrupted !== null)?.interrupted;
-  return interrupted ?? statuses[overallVerdict(proofs.obligations)];
+  return results.find((each) => each.interrupted !== null)?.interrupted ?? statuses[verdict];
 }
 
 function givenPlanFlags({ machines, set, functions }: PlanFlags): readonly string[] {
@@ -110,7 +114,9 @@ async function proveInvariants(
   if (settings.kind === 'err') return err(inputError(...settings.error));
   const program = await readAsProgram(context, file, settings.value);
   if (program.kind === 'err') return program;
-  return ok(await interruptibly(context, (signal) => invariantProofs(program.value, signal)));
+  const prove = ({ signal }: ProofOptions): Promise<Proofs> =>
+    invariantProofs(program.value, signal);
+  return ok(await runMode(context, prove, invariantsReport));
 }
 
 async function provePlan(
@@ -120,53 +126,49 @@ async function provePlan(
 ): Promise<Result<ModeResult, Failure>> {
   const input = await obtainPlan(context, file, flags);
   if (input.kind === 'err') return input;
-  const { plan, finished } = input.value;
-  const { document } = plan;
-  const search = finished === null ? await replay(context, document, flags) : ok(finished);
-  if (search.kind === 'err') return search;
-  const { saturated } = search.value.optimized;
-  const result = await interruptibly(context, (signal) => planProofs(document, saturated, signal));
-  const interrupted = search.value.interrupted ?? result.interrupted;
-  return ok({ ...result, interrupted, locate: planClauseLocator(document) });
-}
-
-/** Repeats the search that produced a plan. */
-async function replay(
-  context: Context,
-  document: PlanDocument,
-  { functions }: PlanFlags,
-): Promise<Result<JobResult, Failure>> {
-  const job = await readJob({
-    ...defaultJobFlags,
-    ...(functions === undefined ? {} : { functions }),
-  });
-  if (job.kind === 'err') return job;
-  const { source, ...settings } = replaySettings(document, rules);
-  return runJob(context, source, { ...job.value, ...settings });
+  const { plan, interrupted } = input.value;
+  const prove = (options: ProofOptions): ReturnType<typeof planProofs> =>
+    planProofs(plan.document, interrupted === null ? options : { signal: AbortSignal.abort() });
+  const result = await runMode(context, prove, planReport);
+  return ok({ ...result, interrupted: interrupted ?? result.interrupted });
 }
 
 function proveRules(context: Context, programs: number): Promise<ModeResult> {
-  const onRule = (name: string, generated: number): void =>
-    context.terminal.err.write(`  ${name}: its examples and ${generated} generated programs\n`);
-  return interruptibly(context, (signal) => ruleProofs(rules, rules, { programs, signal, onRule }));
+  const onRule = ({ rule, status }: CheckedRule): void =>
+    context.terminal.err.write(`  ${rule}: ${status}\n`);
+  return runMode(
+    context,
+    (options) => ruleProofs(rules, rules, { ...options, programs, onRule }),
+    rulesReport,
+  );
 }
 
-async function interruptibly(
+/** Runs one mode. A signal ends it early with the results so far. */
+async function runMode<P extends Proofs>(
   { terminal }: Context,
-  prove: (signal: AbortSignal) => Promise<Proofs>,
+  prove: (options: ProofOptions) => Promise<P>,
+  report: (proofs: P, verbose: boolean, stream: Stream) => readonly string[],
 ): Promise<ModeResult> {
-  const interrupt = watchInterrupts(terminal, null, 'reporting the results so far');
-  const proofs = await prove(interrupt.signal).finally(interrupt.dispose);
-  return { ...proofs, interrupted: interrupt.status() };
+  const { signal, dispose, status } = watchInterrupts(
+    terminal,
+    null,
+    'reporting the results so far',
+  );
+  const proofs = await prove({ signal, clock: terminal.clock }).finally(dispose);
+  return {
+    proofs,
+    report: (verbose, stream) => report(proofs, verbose, stream),
+    interrupted: status(),
+  };
 }
 
-function writeScripts(folder: string, proofs: Proofs): Result<void, Failure> {
+function writeScripts(folder: string, scripts: ReadonlyMap<string, string>): Result<void, Failure> {
   try {
     makeFolder(folder);
   } catch (thrown) {
     return err(writeFailure(folder, thrown));
   }
-  for (const [name, text] of scriptFiles(proofs)) {
+  for (const [name, text] of scripts) {
     const written = writeAtomically(join(folder, name), text);
     if (written.kind === 'err') return written;
   }

@@ -38,6 +38,7 @@ export interface SimFlags {
   readonly clients?: string;
   readonly commands: string;
   readonly keys?: string;
+  readonly limitTicks?: string;
   readonly rates: string;
   readonly only?: string;
   readonly set: readonly string[];
@@ -64,6 +65,7 @@ export async function simCommand(
   const commands = readInteger('--commands', flags.commands, 1, 100_000);
   const clients = optional(flags.clients, (text) => readInteger('--clients', text, 1, 10_000));
   const keys = optional(flags.keys, (text) => readInteger('--keys', text, 1, 1_000_000));
+  const limitTicks = optional(flags.limitTicks, (text) => readInteger('--limit-ticks', text, 1));
   const rates = readRates(flags.rates);
   const only = readNumbers('--only', flags.only);
   const set = readSettings(flags.set);
@@ -74,12 +76,13 @@ export async function simCommand(
     commands.kind === 'err' ||
     clients.kind === 'err' ||
     keys.kind === 'err' ||
+    limitTicks.kind === 'err' ||
     rates.kind === 'err' ||
     only.kind === 'err' ||
     set.kind === 'err' ||
     functions.kind === 'err'
   ) {
-    const all = [seed, faults, commands, clients, keys, rates, only, set, functions];
+    const all = [seed, faults, commands, clients, keys, limitTicks, rates, only, set, functions];
     const errors = all.flatMap((each) => (each.kind === 'err' ? each.error : []));
     return reportFailure(terminal, inputError(...errors), flags.json);
   }
@@ -98,6 +101,7 @@ export async function simCommand(
     commands: commands.value,
     clients: clients.value,
     keys: keys.value,
+    limitTicks: limitTicks.value,
     rates: rates.value,
     keptFaults: only.value,
     functions: functions.value,
@@ -121,6 +125,7 @@ function printRun({ terminal }: Context, { file, flags, program, result, faults 
   if (flags.json) {
     const { seed, stop, figures, invariants, unanswered, fault } = result;
     const brokenDependencies = result.brokenDependencies.map(describeBrokenDependency);
+    const isUnchecked = linearizable?.kind === 'linearizable' && linearizable.operations === 0;
     const document = {
       schema: 'compart/simulation@1',
       verdict,
@@ -130,7 +135,9 @@ function printRun({ terminal }: Context, { file, flags, program, result, faults 
       figures,
       invariants,
       brokenDependencies,
-      ...(linearizable === null ? {} : { linearizable: linearizable.kind }),
+      ...(linearizable === null
+        ? {}
+        : { linearizable: isUnchecked ? 'unknown' : linearizable.kind }),
       unanswered,
       fault,
       history: result.history,
@@ -157,6 +164,7 @@ const statuses: Readonly<Record<SimulationVerdict, ExitStatus>> = {
   ok: EXIT.yes,
   unanswered: EXIT.yes,
   unfinished: EXIT.unknown,
+  unknown: EXIT.unknown,
   stalls: EXIT.no,
   violated: EXIT.no,
   failed: EXIT.no,

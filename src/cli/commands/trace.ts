@@ -1,7 +1,9 @@
 /** `optimize trace PROGRAM|PLAN`: shows the rewrites that led to a plan, and the rejected ones. */
 
+import { findEdit } from '../../certify/chain.ts';
 import { printProgram } from '../../ir/print/program.ts';
 import type { PlanDocument } from '../../plan/document.ts';
+import { codecMessages } from '../../plan/messages.ts';
 import type { Context } from '../context.ts';
 import { EXIT, type ExitStatus } from '../exit-status.ts';
 import { inputError, reportFailure } from '../failure.ts';
@@ -38,7 +40,8 @@ export async function traceCommand(
   const found = await obtainPlan(context, file, flags);
   if (found.kind === 'err') return reportFailure(terminal, found.error, flags.json);
   const { plan, interrupted } = found.value;
-  const { document } = plan;
+  const edit = findEdit(plan.document);
+  const document = edit === null ? plan.document : withoutCertificate(plan.document);
   const errors = checkFlags(document, flags);
   if (errors !== null) return reportFailure(terminal, inputError(...errors), flags.json);
   if (flags.json)
@@ -54,7 +57,25 @@ export async function traceCommand(
         context,
       ),
     );
-  return interrupted ?? EXIT.yes;
+  if (edit === null) return interrupted ?? EXIT.yes;
+  const mismatch = codecMessages.report('PL0108', undefined, { file, problem: edit });
+  reportFailure(terminal, inputError(mismatch), false);
+  return EXIT.no;
+}
+
+/** Withdraws the recorded results of an edited plan, which are about other texts. */
+function withoutCertificate(document: PlanDocument): PlanDocument {
+  const open = ['the plan was changed after this step was checked'];
+  return {
+    ...document,
+    certificate: { ...document.certificate, verdict: 'partial' },
+    trace: document.trace.map((step) => ({
+      ...step,
+      status: 'uncertified',
+      open,
+      obligations: [],
+    })),
+  };
 }
 
 type View = Parameters<typeof traceReport>[0];

@@ -1,19 +1,25 @@
 /**
- * `optimize verify PLAN`: checks that a plan refines its original, by model checking and random
- * simulation. It does not rely on the optimizer or its proofs.
+ * `optimize verify PLAN`: checks that a plan refines its original, by random testing and model
+ * checking. It does not rely on the optimizer or its proofs. Given a program, it checks the
+ * program's own declarations.
  */
 
 import { availableParallelism } from 'node:os';
 import { missingFunctions } from '../../api/external-functions.ts';
+import { loadBounded } from '../../api/load.ts';
 import { verifyInWorkers } from '../../api/verify-pool.ts';
+import { err, ok, type Result } from '../../base/result.ts';
+import type { Program } from '../../ir/program.ts';
 import type { Scope } from '../../verify/model/scope.ts';
 import { defaultVerifyOptions, type VerificationResult } from '../../verify/verify.ts';
 import type { Context } from '../context.ts';
 import { EXIT, type ExitStatus } from '../exit-status.ts';
-import { errorDocument, inputError, reportFailure } from '../failure.ts';
-import { readPlanOnly } from '../input/read-plan.ts';
+import { errorDocument, type Failure, inputError, loadFailure, reportFailure } from '../failure.ts';
+import { noteShipped } from '../input/files.ts';
+import { rejectPlanFlags } from '../input/obtain-plan.ts';
+import { readPlanOrProgram } from '../input/read-plan.ts';
 import { readScope, type ScopeFlags, withSends } from '../options/scope.ts';
-import { readFunctionsFlag, readInteger } from '../options/values.ts';
+import { readFunctionsFlag, readInteger, readSettings } from '../options/values.ts';
 import { verifyReport } from '../report/verify-report.ts';
 import { watchInterrupts } from '../terminal/interrupt.ts';
 import { verifyProgressView } from '../terminal/verify-progress.ts';
@@ -24,6 +30,7 @@ export interface VerifyFlags extends ScopeFlags {
   readonly states?: string;
   readonly seeds: string;
   readonly seed: string;
+  readonly set: readonly string[];
   readonly workers?: string;
   readonly functions?: string;
   readonly verbose: boolean;
@@ -40,6 +47,9 @@ const exhaustiveStates = 10_000_000;
 const stepsPerState = 50;
 
 const workersMax = 64;
+
+/** One round of scheduled runs is added for this many simulated runs. */
+const seedsPerRound = defaultVerifyOptions.seeds / defaultVerifyOptions.comparedSeeds;
 
 export async function verifyCommand(
   { terminal }: Context,
@@ -71,22 +81,23 @@ export async function verifyCommand(
     );
     return reportFailure(terminal, inputError(...errors), flags.json);
   }
-  const plan = await readPlanOnly(file, 'verify', 'to-verify');
-  if (plan.kind === 'err') return reportFailure(terminal, plan.error, flags.json);
-  const missing = missingFunctions(plan.value.program, functions.value);
+  const read = await readSubject(terminal, file, flags.set);
+  if (read.kind === 'err') return reportFailure(terminal, read.error, flags.json);
+  const { original, plan, name } = read.value;
+  const missing = missingFunctions(plan, functions.value);
   if (missing !== null) return reportFailure(terminal, inputError(missing), flags.json);
-  const named = withSends(bounds.value, plan.value.original, flags.send);
+  const named = withSends(bounds.value, original, flags.send);
   if (named.kind === 'err') return reportFailure(terminal, inputError(...named.error), flags.json);
   const scope = withStates(named.value, states.value);
   const { functions: _, ...defaults } = defaultVerifyOptions;
-  const compared = Math.min(defaults.comparedSeeds, seeds.value);
+  const compared = Math.ceil(seeds.value / seedsPerRound);
   const interrupt = watchInterrupts(terminal, null, 'reporting the verdict so far');
   const view = verifyProgressView(terminal);
-  terminal.err.write(`verifying ${plan.value.file} against ${plan.value.document.program.name}\n`);
+  terminal.err.write(`verifying ${name}${original === plan ? '' : ` against ${original.name}`}\n`);
   const outcome = await verifyInWorkers(
     {
-      original: plan.value.original,
-      plan: plan.value.program,
+      original,
+      plan,
       options: {
         ...defaults,
         scope,
@@ -115,10 +126,43 @@ export async function verifyCommand(
   const { result } = outcome;
   if (flags.json) terminal.out.write(`${JSON.stringify(result, null, 2)}\n`);
   else {
-    const subject = { file, original: plan.value.document.program.name, verbose: flags.verbose };
+    const subject = {
+      input: [file, ...flags.set.map((each) => `--set ${each}`)].join(' '),
+      original: original.name,
+      isProgram: original === plan,
+      verbose: flags.verbose,
+    };
     terminal.out.write(verifyReport(result, subject, terminal.out));
   }
   return interrupt.status() ?? statusOf(result, flags.exhaustive);
+}
+
+/** What is verified. A program is its own plan. */
+interface Subject {
+  readonly name: string;
+  readonly original: Program;
+  readonly plan: Program;
+}
+
+async function readSubject(
+  terminal: Context['terminal'],
+  file: string,
+  settings: readonly string[],
+): Promise<Result<Subject, Failure>> {
+  const set = readSettings(settings);
+  if (set.kind === 'err') return err(inputError(...set.error));
+  const read = await readPlanOrProgram(file, 'to-verify');
+  if (read.kind === 'err') return read;
+  if (read.value.kind === 'plan') {
+    const { file: name, original, program } = read.value.plan;
+    const fixed = rejectPlanFlags(file, settings);
+    return fixed === null ? ok({ name, original, plan: program }) : err(fixed);
+  }
+  if (read.value.isShipped) noteShipped(terminal, file);
+  const loaded = loadBounded(read.value.source, set.value);
+  if (loaded.kind === 'err') return err(loadFailure(loaded.error));
+  const { program } = loaded.value;
+  return ok({ name: file, original: program, plan: program });
 }
 
 function withStates(scope: Scope, states: number): Scope {

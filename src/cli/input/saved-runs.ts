@@ -5,7 +5,7 @@
 
 import { readdirSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { planObligations } from '../../api/plan-obligations.ts';
+import { answeredIn, scriptFiles } from '../../api/proofs.ts';
 import { compareNumbers, compareStrings, inOrder, sorted } from '../../base/order.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import { printSerialized, serialize } from '../../egraph/serialize.ts';
@@ -13,7 +13,6 @@ import type { Optimized } from '../../optimize.ts';
 import { writePlan } from '../../plan/codec.ts';
 import type { PlanDocument } from '../../plan/document.ts';
 import { makeFolder } from '../../runtime/make-folder.ts';
-import { smtFile, smtFileName } from '../../smt/recheck.ts';
 import { engineName } from '../../smt/z3-thread.ts';
 import { describeSystemError } from '../system-error.ts';
 import { exists } from './files.ts';
@@ -107,7 +106,9 @@ function filesOf(record: RunRecord, started: Date): readonly (readonly [string, 
     ['trace.jsonl', traceLines(document)],
     ['egraph.json', egraphText(optimized)],
     ['run.json', runText(record, started)],
-    ...proofFiles(document, optimized),
+    ...[...scriptFiles(answeredIn(optimized.certificates))].map(
+      ([name, text]) => [join('proofs', name), text] as const,
+    ),
   ];
 }
 
@@ -122,26 +123,6 @@ function traceLines({ trace, declined }: PlanDocument): string {
 function egraphText({ saturated }: Optimized): string {
   const { egraph } = saturated.space;
   return printSerialized(serialize(egraph, { roots: [...saturated.roots.values()] }));
-}
-
-/** Returns one SMT-LIB file per obligation. Steps may share an obligation. */
-function proofFiles(
-  document: PlanDocument,
-  { saturated }: Optimized,
-): readonly (readonly [string, string])[] {
-  const files = new Map<string, string>();
-  for (const { step, obligations } of planObligations(document, saturated)) {
-    const proved = new Set(
-      step.obligations.filter((each) => each.verdict === 'proved').map((each) => each.id),
-    );
-    for (const obligation of obligations) {
-      const verdict = proved.has(obligation.id)
-        ? ({ kind: 'proved', core: [], rlimit: 0 } as const)
-        : ({ kind: 'unknown', reason: 'not proved' } as const);
-      files.set(join('proofs', smtFileName(obligation)), smtFile({ obligation, verdict }));
-    }
-  }
-  return [...files];
 }
 
 function runText({ document, argv, exitStatus }: RunRecord, started: Date): string {

@@ -38,6 +38,7 @@ export interface JobFlags extends LimitFlags {
   readonly functions?: string;
   readonly seed: string;
   readonly limitMs?: string;
+  readonly certifiedOnly?: boolean;
 }
 
 export const defaultJobFlags: JobFlags = {
@@ -49,7 +50,7 @@ export const defaultJobFlags: JobFlags = {
 };
 
 /** A validated request. `limitMs` is the time limit, or null for none. */
-export type Job = Omit<OptimizeRequest, 'source' | 'signal' | 'onProgress'> & {
+export type Job = Omit<OptimizeRequest, 'source' | 'signal' | 'searchSignal' | 'onProgress'> & {
   readonly limitMs: number | null;
 };
 
@@ -96,6 +97,7 @@ export async function readJob(flags: JobFlags): Promise<Result<Job, Failure>> {
     machinesMax: machines.value,
     target: target.value,
     limitMs: limitMs.value,
+    certifiedOnly: flags.certifiedOnly ?? false,
     functions: functions.value,
     model: model.value,
   });

@@ -5,6 +5,7 @@ import { ok, type Result } from '../../base/result.ts';
 import { memberCount } from '../../exec/topology.ts';
 import type { Program } from '../../ir/program.ts';
 import { parseNameList } from '../../sim/faults.ts';
+import { clientChannels } from '../../verify/model/client-values.ts';
 import type { NamedCommand } from '../../verify/model/command-set.ts';
 import { scaleDown } from '../../verify/model/scale-down.ts';
 import { defaultScope, type Scope } from '../../verify/model/scope.ts';
@@ -56,7 +57,7 @@ export function withSends(
   text: string | undefined,
 ): Result<Scope, readonly Diagnostic[]> {
   if (text === undefined) return ok(scope);
-  const sent = program.workload?.commands.map(({ send }) => send.relation) ?? [];
+  const sent = clientChannels(program).map(({ name }) => name);
   const sends: NamedCommand[] = [];
   for (const item of text.split(',')) {
     const [, channel, digits] = /^\s*(\w+)(?:@(\d+))?\s*$/.exec(item) ?? [];

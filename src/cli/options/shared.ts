@@ -31,3 +31,11 @@ export function machinesOption(): Option {
 export function verboseOption(details: string): Option {
   return new Option('-v, --verbose', `also print ${details}`).default(false);
 }
+
+/** `--limit-ticks`, which `sim` and `run` share. */
+export function limitTicksOption(): Option {
+  return new Option(
+    '--limit-ticks <n>',
+    'ticks that a process may take without input (default: 1000000)',
+  );
+}

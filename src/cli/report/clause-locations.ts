@@ -18,19 +18,11 @@ export function clauseLocator(source: Source, spans: ProgramSpans): ClauseLocato
     });
 }
 
-/** Rewrites the clause ids in a plan's proof claims and rejection reasons. */
+/** Rewrites the clause ids in a plan's rejection reasons. */
 export function withClauseLocations(document: PlanDocument): PlanDocument {
   const locate = planClauseLocator(document);
   return {
     ...document,
-    trace: document.trace.map((step) => ({
-      ...step,
-      obligations: step.obligations.map((proof) => ({
-        ...proof,
-        claim: locate(proof.claim),
-        hypotheses: proof.hypotheses.map(locate),
-      })),
-    })),
     declined: document.declined.map((each) => ({
       ...each,
       reason: locate(each.reason),
@@ -40,7 +32,7 @@ export function withClauseLocations(document: PlanDocument): PlanDocument {
 }
 
 /** Locates clauses in the original program of a plan. */
-export function planClauseLocator({ program }: PlanDocument): ClauseLocator {
+function planClauseLocator({ program }: PlanDocument): ClauseLocator {
   const source = { name: `${program.name}.ir`, text: program.text };
   const loaded = loadProgram(source, { set: program.parameters });
   return loaded.kind === 'err' ? (text) => text : clauseLocator(source, loaded.value.spans);

@@ -8,6 +8,7 @@
 
 import { counted } from '../../base/counted.ts';
 import type { StopReason } from '../../base/search-record.ts';
+import { describeConflict } from '../../plan/describe.ts';
 import type { BrokenDependencyText } from '../../plan/document.ts';
 import { labelled, wrap } from '../terminal/layout.ts';
 import type { Stream } from '../terminal/terminal.ts';
@@ -78,13 +79,9 @@ export function tally(values: readonly string[]): string {
 }
 
 /** Describes a declared key or dependency that a run violated, with the two conflicting facts. */
-export function violatedDependencyText({
-  relation,
-  dependency,
-  node,
-  facts,
-}: BrokenDependencyText): string {
-  return `the declared \`${dependency}\` of ${relation} does not hold: ${node} has ${facts.join(' and ')} in one tick`;
+export function violatedDependencyText(broken: BrokenDependencyText): string {
+  const { relation, dependency } = broken;
+  return `the declared \`${dependency}\` of ${relation} does not hold: ${describeConflict(broken)}`;
 }
 
 /** Summarizes the invariants checked in a run, naming at most `namesMax` of each outcome. */
@@ -99,5 +96,9 @@ export function invariantTexts(
     names.length === 0
       ? []
       : [`${names.length} of ${invariants.length} ${verb}: ${nameList(names, namesMax)}`];
-  return [...share(violated, 'violated'), ...share(held, 'held')];
+  return [
+    ...share(violated, 'violated'),
+    ...share(held, 'held'),
+    ...share(named('vacuous'), 'not tested, because the body never matched'),
+  ];
 }

@@ -1,6 +1,6 @@
 /**
- * The text report of `optimize`: the predicted gain, the roles of the plan, and the evidence for
- * its rewrites. `--verbose` adds the generated clauses, the theorems and search statistics.
+ * The text report of `optimize`: the predicted gain, the roles of the plan, and its certificate.
+ * `--verbose` adds the generated clauses and search statistics.
  */
 
 import stringWidth from 'string-width';
@@ -13,6 +13,7 @@ import type { FrontierPoint, PlanDocument, PlanRole } from '../../plan/document.
 import { dollars, milliseconds, percent, rate } from '../terminal/figures.ts';
 import { fitTable, labelled, table, truncate, wrap } from '../terminal/layout.ts';
 import type { Stream } from '../terminal/terminal.ts';
+import { certificateLines, refutedRewriteTexts } from './certificate.ts';
 import {
   earlyStopText,
   field,
@@ -24,7 +25,6 @@ import {
   textOf,
   violatedDependencyText,
 } from './common.ts';
-import { countEvidence, evidenceTexts } from './evidence.ts';
 import { markOf, planDiff, sizeOf } from './plan-diff.ts';
 
 export interface ReportContext {
@@ -69,7 +69,8 @@ export function optimizeReport(
     [
       ...limit(field('UNSAFE', violatedDependencies(document), columns), 4).map(style.error),
       ...field('Rewrites', [rewritesText(document, verbose)], columns),
-      ...field('Proof', proofTexts(document, verbose), columns),
+      ...certificateLines(document, columns, verbose),
+      ...limit(field('Bug', refutedRewriteTexts(document), columns), 3).map(style.error),
       ...(verbose ? searchLines(document, columns) : []),
       ...machineLines(document, context, columns),
       ...closingLines(context, columns),
@@ -283,22 +284,6 @@ function rewritesText({ trace, declined }: PlanDocument, verbose: boolean): stri
   const details = verbose && declined.length > 0 ? `: ${verdicts}` : '';
   const hint = declined.length === 0 ? '' : ' (`trace --declined` says why)';
   return `${trace.length} applied, ${declined.length} rejected${details}${hint}`;
-}
-
-function proofTexts({ trace }: PlanDocument, verbose: boolean): readonly string[] {
-  const obligations = trace.flatMap((step) => step.obligations);
-  const summary = evidenceTexts(countEvidence(obligations));
-  if (!verbose) return summary;
-  const solvers = new Set(obligations.flatMap(({ solver }) => solver ?? []));
-  const unproved = [...groupBy(trace, ({ rule }) => rule)].flatMap(([rule, steps]) =>
-    steps
-      .flatMap((step) => step.obligations)
-      .flatMap(({ kind, lemma, claim }) => {
-        if (kind === 'argued') return `${rule}, proved on paper: ${claim}`;
-        return kind === 'run' ? `${rule}, tested by simulation: ${lemma}` : [];
-      }),
-  );
-  return [...summary, ...[...solvers].map((solver) => `solver: ${solver}`), ...new Set(unproved)];
 }
 
 function searchLines(document: PlanDocument, columns: number): readonly string[] {

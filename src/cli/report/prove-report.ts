@@ -1,79 +1,122 @@
 /**
- * The text report of `prove`: the verdict, the obligations that are not proved, and counts by rule
- * and kind of evidence. `--verbose` lists every obligation.
+ * The text reports of `prove`, for a plan, for the rules and for declared invariants. Each starts
+ * with its verdict. `--verbose` lists every obligation.
  */
 
-import {
-  type CheckedObligation,
-  overallVerdict,
-  type Proofs,
-  scriptFiles,
-} from '../../api/proofs.ts';
+import type { PlanProofs } from '../../api/plan-proofs.ts';
+import type { CheckedObligation, Proofs } from '../../api/proofs.ts';
+import type { RuleProofs } from '../../api/rule-proofs.ts';
 import { groupBy } from '../../base/collections.ts';
 import { counted, grouped } from '../../base/counted.ts';
-import { isProof } from '../../base/search-record.ts';
 import { fitTable, labelled } from '../terminal/layout.ts';
 import type { Stream } from '../terminal/terminal.ts';
-import { field, limitLines, nameList, reportStream, textOf, verdictLines } from './common.ts';
-import { countEvidence, evidenceOf, evidenceTexts, isOpen } from './evidence.ts';
+import { field, limitLines, nameList, verdictLines } from './common.ts';
 
-export interface ProveView {
-  /** The folder to which SMT-LIB scripts were written, or null. */
-  readonly folder: string | null;
-  /** True if all obligations are declared invariants. */
-  readonly isInvariants: boolean;
-  readonly verbose: boolean;
-}
-
-/** With more rules than this, the table has one row per rule family. */
-const ruleRowsMax = 12;
-
-export function proveReport(
-  proofs: Proofs,
-  { folder, isInvariants, verbose }: ProveView,
-  output: Stream,
-): string {
-  const stream = reportStream(output);
-  const { columns } = stream;
-  const { obligations } = proofs;
-  const verdict = overallVerdict(obligations);
-  const tone = ({ proved: 'good', unknown: 'undecided', refuted: 'bad' } as const)[verdict];
-  const sentence = isInvariants
-    ? invariantsSentence(obligations)
-    : obligationsSentence(obligations);
-  const unproved = (which: CheckedObligation['verdict']): readonly string[] =>
-    obligations
-      .filter((each) => each.verdict === which)
-      .map(isInvariants ? invariantText : obligationText);
-  const problems = [
-    ...field('Refuted', unproved('refuted'), columns),
-    ...field('Not proved', unproved('unknown'), columns),
-  ];
-  const scripts = `${counted(scriptFiles(proofs).size, 'SMT-LIB script')} in ${folder}`;
-  return textOf([
-    ...verdictLines(verdict === 'proved' ? 'ok' : verdict, tone, sentence, stream),
-    ...(verbose ? [] : limitLines(problems, isInvariants ? 30 : 13)),
-    ...(isInvariants ? invariantLines(obligations, columns) : evidenceLines(obligations, columns)),
-    ...field('Next', isInvariants && verdict === 'unknown' ? [lemmaAdvice] : [], columns),
-    ...field('Scripts', folder === null ? [] : [scripts], columns),
-    ...(verbose ? detailLines(obligations, stream) : []),
+/** Reports on the certificate of a plan, step by step. */
+export function planReport(
+  proofs: PlanProofs,
+  verbose: boolean,
+  stream: Stream,
+): readonly string[] {
+  const { steps, mismatches, assumptions } = proofs;
+  const limited = limitedField(verbose, stream);
+  const problems = (wanted: string): readonly string[] =>
+    steps
+      .filter(({ status }) => status === wanted)
+      .flatMap(({ step, problems }) => problems.map((text) => `step ${step}: ${text}`));
+  const rows = steps.map(({ step, rule, status, queries, elapsedMs }) => [
+    `${step}. ${rule}`,
+    status,
+    grouped(queries),
+    secondsOf(elapsedMs),
   ]);
+  const table = tableLines(['step', 'status', 'queries', 'seconds'], rows, stream);
+  const advice = 'Do not deploy this plan. Make a new one: `optimize PROGRAM --out plan.json`';
+  return [
+    ...headline(proofs, planSentence(proofs), stream),
+    ...limited('Refuted', problems('refuted'), 7),
+    ...limited('Mismatch', mismatches, 3),
+    ...limited('Not proved', problems('uncertified'), 7),
+    ...limited('Assumes', assumptions, 4),
+    ...field('Next', proofs.verdict === 'refuted' ? [advice] : [], stream.columns),
+    ...(verbose ? [...table, ...detailLines(proofs, stream)] : limitLines(table, 14, 2)),
+  ];
 }
 
-function obligationsSentence(obligations: readonly CheckedObligation[]): string {
-  if (obligations.length === 0) return 'There is nothing to prove, because no rewrite was applied.';
-  const { instance, bounded, syntactic, argued, run } = countEvidence(obligations);
-  const total = counted(obligations.length, 'obligation');
-  const refuted = countVerdict(obligations, 'refuted');
-  const unknown = countVerdict(obligations, 'unknown');
-  if (refuted > 0) return `${refuted} of ${total} ${be(refuted)} refuted.`;
-  if (unknown > 0) return `${unknown} of ${total} ${be(unknown)} not proved, and none is refuted.`;
-  const rest = [
-    ...(argued === 0 ? [] : [`${argued} more ${be(argued)} proved on paper`]),
-    ...(run === 0 ? [] : [`${run} ${be(run)} only tested`]),
+function planSentence({ steps, mismatches }: PlanProofs): string {
+  const count = (wanted: string): number => steps.filter(({ status }) => status === wanted).length;
+  const [certified, refuted] = [count('certified'), count('refuted')];
+  const total = counted(steps.length, 'rewrite');
+  const isUnchanged = steps[0]?.step === 0;
+  if (refuted > 0 && !isUnchanged) return `${refuted} of ${total} ${be(refuted)} refuted.`;
+  if (refuted > 0 || mismatches.length > 0) return 'The plan does not match its certificate.';
+  if (isUnchanged) {
+    return certified > 0
+      ? 'The plan has no rewrite, and equals its program.'
+      : 'The plan has no rewrite, but it is not proved to equal its program.';
+  }
+  return certified === steps.length
+    ? `${certified} of ${total} certified: the plan refines its program in runs of any length.`
+    : `${certified} of ${total} certified, and none is refuted.`;
+}
+
+/** Reports on the steps that each rule makes on its examples. */
+export function rulesReport(
+  proofs: RuleProofs,
+  verbose: boolean,
+  stream: Stream,
+): readonly string[] {
+  const { rules } = proofs;
+  const limited = limitedField(verbose, stream);
+  const having = (wanted: string): RuleProofs['rules'] =>
+    rules.filter(({ status }) => status === wanted);
+  const problems = (wanted: string): readonly string[] =>
+    having(wanted).flatMap(({ rule, problems }) => problems.map((text) => `${rule}, ${text}`));
+  const refuted = having('refuted').length;
+  const total = counted(rules.length, 'rule');
+  const sentence =
+    refuted > 0
+      ? `${refuted} of ${total} made a step that is refuted.`
+      : `${having('certified').length} of ${total} certified on every example and generated program.`;
+  const rows = rules.map(({ rule, status, steps, certified, queries, elapsedMs }) => [
+    rule,
+    status,
+    `${certified} of ${steps}`,
+    grouped(queries),
+    secondsOf(elapsedMs),
+  ]);
+  return [
+    ...headline(proofs, sentence, stream),
+    ...limited('Refuted', problems('refuted'), 3),
+    ...limited('Not proved', problems('uncertified'), 3),
+    ...tableLines(['rule', 'status', 'steps', 'queries', 'seconds'], rows, stream),
+    ...(verbose ? detailLines(proofs, stream) : []),
   ];
-  const checked = `All machine-checked obligations hold (${grouped(instance + bounded + syntactic)})`;
-  return `${[checked, ...rest].join('; ')}.`;
+}
+
+/** Reports on the declared invariants of a program. */
+export function invariantsReport(
+  proofs: Proofs,
+  verbose: boolean,
+  stream: Stream,
+): readonly string[] {
+  const { obligations, verdict } = proofs;
+  const { columns } = stream;
+  const having = (wanted: string): readonly CheckedObligation[] =>
+    obligations.filter((each) => each.verdict === wanted);
+  const problems = [
+    ...field('Refuted', having('refuted').map(invariantText), columns),
+    ...field('Not proved', having('unknown').map(invariantText), columns),
+  ];
+  const proved = having('proved').map(({ lemma }) => lemma);
+  const provedText = `by induction, with Z3: ${nameList(proved, 20)}`;
+  return [
+    ...headline(proofs, invariantsSentence(obligations), stream),
+    ...(verbose ? [] : limitLines(problems, 30)),
+    ...field('Proved', proved.length === 0 ? [] : [provedText], columns),
+    ...field('Next', verdict === 'unknown' ? [lemmaAdvice] : [], columns),
+    ...(verbose ? detailLines(proofs, stream) : []),
+  ];
 }
 
 function invariantsSentence(obligations: readonly CheckedObligation[]): string {
@@ -106,94 +149,45 @@ function be(count: number): string {
   return count === 1 ? 'is' : 'are';
 }
 
-function invariantLines(
-  obligations: readonly CheckedObligation[],
-  columns: number,
-): readonly string[] {
-  const proved = obligations
-    .filter(({ verdict }) => verdict === 'proved')
-    .map(({ lemma }) => lemma);
-  return field(
-    'Proved',
-    proved.length === 0 ? [] : [`by induction, with Z3: ${nameList(proved, 20)}`],
-    columns,
-  );
+function headline({ verdict }: Proofs, sentence: string, stream: Stream): readonly string[] {
+  const tone = ({ proved: 'good', unknown: 'undecided', refuted: 'bad' } as const)[verdict];
+  return verdictLines(verdict === 'proved' ? 'ok' : verdict, tone, sentence, stream);
 }
 
-function evidenceLines(
-  obligations: readonly CheckedObligation[],
-  columns: number,
-): readonly string[] {
-  if (obligations.length === 0) return [];
-
-  const rows = [...tableGroups(obligations)].map(([name, own]) => {
-    const { instance, syntactic, bounded, argued, run, open } = countEvidence(own);
-    return [name, ...[instance, syntactic, bounded, argued, run + open].map(grouped)];
-  });
-  const head = ['rule', 'by Z3', 'syntactic', 'bounded model', 'on paper', 'not proved'];
-  const align = head.map((_, at) => (at === 0 ? 'left' : 'right'));
-  const table = fitTable([head, ...rows], columns - 2, { align }).lines.map((line) => `  ${line}`);
-  return [
-    ...field('Evidence', evidenceTexts(countEvidence(obligations)), columns),
-    '',
-    ...limitLines(table, ruleRowsMax + 1, 2),
-  ];
+/** Returns a formatter of fields that are cut to a number of lines, unless `verbose`. */
+function limitedField(
+  verbose: boolean,
+  { columns }: Stream,
+): (label: string, texts: readonly string[], linesMax: number) => readonly string[] {
+  return (label, texts, linesMax) =>
+    limitLines(field(label, texts, columns), verbose ? Number.POSITIVE_INFINITY : linesMax);
 }
 
-/**
- * Groups the obligations of a plan by step, and others by rule or rule family. A step is labelled
- * with the rule of its theorem, because a side condition may use a lemma of another rule.
- */
-function tableGroups(
-  obligations: readonly CheckedObligation[],
-): Iterable<readonly [string, readonly CheckedObligation[]]> {
-  if (obligations.every(({ at }) => at.startsWith('step '))) {
-    const stepOf = ({ at }: CheckedObligation): number => Number(at.slice('step '.length));
-    return [...groupBy(obligations, stepOf)]
-      .sort(([a], [b]) => a - b)
-      .map(([step, own]) => {
-        const theorem = own.find(({ kind }) => kind === 'argued') ?? own[0];
-        return [`${step}. ${theorem?.rule}`, own];
-      });
-  }
-  const byRule = groupBy(obligations, ({ rule }) => rule);
-  if (byRule.size <= ruleRowsMax) return byRule;
-  return groupBy(obligations, ({ rule }) => rule.replace(/\/.*/, '/*'));
+/** Formats a table whose first two columns are words, after an empty line. */
+function tableLines(
+  head: readonly string[],
+  rows: readonly (readonly string[])[],
+  { columns }: Stream,
+): readonly string[] {
+  if (rows.length === 0) return [];
+  const align = head.map((_, at) => (at < 2 ? 'left' : 'right'));
+  const { lines } = fitTable([head, ...rows], columns - 2, { align });
+  return ['', ...lines.map((line) => `  ${line}`)];
 }
 
-function detailLines(
-  obligations: readonly CheckedObligation[],
-  { columns, style }: Stream,
-): readonly string[] {
+function secondsOf(elapsedMs: number | undefined): string {
+  return elapsedMs === undefined ? '' : (elapsedMs / 1000).toFixed(2);
+}
+
+function detailLines({ obligations }: Proofs, { columns, style }: Stream): readonly string[] {
   return [...groupBy(obligations, ({ rule }) => rule)].flatMap(([rule, own]) => [
     '',
     style.strong(rule),
-    ...own.flatMap((each) => {
-      const word = isOpen(each) ? each.verdict : kindWords[each.kind];
-      const paint = isOpen(each) ? style.removed : isProof(each) ? style.added : style.faint;
-      const [first = '', ...rest] = labelled(`  ${word}`, obligationText(each), columns, 12);
-      return [first.replace(word, paint(word)), ...rest];
+    ...own.flatMap(({ verdict, lemma, claim, at, reason }) => {
+      const paint = verdict === 'proved' ? style.added : style.removed;
+      const text = `${lemma}: ${claim} (${at})${reason === undefined ? '' : `; ${reason}`}`;
+      const [first = '', ...rest] = labelled(`  ${verdict}`, text, columns, 12);
+      return [first.replace(verdict, paint(verdict)), ...rest];
     }),
   ]);
-}
-
-const kindWords = {
-  instance: 'proved',
-  bounded: 'proved',
-  syntactic: 'checked',
-  argued: 'on paper',
-  run: 'tested',
-} as const;
-
-function obligationText(obligation: CheckedObligation): string {
-  const { lemma, claim, at, reason, loadBearing } = obligation;
-  const isSettled = obligation.verdict === 'proved';
-  const necessary = loadBearing.filter(({ withoutIt }) => withoutIt === 'refuted').length;
-  return [
-    `${lemma}: ${claim} (${at}${isSettled ? `; ${evidenceOf(obligation)}` : ''})`,
-    ...(loadBearing.length === 0
-      ? []
-      : [`${necessary} of ${counted(loadBearing.length, 'condition')} necessary`]),
-    ...(reason === undefined ? [] : [reason]),
-  ].join('; ');
 }

@@ -78,7 +78,14 @@ function conclusion({ file, result }: SimulationView): [tone: Tone, sentence: st
   const pending = counted(result.unanswered.length, 'command');
   switch (result.verdict) {
     case 'ok':
-      return ['good', `${file} answered every command, and nothing was violated in this run.`];
+      return result.figures.issued === 0
+        ? [
+            'undecided',
+            `${file} received no command, so only its start was checked. Add a \`workload\`.`,
+          ]
+        : ['good', `${file} answered every command, and nothing was violated in this run.`];
+    case 'unknown':
+      return ['undecided', `${file} answered every command, but linearizability is not decided.`];
     case 'unanswered':
       return [
         'undecided',
@@ -111,7 +118,7 @@ const stopTexts: Readonly<Record<Simulation['stop'], string>> = {
   done: 'ran to completion',
   stuck: 'ended in a quiescent state',
   idle: 'ended after a long time without answers',
-  ticks: 'ended at the tick limit',
+  ticks: 'ended at the tick limit; `--limit-ticks` raises it',
   interrupted: 'interrupted',
   fault: 'ended by an error',
 };

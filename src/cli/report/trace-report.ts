@@ -6,12 +6,12 @@
 import { FILE_HEADERS_ONLY, formatPatch, structuredPatch } from 'diff';
 import { defaultRules, rules } from '../../../rules/index.ts';
 import { counted } from '../../base/counted.ts';
-import type { ProofRecord, RejectedRewrite } from '../../base/search-record.ts';
+import type { RejectedRewrite } from '../../base/search-record.ts';
 import type { PlanDocument, TraceStep } from '../../plan/document.ts';
 import { percent, rate } from '../terminal/figures.ts';
 import { foldTable, labelled, wrap } from '../terminal/layout.ts';
 import type { Stream, Style } from '../terminal/terminal.ts';
-import { briefEvidence, countEvidence, evidenceOf } from './evidence.ts';
+import { certificateLines } from './certificate.ts';
 import { stepsOf } from './plan-diff.ts';
 
 export interface TraceView {
@@ -32,9 +32,9 @@ export function traceReport({ document, original }: TraceView, stream: Stream): 
     step.at,
     throughput(step),
     `${step.after.machines}`,
-    briefEvidence(countEvidence(step.obligations)),
+    step.status,
   ]);
-  const head = ['', 'rewrite', 'at', 'predicted', 'machines', 'obligations'];
+  const head = ['', 'rewrite', 'at', 'predicted', 'machines', 'proof'];
   const [before, after] = [document.original, document.plan].map(
     ({ predicted, machines }) => `${rate(predicted.throughput)} on ${counted(machines, 'machine')}`,
   );
@@ -42,6 +42,7 @@ export function traceReport({ document, original }: TraceView, stream: Stream): 
   const lines = [
     ...wrap(summary, stream.columns, 2),
     ...foldTable(rows, stream.columns - 2, head).map((line) => `  ${line}`),
+    ...certificateLines(document, stream.columns, true),
     ...wrap(rejectedCount(document), stream.columns - 2).map((line) => `  ${line}`),
     ...trace.flatMap((_, at) => [
       '',
@@ -65,8 +66,8 @@ export function stepReport(view: TraceView, at: number, stream: Stream): string 
       `${throughput(step)} · machines ${step.before.machines} -> ${step.after.machines} (predicted)`,
       stream.columns,
     ),
-    ...step.obligations.flatMap((proof, index) =>
-      obligationLines(proof, index === 0 ? '  proof' : '', stream.columns),
+    ...proofTexts(step).flatMap((text, index) =>
+      labelled(index === 0 ? '  proof' : '', text, stream.columns),
     ),
   ];
   return `${lines.join('\n')}\n`;
@@ -120,7 +121,7 @@ export function whyReport(document: PlanDocument, roleName: string, stream: Stre
         ? []
         : labelled(
             `  step ${number}`,
-            `${step.rule} on ${step.at}: ${step.summary}; ${throughput(step)}, machines ${step.before.machines} -> ${step.after.machines}, ${briefEvidence(countEvidence(step.obligations))}`,
+            `${step.rule} on ${step.at}: ${step.summary}; ${throughput(step)}, machines ${step.before.machines} -> ${step.after.machines}, ${step.status}`,
             stream.columns,
           );
     }),
@@ -182,16 +183,16 @@ function throughput({ before, after }: TraceStep): string {
   return `${rate(before.throughput)} -> ${rate(after.throughput)} (${percent(before.throughput, after.throughput)})`;
 }
 
-function obligationLines(proof: ProofRecord, label: string, columns: number): readonly string[] {
-  const { kind, lemma, claim, hypotheses, id, solver } = proof;
-
-  const used = hypotheses.length === 0 ? '' : `; assuming: ${hypotheses.join('; ')}`;
-  const word = evidenceOf(proof, solver);
-  const hash =
-    kind === 'instance' || kind === 'bounded'
-      ? ` [${id.replace('sha256:', '').slice(0, 12)}.smt2]`
-      : '';
-  return labelled(label, `${lemma}: ${claim} (${word})${used}${hash}`, columns);
+/** States a step's status, what remains open, and each query with the name of its script. */
+function proofTexts({ status, open, obligations }: TraceStep): readonly string[] {
+  return [
+    status,
+    ...open.map((text) => `not proved: ${text}`),
+    ...obligations.map(
+      ({ lemma, claim, verdict, solver, id }) =>
+        `${lemma}: ${claim} (${verdict}, ${solver}) [${id.replace('sha256:', '').slice(0, 12)}.smt2]`,
+    ),
+  ];
 }
 
 /** Formats a unified diff of the program before and after a step. */

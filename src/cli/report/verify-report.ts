@@ -14,6 +14,7 @@ import {
   invariantTexts,
   labelWidth,
   limitLines,
+  nameList,
   reportStream,
   screenLines,
   type Tone,
@@ -23,10 +24,12 @@ import {
 } from './common.ts';
 
 export interface VerifyView {
-  /** The plan as it was named on the command line. */
-  readonly file: string;
+  /** The plan or program as it was named on the command line, with its `--set` flags. */
+  readonly input: string;
   /** The name of the original program. */
   readonly original: string;
+  /** True if a program was checked on its own. */
+  readonly isProgram: boolean;
   readonly verbose: boolean;
 }
 
@@ -35,7 +38,7 @@ type ModelCheck = NonNullable<VerificationResult['exhaustive']>;
 export function verifyReport(result: VerificationResult, view: VerifyView, output: Stream): string {
   const stream = reportStream(output);
   const { columns } = stream;
-  const { exhaustive, random, invariants, counterexample, verdict } = result;
+  const { exhaustive, random, invariants, counterexample, verdict, notCovered } = result;
   const { verbose } = view;
   const isStopped = !verbose && counterexample !== null && counterexample.replay.seed === undefined;
   const declared = field(
@@ -44,7 +47,8 @@ export function verifyReport(result: VerificationResult, view: VerifyView, outpu
     columns,
   );
   const summary = [
-    ...verdictLines(...conclusion(result, view.original), stream),
+    ...verdictLines(...conclusion(result, view), stream),
+    ...field('At fault', culpritTexts(result, view), columns),
     ...field('Verdict', verbose ? [verdict] : [], columns),
     ...field('Bounds', exhaustive === null ? [] : [boundsText(exhaustive)], columns),
     ...field(
@@ -61,6 +65,14 @@ export function verifyReport(result: VerificationResult, view: VerifyView, outpu
       random === null ? [] : simulationTexts(random, counterexample === null),
       columns,
     ),
+    ...field('Schedules', random === null ? [] : scheduleTexts(random, view), columns),
+    ...field(
+      'Not covered',
+      notCovered.length === 0
+        ? []
+        : [`no command was sent on ${nameList(notCovered, verbose ? notCovered.length : 6)}`],
+      columns,
+    ),
     ...field('Invariants', invariantTexts(invariants, verbose ? invariants.length : 6), columns),
     ...(verbose ? declared : limitLines(declared, 3)),
   ];
@@ -75,19 +87,19 @@ export function verifyReport(result: VerificationResult, view: VerifyView, outpu
 
 function conclusion(
   { verdict, exhaustive, counterexample }: VerificationResult,
-  original: string,
+  { original, isProgram }: VerifyView,
 ): [tag: string, tone: Tone, sentence: string] {
   switch (verdict) {
     case 'refines':
-      return ['ok', 'good', `The plan refines ${original} within these bounds.`];
-    case 'no-violation-found': {
-      const gap =
-        exhaustive?.complete === true && exhaustive.openCompletions > 0
-          ? 'liveness is undecided in some terminal states'
-          : 'the model check is incomplete';
-      return ['incomplete', 'undecided', `No violation was found, but ${gap}.`];
-    }
+      return [
+        'ok',
+        'good',
+        `${isProgram ? `${original} has no violation` : `The plan refines ${original}`} within these bounds.`,
+      ];
+    case 'no-violation-found':
+      return ['incomplete', 'undecided', `No violation was found, but ${gapText(exhaustive)}.`];
     case 'unknown':
+      if (counterexample === null) return [verdict, 'undecided', 'Nothing has been checked.'];
       return [
         verdict,
         'undecided',
@@ -102,6 +114,21 @@ function conclusion(
     case 'violated':
       return [verdict, 'bad', counterexample?.claim ?? `The plan does not refine ${original}.`];
   }
+}
+
+function gapText(exhaustive: ModelCheck | null): string {
+  if (exhaustive?.complete !== true) return 'the model check is incomplete';
+  return exhaustive.openCompletions > 0
+    ? 'liveness is undecided in some terminal states'
+    : 'some random histories are undecided';
+}
+
+function culpritTexts({ culprit }: VerificationResult, view: VerifyView): readonly string[] {
+  if (culprit === undefined) return [];
+  if (view.isProgram) return [`the program ${view.original}`];
+  return culprit === 'original'
+    ? [`the original: ${view.original} has a run that breaks its own declarations`]
+    : [`the plan: no such run of ${view.original} was found`];
 }
 
 /** Describes the bounds, as in `9 processes, 2 commands, 1 retry, 1 fault (loss or crash)`. */
@@ -150,22 +177,34 @@ function modelCheckTexts(report: ModelCheck, verbose: boolean): readonly string[
   ].filter((text) => text !== null);
 }
 
-function simulationTexts(
-  report: NonNullable<VerificationResult['random']>,
-  isClean: boolean,
-): readonly string[] {
-  const { seeds, commands, answered, linearizable, compared, comparedUnknown } = report;
-  const histories = [
-    `${counted(compared, 'short history', 'short histories')} matched against the original`,
-    ...(comparedUnknown === 0 ? [] : [`${comparedUnknown} too large to match`]),
+type RandomTesting = NonNullable<VerificationResult['random']>;
+
+function simulationTexts(report: RandomTesting, isClean: boolean): readonly string[] {
+  const { simulated, commands, answered, linearizable } = report;
+  if (simulated === 0) return [];
+  return [
+    `${isClean ? 'no violation in ' : ''}${counted(simulated, 'run')} with faults; ${grouped(answered)} of ${counted(commands, 'command')} answered`,
     ...(linearizable === 0
       ? []
       : [`${counted(linearizable, 'history', 'histories')} linearizable`]),
   ];
+}
+
+function scheduleTexts(report: RandomTesting, { original }: VerifyView): readonly string[] {
+  const { scheduled, compared, comparedUnknown, comparedCommandsMax, originalFails } = report;
+  if (scheduled === 0) return [];
   return [
-    `${isClean ? 'no violation in ' : ''}${counted(seeds, 'run')} with faults; ${grouped(answered)} of ${counted(commands, 'command')} answered`,
-    histories.join('; '),
-  ];
+    `${counted(scheduled, 'run')} with random priorities and generated commands`,
+    compared === 0
+      ? null
+      : `${counted(compared, 'history', 'histories')} of up to ${counted(comparedCommandsMax, 'command')} matched against the original`,
+    comparedUnknown === 0
+      ? null
+      : `${counted(comparedUnknown, 'history', 'histories')} neither matched nor refuted`,
+    originalFails === 0
+      ? null
+      : `${counted(originalFails, 'run')} in which such commands stop ${original} itself with a runtime error`,
+  ].filter((text) => text !== null);
 }
 
 /** The widest space-time diagram that `--verbose` writes to a file or pipe. */
@@ -174,7 +213,7 @@ const diagramColumnsMax = 200;
 /** Formats a counterexample in `room` lines. A list that does not fit loses its beginning. */
 function counterexampleLines(
   { kind, claim, history, events, diagram, replay }: Counterexample,
-  { file, verbose }: VerifyView,
+  { input, isProgram, verbose }: VerifyView,
   room: number,
   { columns, isTerminal }: Stream,
 ): readonly string[] {
@@ -183,18 +222,14 @@ function counterexampleLines(
   const injected =
     faults === 'none' && seed === undefined ? 'no crash or duplication' : `faults: ${faults}`;
   const setup = `${commands.join(', ')}; ${injected}${seed === undefined ? '' : `; seed ${seed}`}`;
+  const simulated = of === 'original' && !isProgram ? 'PROGRAM.ir' : input;
   const brief = (lines: readonly string[], max: number, indent?: number): readonly string[] =>
     verbose ? lines : limitLines(lines, max, indent);
   // The claim of a violation is already the verdict sentence.
   const opening = kind === 'violated' ? [] : [...brief(labelled('', claim, columns, 2), 4, 2), ''];
   const closing = [
     ...brief(field('Found with', [setup], columns), 2),
-    // Not wrapped, so that it can be copied.
-    ...(flags === undefined
-      ? []
-      : [
-          `${'  Replay'.padEnd(labelWidth)}optimize sim ${of === 'original' ? 'PROGRAM.ir' : file} ${flags.join(' ')}`,
-        ]),
+    ...(flags === undefined ? [] : replayLines(`optimize sim ${simulated}`, flags, columns)),
   ];
   const headings = 5;
   const listRoom = Math.max(4, room - opening.length - closing.length - headings);
@@ -220,6 +255,19 @@ function counterexampleLines(
     '',
     ...closing,
   ];
+}
+
+/** Formats a command so that it can be copied. A long one continues after a backslash. */
+function replayLines(
+  command: string,
+  flags: readonly string[],
+  columns: number,
+): readonly string[] {
+  const lines = wrap([command, ...flags].join(' '), columns - labelWidth - 2, 0);
+  return lines.map(
+    (line, at) =>
+      `${(at === 0 ? '  Replay' : '').padEnd(labelWidth)}${line}${at < lines.length - 1 ? ' \\' : ''}`,
+  );
 }
 
 function lastLines(lines: readonly string[], max: number): readonly string[] {

@@ -5,6 +5,8 @@ import type { Terminal } from './terminal.ts';
 
 export interface Interrupt {
   readonly signal: AbortSignal;
+  /** Aborted by SIGINT and SIGTERM, but not by the time limit. */
+  readonly userSignal: AbortSignal;
   /** The exit status for the signal that arrived, or null if none did. */
   readonly status: () => ExitStatus | null;
   /** True if the time limit expired before any signal arrived. */
@@ -19,6 +21,7 @@ export function watchInterrupts(
   notice = 'finishing with the best plan so far',
 ): Interrupt {
   const controller = new AbortController();
+  const byUser = new AbortController();
   let status: ExitStatus | null = null;
   let timedOut = false;
   const onSignal = (name: NodeJS.Signals): void => {
@@ -26,6 +29,7 @@ export function watchInterrupts(
     if (status !== null) process.exit(signalStatus);
     status = signalStatus;
     terminal.err.write(`interrupted: ${notice} (again to quit at once)\n`);
+    byUser.abort();
     controller.abort();
   };
   const timer =
@@ -39,6 +43,7 @@ export function watchInterrupts(
   process.on('SIGTERM', onSignal);
   return {
     signal: controller.signal,
+    userSignal: byUser.signal,
     status: () => status,
     isTimedOut: () => timedOut,
     dispose: () => {

@@ -20,9 +20,13 @@ export type TreeExtraction<P> = Extraction<P> & {
   readonly costOf: (id: ClassId) => number;
 };
 
-/** The default cost function: the number of nodes in the tree. */
+/**
+ * The default cost function: the number of nodes in the tree. It stops at `Number.MAX_VALUE`,
+ * because an overflow to infinity would forbid the e-node.
+ */
 export function termSize<P>(_: ENode<P>, childCosts: readonly number[]): number {
-  return childCosts.reduce((sum, cost) => sum + cost, 1);
+  const size = childCosts.reduce((sum, cost) => sum + cost, 1);
+  return Math.min(size, Number.MAX_VALUE);
 }
 
 /**

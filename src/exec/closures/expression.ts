@@ -5,7 +5,7 @@
 
 import { assertNever, defined, invariant } from '../../base/assert.ts';
 import type { BinaryOperator, Expression } from '../../ir/expression.ts';
-import { divisor, exact, floorModulo, integer } from '../arithmetic.ts';
+import { divisor, exact, floorDivide, floorModulo, integer } from '../arithmetic.ts';
 import type { FactSet } from '../fact-set.ts';
 import { EvaluationAbort } from '../fault.ts';
 import {
@@ -117,7 +117,7 @@ function compileBinary(operator: BinaryOperator, left: Evaluate, right: Evaluate
     case '*':
       return (frame) => exact(integer(left(frame)) * integer(right(frame)));
     case '/':
-      return (frame) => Math.floor(integer(left(frame)) / divisor(right(frame)));
+      return (frame) => floorDivide(integer(left(frame)), divisor(right(frame)));
     case '%':
       return (frame) => floorModulo(integer(left(frame)), divisor(right(frame)));
     case '==':

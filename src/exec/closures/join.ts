@@ -1,16 +1,17 @@
 /**
  * Compiles bodies to nested closures, in which each goal calls the next once per match. Invariants
- * are evaluated this way; roles run generated code instead.
+ * are evaluated this way; roles run generated code instead. A goal with an undefined operand does
+ * not hold (ADR 20).
  */
 
 import { defined, invariant } from '../../base/assert.ts';
 import type { Expression } from '../../ir/expression.ts';
 import type { FactSet } from '../fact-set.ts';
-import { EvaluationAbort } from '../fault.ts';
+import { asUndefined, EvaluationAbort } from '../fault.ts';
 import type { AbsentGoal } from '../goal.ts';
 import { bindingOf, type Goal, isKnown, orderGoals } from '../goal.ts';
 import { equalValues, type Fact, isTuple, type Value } from '../value.ts';
-import type { Evaluate, Frame } from './expression.ts';
+import type { Frame } from './expression.ts';
 import { compileExpression, type ExpressionScope } from './expression.ts';
 
 export type Action = (frame: Frame) => void;
@@ -65,7 +66,7 @@ function compileGoal(goal: Goal, context: GoalContext): (next: Action) => Action
     case 'test': {
       const binding = bindingOf(goal, context.bound);
       if (binding !== null) return compileBind(binding.variable, binding.value, context);
-      const test = compileExpression(goal.expression, context.scope);
+      const test = compileOperand(goal.expression, context);
       return (next) => (frame) => {
         if (test(frame) === true) next(frame);
       };
@@ -79,21 +80,43 @@ function compileGoal(goal: Goal, context: GoalContext): (next: Action) => Action
   }
 }
 
+/** Compiles an operand of a goal. The closure returns null if the operand is undefined. */
+function compileOperand(expression: Expression, { scope }: GoalContext): Operand {
+  const evaluate = compileExpression(expression, scope);
+  return (frame) => {
+    try {
+      return evaluate(frame);
+    } catch (thrown) {
+      asUndefined(thrown);
+      return null;
+    }
+  };
+}
+
+type Operand = (frame: Frame) => Value | null;
+
+function areDefined(values: readonly (Value | null)[]): values is readonly Value[] {
+  return !values.includes(null);
+}
+
 function compileBind(
   name: string,
   value: Expression,
   context: GoalContext,
 ): (next: Action) => Action {
-  const evaluate = compileExpression(value, context.scope);
+  const evaluate = compileOperand(value, context);
   const at = context.scope.variable(name);
   if (context.bound.has(name)) {
     return (next) => (frame) => {
-      if (equalValues(frame.variables[at] as Value, evaluate(frame))) next(frame);
+      const result = evaluate(frame);
+      if (result !== null && equalValues(frame.variables[at] as Value, result)) next(frame);
     };
   }
   context.bound.add(name);
   return (next) => (frame) => {
-    frame.variables[at] = evaluate(frame);
+    const result = evaluate(frame);
+    if (result === null) return;
+    frame.variables[at] = result;
     next(frame);
   };
 }
@@ -104,20 +127,20 @@ function compileBind(
  */
 interface Pattern {
   readonly columns: readonly number[];
-  readonly values: readonly Evaluate[];
+  readonly values: readonly Operand[];
   readonly rest: readonly ((fact: Fact, frame: Frame) => boolean)[];
   readonly arity: number;
 }
 
 function compilePattern(args: readonly Expression[], context: GoalContext): Pattern {
   const columns: number[] = [];
-  const values: Evaluate[] = [];
+  const values: Operand[] = [];
   const known = args.map((arg) => isKnown(arg, context.bound));
   const rest: ((fact: Fact, frame: Frame) => boolean)[] = [];
   for (const [column, arg] of args.entries()) {
     if (known[column]) {
       columns.push(column);
-      values.push(compileExpression(arg, context.scope));
+      values.push(compileOperand(arg, context));
       continue;
     }
     const match = compileDestructure(arg, context);
@@ -141,8 +164,11 @@ function compileDestructure(
     };
   }
   if (isKnown(arg, context.bound)) {
-    const evaluate = compileExpression(arg, context.scope);
-    return (value, frame) => equalValues(value, evaluate(frame));
+    const evaluate = compileOperand(arg, context);
+    return (value, frame) => {
+      const result = evaluate(frame);
+      return result !== null && equalValues(value, result);
+    };
   }
   invariant(arg.kind === 'tuple', 'orderGoals waits until an argument can be matched');
   const items = arg.items.map((item) => compileDestructure(item, context));
@@ -164,6 +190,7 @@ function compileMatch(
     const facts = delta ? frame.delta : (frame.slots[slot] as Frame['delta']);
     if (facts.size === 0) return;
     const values = pattern.values.map((value) => value(frame));
+    if (!areDefined(values)) return;
     if (values.length === pattern.arity) {
       if (facts.has(values)) next(frame);
       return;
@@ -185,8 +212,9 @@ function compileAbsent(
   const pattern = compilePattern(args, { ...context, bound: new Set(context.bound) });
   return (next) => (frame) => {
     const facts = frame.slots[slot] as Frame['delta'];
+    const values = pattern.values.map((value) => value(frame));
+    if (!areDefined(values)) return;
     if (facts.size > 0) {
-      const values = pattern.values.map((value) => value(frame));
       if (values.length === pattern.arity && facts.has(values)) return;
       for (const fact of candidates(facts, pattern, values)) {
         if (matches(fact, pattern, values, frame)) return;

@@ -64,7 +64,7 @@ function emitByStrategy(context: ModuleContext, plan: ClausePlan): CodeSections 
 
 /** Returns the name of one of the clause's generated functions. */
 export function functionName(plan: ClausePlan, part: string): string {
-  return identifier(`${part}_${plan.clause.head.relation}`, plan.index);
+  return identifier(`${part}_`, plan.index, plan.clause.head.relation);
 }
 
 /** Emits a function that returns the rows of all solutions, possibly with duplicates. */
@@ -148,7 +148,8 @@ function emitRecomputedClause(context: ModuleContext, plan: ClausePlan): CodeSec
     ...unmeter,
     `r.${supportOf(context, plan)} -= 1; touch_${target.id}(r);`,
   ]);
-  const inner = emitFullEvaluation(context, plan, `${name}_all`, 'listed');
+  const all = functionName(plan, 'all');
+  const inner = emitFullEvaluation(context, plan, all, 'listed');
   return {
     declared: [
       `let P_${plan.index} = [];`,
@@ -156,7 +157,7 @@ function emitRecomputedClause(context: ModuleContext, plan: ClausePlan): CodeSec
       ...block(`function ${name}()`, [
         ...retract,
         `P_${plan.index} = [];`,
-        `if (${emitCanFire(context, plan)}) ${name}_all();`,
+        `if (${emitCanFire(context, plan)}) ${all}();`,
       ]),
     ],
     run: [guarded(plan, ['FIRST', ...changed].join(' || '), `${name}();`)],
@@ -191,11 +192,12 @@ function emitFullAggregate(
   for (const at of joinOrder(context, plan.goals, [])) {
     writer.goal({ goal: defined(plan.goals[at], 'a goal'), mode: 'n' });
   }
+  // The row comes first, because even a count that ignores it must notice that it fails.
+  const row = list(plan.head.row.map((expression) => writer.expression(expression)));
   if (counting === 'once') {
     const counted = emitGlobalCount(context, plan, (found) => writer.text(found));
     if (counted !== null) return emitJoinFunction(name, '', context.join, counted);
   }
-  const row = list(plan.head.row.map((expression) => writer.expression(expression)));
   if (plan.head.shape === 'index') {
     const { bindings } = writer;
     const types = plan.head.row.map((each) => typeUnder(each, bindings, context.join.expressions));

@@ -28,6 +28,8 @@ export interface ExpressionContext {
 export interface Bindings {
   readonly texts: ReadonlyMap<string, string>;
   readonly types: ReadonlyMap<string, Type>;
+  /** The variables that may hold a failure instead of a value. Reading one then fails again. */
+  readonly undefinable?: ReadonlySet<string>;
 }
 
 /** The nesting depth at which a subexpression is split into a function of its own. */
@@ -90,8 +92,12 @@ function write(expression: Expression, state: EmitState): string {
   const { bindings, context } = state;
   switch (expression.kind) {
     case 'variable': {
-      const text = bindings.texts.get(expression.name);
-      return defined(text, 'orderGoals waits until a variable has a value');
+      const { name } = expression;
+      const text = defined(
+        bindings.texts.get(name),
+        'orderGoals waits until a variable has a value',
+      );
+      return bindings.undefinable?.has(name) === true ? `operand(${text})` : text;
     }
     case 'int':
     case 'bool':
@@ -179,9 +185,9 @@ function writeBinary(
  */
 function writeSplit(expression: Expression, { bindings, context }: EmitState): string {
   const names = variablesOf(expression);
-  const parameters = names.map((name, at) => identifier(name, at));
+  const parameters = names.map((name, at) => identifier('a', at, name));
   const texts = new Map(names.map((name, at) => [name, parameters[at] ?? '']));
-  const inner = { texts, types: bindings.types };
+  const inner = { ...bindings, texts };
   const body = write(expression, { bindings: inner, context, depth: 0 });
   const name = context.functions.split(parameters, body);
   const args = names.map((each) => defined(bindings.texts.get(each), 'a bound variable'));
@@ -217,10 +223,10 @@ export class FunctionWriter implements FunctionEmitter {
       this.#names.set(name, text);
       return this.#applied(text, args);
     }
-    const text = `f_${identifier(name, this.#names.size)}`;
+    const text = identifier('f', this.#names.size, name);
     this.#names.set(name, text);
     const { parameters, body } = declaration;
-    const names = parameters.map((each, at) => identifier(each.name, at));
+    const names = parameters.map((each, at) => identifier('a', at, each.name));
     const bindings: Bindings = {
       texts: new Map(parameters.map((each, at) => [each.name, names[at] ?? ''])),
       types: new Map(parameters.map((each) => [each.name, each.type])),

@@ -67,7 +67,7 @@ function siteTable(context: ModuleContext, number: number): Table {
   const site = defined(layout.sites[number], 'a site');
   const types = context.join.columnTypes(site.source);
   const title = layout.names[site.slot] ?? '';
-  return new Table(`timer_${title}`, number, {
+  return new Table('timers', number, {
     title: `timers of ${title}`,
     types,
     keyColumns: types.map((_, column) => column),

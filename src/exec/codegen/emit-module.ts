@@ -11,6 +11,7 @@ import { countsOnDemand } from './aggregate/emit-count.ts';
 import { emitGroupClass } from './aggregate/emit-groups.ts';
 import { groupKind, hasGroupRecords, isIncrementalAggregate } from './aggregate/group-kind.ts';
 import { type CodeSections, emitClause } from './emit-clause.ts';
+import { emitFaultChecks } from './emit-fault-check.ts';
 import { emitDeliver, emitExpirySites, emitHandles } from './emit-handles.ts';
 import { emitRecursiveStratum, keysOf } from './emit-recursion.ts';
 import { emitOutboxSort, emitSendClauses, emitSendFunctions } from './emit-send.ts';
@@ -65,6 +66,7 @@ export function emitModule(context: ModuleContext): string {
   const handles = emitHandles(context, timers);
   const fastPaths = emitFastPaths(context);
   const deliver = emitDeliver(context);
+  const faultChecks = emitFaultChecks(context);
   const tables = allTables(context);
   const withTimers = [...tables, ...timers];
   const grouped = context.plan.clauses.filter(
@@ -90,6 +92,7 @@ export function emitModule(context: ModuleContext): string {
     ...emitDiskFunctions(context),
     ...emitStableViewUpdates(context),
     ...parts.flatMap((part) => part.declared),
+    ...faultChecks,
     ...phases.declared,
     ...emitBegin(tables),
     ...deliver,
@@ -97,6 +100,7 @@ export function emitModule(context: ModuleContext): string {
     ...block('function run()', [
       ...tables.flatMap(({ tail }) => (tail === null ? [] : [`${tail.unpack()};`])),
       ...phases.run,
+      'if (SUSPECTS !== null) checkSuspects();',
       'AT = -1;',
     ]),
     ...emitEnd(

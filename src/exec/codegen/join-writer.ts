@@ -10,6 +10,7 @@ import { type Expression, variable } from '../../ir/expression.ts';
 import type { Type } from '../../ir/type.ts';
 import type { AbsentGoal, MatchGoal } from '../goal.ts';
 import { bindingOf, canMatch, type Goal, isKnown } from '../goal.ts';
+import type { IsTotal } from '../total.ts';
 import {
   type Bindings,
   type ExpressionContext,
@@ -44,6 +45,12 @@ export interface JoinContext {
   readonly columnTypes: (slot: number) => readonly (Type | null)[];
   /** The number of facts that one run of a clause may examine, or null for no limit. */
   readonly stepsMax: number | null;
+  readonly isTotal: IsTotal;
+  /**
+   * The statement that handles the error `thrown` of a failed operation, after which the join drops
+   * the valuation. If null, the error leaves the join.
+   */
+  readonly onFailure: string | null;
 }
 
 /**
@@ -77,6 +84,8 @@ interface Known {
   readonly columns: readonly number[];
   readonly values: readonly string[];
 }
+
+const countStep = 'if (--steps < 0) outOfSteps();';
 
 /** Builds one join. Add goals in evaluation order, then call `emit` with the innermost code. */
 export class JoinWriter {
@@ -112,8 +121,18 @@ export class JoinWriter {
     return new Set(this.#texts.keys());
   }
 
+  /** Emits an expression. One that can fail is evaluated here, even if its value is not used. */
   expression(expression: Expression): string {
-    return emitExpression(expression, this.bindings, this.#context.expressions);
+    const { expressions, isTotal, onFailure } = this.#context;
+    const text = emitExpression(expression, this.bindings, expressions);
+    if (isTotal(expression)) return text;
+    const name = this.fresh('x');
+    if (onFailure === null) this.line(`const ${name} = ${text};`);
+    else {
+      this.line(`let ${name}; try { ${name} = ${text}; } catch (thrown) { ${onFailure} }`);
+      this.open(`if (${name} !== undefined)`);
+    }
+    return name;
   }
 
   line(text: string): void {
@@ -124,14 +143,15 @@ export class JoinWriter {
     this.#pieces.push({ kind: 'open', head });
   }
 
+  /** Returns a new local identifier, with `name` as a hint. */
   fresh(name: string): string {
     this.#names.count += 1;
-    return identifier(name, this.#names.count);
+    return identifier('v', this.#names.count, name);
   }
 
   bind(name: string, text: string, type: Type | null): void {
     // Reuse a plain identifier, so that equal values can be recognized by their names.
-    const its = /^\w+$/.test(text) ? text : this.fresh(`v_${name}`);
+    const its = /^\w+$/.test(text) ? text : this.fresh(name);
     if (its !== text && isName(text)) this.#pieces.push({ kind: 'column', name: its, text });
     else if (its !== text) this.line(`const ${its} = ${text};`);
     this.#texts.set(name, its);
@@ -400,7 +420,7 @@ export class JoinWriter {
   }
 
   #countStep(): void {
-    if (this.#context.stepsMax !== null) this.line('if (--steps < 0) outOfSteps();');
+    if (this.#context.stepsMax !== null) this.line(countStep);
   }
 }
 
@@ -411,7 +431,7 @@ export function emitJoinFunction(
   context: Pick<JoinContext, 'stepsMax'>,
   body: Lines,
 ): Lines {
-  const counts = body.some((line) => line.includes('--steps'));
+  const counts = body.some((line) => line.trim() === countStep);
   const steps = counts ? [`let steps = ${defined(context.stepsMax, 'steps are counted')};`] : [];
   return block(`function ${name}(${parameters})`, [...steps, ...body]);
 }

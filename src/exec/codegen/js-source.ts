@@ -17,10 +17,15 @@ export function block(head: string, body: Lines): Lines {
   return [`${head} {`, ...indent(body), '}'];
 }
 
-/** Turns a name into a safe identifier. `number` makes it unique. */
-export function identifier(name: string, number: number): string {
-  const plain = name.replace(/[^A-Za-z0-9_]/g, '_').slice(0, 32);
-  return `${plain}_${number}`;
+/**
+ * Returns the identifier `label`, `number`, `__`, `name`, such as `t3__votes`. The label and the
+ * number must identify it. The program's `name` is only a hint for the reader.
+ *
+ * No label, prefix or fixed name of the generator contains `__`. Two identifiers that differ before
+ * their first `__` therefore differ for all programs, and none equals a keyword or a helper.
+ */
+export function identifier(label: string, number: number, name: string): string {
+  return `${label}${number}__${name.replace(/[^A-Za-z0-9_]/g, '_').slice(0, 32)}`;
 }
 
 /**

@@ -58,7 +58,7 @@ export function makeContext(plan: RolePlan, limits: ExecLimits, measure: boolean
     const keyColumns = extra.keyColumns ?? types.map((_, column) => column);
     const { isEvent = false, mayRepeat = false, isRaw = false, isRecursive = false } = extra;
     const { virtualCount = null } = extra;
-    return new Table(title, count++, {
+    return new Table('t', count++, {
       title,
       types,
       keyColumns,
@@ -101,6 +101,8 @@ export function makeContext(plan: RolePlan, limits: ExecLimits, measure: boolean
     expressions,
     tableOf: (slot) => defined(slots[slot], 'a slot of the role').holds,
     columnTypes: (slot) => defined(plan.columnTypes[slot], 'a slot of the role'),
+    isTotal: plan.isTotal,
+    onFailure: 'failed(thrown);',
     stepsMax: Number.isFinite(limits.joinStepsMax) ? limits.joinStepsMax : null,
   };
   return { plan, limits, measure, slots, held, out, functions, join };

@@ -19,7 +19,7 @@ import type { Term, Variable } from '../../smt/formula.ts';
 import { boolSort, intSort, namedSort, type Sort, sameSort, tupleSort } from '../../smt/sort.ts';
 import { splitDefault } from './aggregate-default.ts';
 import * as clauses from './relational.ts';
-import { coerce, growthOf, less, operandSort, sortOf, uninterpreted } from './sorts.ts';
+import { coerce, less, operandSort, sortOf, uninterpreted } from './sorts.ts';
 
 /** The program and role in which names are resolved. */
 export interface Scope {
@@ -72,9 +72,15 @@ export function encodeColumnFunction(scope: Scope, relation: string, of: Express
 
 /** Encodes an expression. `body` supplies the types of its variables. */
 export function encodeExpression(scope: Scope, of: Expression, body: Clause['body'] = []): Term {
+  return expressionEncoder(scope, body)(of);
+}
+
+/** Returns a function that encodes expressions over the variables of `body`. */
+export function expressionEncoder(scope: Scope, body: Clause['body']): (of: Expression) => Term {
   const head = { relation: '', args: [], destination: null };
   const clause: Clause = { id: '', kind: 'now', head, body, written: 'clause' };
-  return new Encoder(scope, clause, () => []).term(of);
+  const encoder = new Encoder(scope, clause, () => []);
+  return (of) => encoder.term(of);
 }
 
 class Encoder {
@@ -170,11 +176,7 @@ class Encoder {
     const columns = visible?.columns ?? this.#sentColumns(name);
     return clauses.relation(
       name,
-      columns.map((column) => ({
-        name: column.name,
-        sort: sortOf(column.type),
-        growth: growthOf(column.type),
-      })),
+      columns.map((column) => [column.name, sortOf(column.type)]),
       {
         dependencies: this.#dependenciesOf(name),
         constant: visible !== undefined && isStatic(visible.kind),

@@ -15,11 +15,6 @@ import { type Substitution, substitute, substitution } from '../../smt/substitut
 export interface Column {
   readonly name: string;
   readonly sort: Sort;
-  /**
-   * How the column may change as the state grows. It is `up` or `down` for a lattice value or an
-   * aggregate, where a larger state replaces the fact.
-   */
-  readonly growth: 'fixed' | 'up' | 'down';
 }
 
 /** Facts that agree on the columns `from` agree on the columns `to`, within one state. */
@@ -88,14 +83,12 @@ export interface Clause {
 
 export function relation(
   name: string,
-  columns: readonly (readonly [string, Sort] | Column)[],
+  columns: readonly (readonly [string, Sort])[],
   options: { readonly dependencies?: readonly Dependency[]; readonly constant?: boolean } = {},
 ): Relation {
   return {
     name,
-    columns: columns.map((column) =>
-      'name' in column ? column : { name: column[0], sort: column[1], growth: 'fixed' },
-    ),
+    columns: columns.map(([name, sort]) => ({ name, sort })),
     dependencies: options.dependencies ?? [],
     constant: options.constant ?? false,
   };

@@ -33,12 +33,6 @@ export function sortOf(type: Type): Sort {
   }
 }
 
-/** Returns the direction in which merges move a column of this type. */
-export function growthOf(type: Type): 'fixed' | 'up' | 'down' {
-  if (type.kind !== 'lattice') return 'fixed';
-  return type.lattice.kind === 'min' ? 'down' : 'up';
-}
-
 /**
  * Coerces a term to a sort through an uninterpreted function, if the sorts differ. This is needed
  * where a lattice column is used as a value of its element type.

@@ -114,7 +114,6 @@ export function obligationOf(found: Case, { proved, assumed }: Assumptions): Obl
   return obligation({
     rule: 'invariant',
     lemma: claim.name,
-    kind: 'instance',
     title: `${claim.name}, by ${derivations.map((derivation) => derivation.clause).join(' and ')}`,
     hypotheses: [
       ...conjoinByName([...known, ...clientKeyInstances(possible)]),

@@ -252,7 +252,6 @@ class Induction {
       return obligation({
         rule: 'invariant',
         lemma: invariant.name,
-        kind: 'instance',
         title: `${invariant.name}, by ticks`,
         hypotheses: conjoinByName([...named, ...laws]),
         goal: ranked.formulas.at(-1) ?? goal,

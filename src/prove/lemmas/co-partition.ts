@@ -92,7 +92,6 @@ export function coPartition(lemma: CoPartitionLemma): Obligation {
   return obligation({
     rule,
     lemma: 'co-partition',
-    kind: 'instance',
     title: `the facts of each derivation by ${clause.name} are on one partition`,
     hypotheses: mergeHypotheses([
       ...given,

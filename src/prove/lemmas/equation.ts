@@ -25,7 +25,6 @@ export function equationHolds({ rule, clause, equation, equations }: EquationLem
   return obligation({
     rule,
     lemma: 'equation',
-    kind: 'instance',
     title: `${equation.text} in every ${head.relation.name} of ${clause.name}`,
     hypotheses: mergeHypotheses([
       ...equationInstances(body, equations),

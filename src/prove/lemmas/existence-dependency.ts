@@ -39,7 +39,6 @@ export function existenceDependency({
   return obligation({
     rule,
     lemma: 'existence dependency',
-    kind: 'instance',
     title: `${clause.name} derives nothing without input`,
     hypotheses: [...given, ...conjoinByName(empty)],
     goal: not(

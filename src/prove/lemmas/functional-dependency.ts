@@ -58,7 +58,6 @@ function dependencyOfPair(
   return obligation({
     rule,
     lemma: 'functional dependency',
-    kind: 'instance',
     title: `${printDependency(first.head.relation, dependency)} in ${first.name} and ${second.name}`,
     hypotheses: mergeHypotheses([
       ...given,

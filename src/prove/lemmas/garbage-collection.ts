@@ -79,7 +79,6 @@ export function deletedFactIsDead(lemma: GarbageCollectionLemma): Obligation {
   return obligation({
     rule,
     lemma: 'forgetting',
-    kind: 'instance',
     title: `${reader.name} derives nothing from a ${name} that ${lemma.deletion.name} deleted`,
     hypotheses: mergeHypotheses(hypotheses),
     goal: not(and(holds)),

@@ -82,7 +82,6 @@ function law(
   return obligation({
     rule,
     lemma: `lattice: ${which}`,
-    kind: 'instance',
     title: `${name} is ${which}`,
     hypotheses,
     goal: equal(left, right),
@@ -91,6 +90,5 @@ function law(
       { label: 'one way', term: left },
       { label: 'the other way', term: right },
     ],
-    conditions: invariants.length === 0 ? [] : ['compatible'],
   });
 }

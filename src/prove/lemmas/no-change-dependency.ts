@@ -69,7 +69,6 @@ export function noChangeDependency(lemma: NoChangeLemma): Obligation {
   return obligation({
     rule,
     lemma: 'no-change dependency',
-    kind: 'instance',
     title: `${relation.name} stays as it was without input`,
     hypotheses: [
       ...given,

@@ -69,7 +69,6 @@ export function settles({ rule, relations, steps }: SettlesLemma): Obligation {
   return obligation({
     rule,
     lemma: 'settles',
-    kind: 'instance',
     title: `ticks without input eventually stop changing ${[...relations].join(', ')}`,
     hypotheses: mergeHypotheses(
       copies.flatMap((copy) => copy.steps.flatMap((step) => fdInstances(step.body))),

@@ -1,4 +1,5 @@
 /** Dispatches the outgoing messages of a node to links, to clients, or to its own inbox. */
+import { oversizeFault } from '../../exec/message-limits.ts';
 import type { Outgoing } from '../../exec/node-state.ts';
 import { type Router, TO_CLIENT, type Topology, type TopologyNode } from '../../exec/topology.ts';
 import type { Fact } from '../../exec/value.ts';
@@ -87,8 +88,12 @@ export class Dispatcher {
     if (to === TO_CLIENT) {
       clients.sendToClient(codec, destination, fact);
       if (batching === 'none') clients.flush();
-    } else if (to === identity.index) this.#options.toSelf(channel, fact);
-    else {
+    } else if (to === identity.index) {
+      // This message is never encoded, but a plan may move its receiver to another process.
+      const fault = oversizeFault(this.#options.topology.program, codec.info, fact);
+      if (fault !== null) return fault.message;
+      this.#options.toSelf(channel, fact);
+    } else {
       links[to]?.send(codec, fact);
       if (batching === 'none') links[to]?.flush();
     }

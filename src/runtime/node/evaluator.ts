@@ -12,6 +12,7 @@ import { Machine } from '../../exec/machine.ts';
 import { initialState, restart } from '../../exec/node.ts';
 import type { NodeCode } from '../../exec/node-code.ts';
 import type { DiskChange, NodeInput, NodeState, Outgoing } from '../../exec/node-state.ts';
+import { SettlingWatch } from '../../exec/settling.ts';
 import type { Fact } from '../../exec/value.ts';
 
 export interface TickOutcome {
@@ -124,19 +125,19 @@ export class CompiledEvaluator implements BatchEvaluator {
   /** Runs a full tick with `inputs`, then empty ticks until the node is settled. */
   #settle(inputs: readonly NodeInput[], ticks: TickOutcome[]): RuntimeFault | null {
     const machine = this.#machine;
-    const { settleTicksMax } = this.code.limits;
+    const watch = new SettlingWatch(machine);
     let input = inputs;
-    for (let count = 0; count < settleTicksMax; count++) {
+    for (let count = 1; ; count++) {
       const result = machine.tick(input);
       if (result.kind === 'fault') return result.fault;
       const changes = machine.diskChanges();
       ticks.push({ outbox: result.outbox, changes: changes.length === 0 ? null : changes });
       if (this.code.sites.length > 0) this.#armed.push(...machine.newlyArmed());
       if (machine.settled) return null;
+      const fault = watch.faultAfter(count);
+      if (fault !== null) return fault;
       input = [];
     }
-    const message = `after ${settleTicksMax} ticks without input it still changes or sends`;
-    return { kind: 'never-settles', message, clause: null, node: null };
   }
 
   durableFacts(): readonly (readonly Fact[])[] {

@@ -34,6 +34,8 @@ import { Timers } from './timers.ts';
 export type FatalKind =
   /** The program failed, for example in a function, with a bad address, or by never settling. */
   | 'program'
+  /** The process reached the limit on ticks without input. The program may well be correct. */
+  | 'limit'
   /** A write or flush failed. */
   | 'disk'
   /** The backlog for one peer exceeded `queueMaxBytes`. */
@@ -87,6 +89,7 @@ export class Node {
   readonly #dispatcher: Dispatcher;
   readonly #inbox = new Inbox();
   readonly #pace: Pace;
+  readonly #sharesMember: boolean;
   #expired: ArmedFact[] = [];
   #held: HeldMessages[] = [];
   #isScheduled = false;
@@ -97,6 +100,7 @@ export class Node {
   constructor(options: NodeOptions) {
     const { topology, identity, code, log, clock } = options;
     this.#options = options;
+    this.#sharesMember = topology.domains[identity.domain]?.nodes.length !== 1;
     this.#pace = new Pace(clock, options.paceUs);
     const recovered = log?.image ?? null;
     this.#evaluator =
@@ -283,17 +287,20 @@ export class Node {
     const { ticks, fault } = this.#evaluator.evaluate(inputs);
     this.#counters.ticks += ticks.length;
     for (const { outbox, changes } of ticks) {
+      // The other processes of a member outlive this one for a while. They must never act on a
+      // tick whose flush may still be lost (docs/theory.md#faults).
+      if (changes !== null && this.#sharesMember) log?.append(changes);
       const needed = log?.appended ?? 0;
       if (log === undefined || (this.#held.length === 0 && needed <= log.flushed)) {
         this.#sendAll(outbox);
       } else if (outbox.length > 0) this.#held.push({ tick: needed, outbox });
-      if (changes !== null) log?.append(changes);
+      if (changes !== null && !this.#sharesMember) log?.append(changes);
       if (this.#isEnded()) return;
     }
     for (const armed of this.#evaluator.newlyArmed()) this.#timers.arm(armed);
     if (fault !== null) {
       const text = describeFault({ ...fault, node: this.#options.identity.name });
-      this.#fatal('program', text);
+      this.#fatal(fault.kind === 'tick-limit' ? 'limit' : 'program', text);
       return;
     }
     log?.commit();

@@ -31,7 +31,7 @@ export const defaultRestartOptions: RestartOptions = {
 export interface ProcessExit {
   /** Null if the process was killed or exited without reporting a failure. */
   readonly failure: FailureKind | null;
-  /** True if the process has no volatile state. */
+  /** True if the process may restart without the rest of its member. */
   readonly restartsAlone: boolean;
   /** True if its member has no other process. */
   readonly isWholeMember: boolean;
@@ -52,7 +52,8 @@ export type RestartDecision =
 
 export function decideRestart(exit: ProcessExit, options: RestartOptions): RestartDecision {
   const { failure } = exit;
-  if (failure === 'program' || failure === 'disk' || failure === 'log') return { kind: 'give-up' };
+  if (failure === 'program' || failure === 'limit' || failure === 'disk' || failure === 'log')
+    return { kind: 'give-up' };
   const alone = exit.restartsAlone && !exit.isWholeMember;
   if (alone && exit.soloRestarts < options.soloRestartsMax) {
     return { kind: 'restart-part', backoffMs: backoff(exit.soloRestarts, options) };

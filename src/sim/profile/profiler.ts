@@ -165,7 +165,9 @@ class LoadRun {
     const commands = Number.POSITIVE_INFINITY;
     const retryMs = program.workload?.retryMs ?? null;
     this.#options = options;
-    this.#dependencies = new DependencyMonitor(program);
+    this.#dependencies = new DependencyMonitor(program, (broken) =>
+      this.brokenDependencies.push(broken),
+    );
     this.#clientCount = clients;
     this.#cluster = new Cluster(deployment);
     this.#clients = new Clients(program, { clients, commands }, Prng.fromSeed(options.seed));
@@ -293,6 +295,7 @@ class LoadRun {
     if (address.kind === 'nowhere') this.fault = address.fault;
     if (channel === undefined || address.kind === 'nowhere') return;
     this.counter.recordKeys(channel.name, fact);
+    this.#dependencies.afterSend(channel.name, fact);
     const cause = { channels: [channel.name], processes: [], flushes: 0 };
     this.#inFlight.push({ sent: { channel, fact, address }, cause });
     yield* this.#drain();
@@ -339,7 +342,7 @@ class LoadRun {
     const onTick = (tick: TickOutput): void => {
       ticks.push(tick);
       this.#work += process.code.clauseIds.length;
-      this.brokenDependencies.push(...this.#dependencies.afterTick(process, machine));
+      this.#dependencies.afterTick(process, machine);
     };
     const reaction = this.#cluster.react(index, inputs, { ticksMax: null, onTick });
     if (reaction.fault !== null) {
@@ -351,6 +354,7 @@ class LoadRun {
     for (const tick of ticks) {
       for (const sent of tick.sent) {
         this.counter.recordSend(index, sent.channel.name, sent.clause, sent.fact);
+        this.#dependencies.afterSend(sent.channel.name, sent.fact);
         this.#inFlight.push({ sent, cause: extendChain(cause, process, sent, flushed) });
       }
       if (tick.stats?.flushed === true) flushed += 1;

@@ -10,6 +10,7 @@ export type GrammarTable = {
   IR0004: { digits: string };
   IR0005: { word: string };
   IR0006: { sign: string };
+  IR0007: object;
   IR0101: { expected: string; found: string; help: string | null };
   IR0102: { what: string; opened: Span; closer: string };
   IR0103: { limit: number };
@@ -75,6 +76,13 @@ export const grammarMessages: MessageTable<GrammarTable> = {
     render: ({ sign }) => ({
       message: `comments cannot start with \`${sign}\``,
       help: ['write `// ..`, which extends to the end of the line'],
+    }),
+  },
+  IR0007: {
+    title: 'half a character in a string',
+    render: () => ({
+      message: 'this string contains half of a surrogate pair, which is not a character',
+      help: ['write the character itself, or both halves together, as in `\\ud83d\\ude00`'],
     }),
   },
   IR0101: {

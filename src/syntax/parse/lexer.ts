@@ -5,6 +5,7 @@
 
 import type { Diagnostic } from '../../base/diagnostic.ts';
 import type { Span } from '../../base/source.ts';
+import { isWellFormed } from '../../base/unicode.ts';
 import { syntaxMessages } from '../messages.ts';
 
 /** The kind of a token. Each punctuation symbol is its own kind. */
@@ -148,11 +149,13 @@ function stringAt(text: string, start: number): Token {
     const problem = syntaxMessages.report('IR0002', { start, end: lineEnd }, {});
     return { kind: 'string', end: lineEnd, problem };
   }
-  const problem =
-    decodeString(text.slice(start, end)) === null
-      ? syntaxMessages.report('IR0003', { start, end }, { text: text.slice(start, end) })
-      : null;
-  return { kind: 'string', end, problem };
+  return { kind: 'string', end, problem: stringProblem(text.slice(start, end), { start, end }) };
+}
+
+function stringProblem(text: string, span: Span): Diagnostic | null {
+  const value = decodeString(text);
+  if (value === null) return syntaxMessages.report('IR0003', span, { text });
+  return isWellFormed(value) ? null : syntaxMessages.report('IR0007', span, {});
 }
 
 /** Decodes a string token with JSON escapes. Returns null if it is malformed. */

@@ -1,14 +1,18 @@
 /**
- * A linearizability checker for registers with read, write and compare-and-set.
+ * A linearizability checker for the models of model.ts. For transactions, linearizability of the
+ * whole store is strict serializability.
  *
  * It uses the search of Wing and Gong ("Testing and Verifying Concurrent Objects", JPDC 1993) with
- * Lowe's memoization of visited configurations ("Testing for Linearizability", 2017). Keys are
- * checked separately, because linearizability is local (Herlihy and Wing, TOPLAS 1990).
+ * Lowe's memoization of visited configurations ("Testing for Linearizability", 2017). Keys that no
+ * transaction connects are checked separately, because linearizability is local (Herlihy and Wing,
+ * TOPLAS 1990).
  */
 
-import { defined } from '../../base/assert.ts';
+import { at, defined } from '../../base/assert.ts';
 import { groupBy } from '../../base/collections.ts';
-import type { ClientOperation, ClientValue } from './client-history.ts';
+import { actionsOf, type ClientOperation } from './client-history.ts';
+import { isObservable, type Model, Store, type Transition } from './model.ts';
+import { type ClientValue, printClientValue } from './value.ts';
 
 export interface LinearizabilityLimits {
   /**
@@ -19,241 +23,271 @@ export interface LinearizabilityLimits {
 
 export const defaultLinearizabilityLimits: LinearizabilityLimits = { workMax: 5_000_000 };
 
+interface Violation {
+  readonly kind: 'violated';
+  /** The key of `stuck`. It is null for a transaction, whose actions have their own keys. */
+  readonly key: ClientValue;
+  /** The longest linearization prefix that was found. */
+  readonly ordered: readonly ClientOperation[];
+  /** The operation that cannot be linearized after that prefix. */
+  readonly stuck: ClientOperation;
+}
+
 export type LinearizabilityVerdict =
   | { readonly kind: 'linearizable'; readonly keys: number; readonly operations: number }
-  | {
-      readonly kind: 'violated';
-      readonly key: string | number;
-      /** The longest linearization prefix that was found. */
-      readonly ordered: readonly ClientOperation[];
-      /** The operation that cannot be linearized after that prefix. */
-      readonly stuck: ClientOperation;
-    }
-  | { readonly kind: 'unknown'; readonly key: string | number; readonly workMax: number };
+  | Violation
+  | { readonly kind: 'unknown'; readonly key: ClientValue; readonly workMax: number };
 
 /**
- * Checks whether the operations are linearizable. An unwritten register reads null.
+ * Checks whether the operations are linearizable. By default, each key is a register that reads
+ * null until it is written.
  *
  * A violation on any key takes precedence over `unknown` on another. Every key therefore gets an
  * equal share of the work first, and unfinished keys then get the remainder.
  */
 export function checkLinearizable(
   operations: readonly ClientOperation[],
-  limits: LinearizabilityLimits = defaultLinearizabilityLimits,
+  { workMax }: LinearizabilityLimits = defaultLinearizabilityLimits,
+  model: Model = { name: 'register', initial: null },
 ): LinearizabilityVerdict {
-  const groups = groupBy(operations, (each) => each.key);
-  const share = Math.floor(limits.workMax / Math.max(groups.size, 1));
-  let left = limits.workMax;
-  const open: (string | number)[] = [];
-  for (const [key, group] of groups) {
-    const outcome = searchKey(group, share);
-    left -= outcome.work;
-    if (outcome.kind === 'violated') return { ...outcome.found, kind: 'violated', key };
-    if (outcome.kind === 'unknown') open.push(key);
+  const groups = independentGroups(operations);
+  const share = Math.floor(workMax / Math.max(groups.length, 1));
+  let left = workMax;
+  const check = (group: Group, budget: number): Outcome => {
+    const search = new Search(group, model, true);
+    const outcome = search.run(budget);
+    left -= search.work;
+    if (typeof outcome === 'string' || model.name === 'register') return outcome;
+    // Lookahead blames an append for a later read. A search without it finds that read.
+    const plain = new Search(group, model, false).run(Math.min(budget, explanationWorkMax));
+    return typeof plain === 'string' ? outcome : plain;
+  };
+  const open: Group[] = [];
+  for (const group of groups) {
+    const outcome = check(group, share);
+    if (outcome === 'unknown') open.push(group);
+    else if (outcome !== 'linearizable') return outcome;
   }
-  for (const key of open) {
-    const outcome = searchKey(defined(groups.get(key), 'a key of the history'), left);
-    left -= outcome.work;
-    if (outcome.kind === 'violated') return { ...outcome.found, kind: 'violated', key };
-    if (outcome.kind === 'unknown') return { kind: 'unknown', key, workMax: limits.workMax };
+  for (const group of open) {
+    const outcome = check(group, left);
+    if (outcome === 'unknown') return { kind: 'unknown', key: at(group, 0).key, workMax };
+    if (outcome !== 'linearizable') return outcome;
   }
-  return { kind: 'linearizable', keys: groups.size, operations: operations.length };
+  return { kind: 'linearizable', keys: countKeys(operations), operations: operations.length };
 }
 
-type KeyOutcome =
-  | { readonly kind: 'linearizable' | 'unknown'; readonly work: number }
-  | {
-      readonly kind: 'violated';
-      readonly work: number;
-      readonly found: {
-        readonly ordered: readonly ClientOperation[];
-        readonly stuck: ClientOperation;
-      };
-    };
-
-/**
- * Searches the orders of one key's operations, depth first. An operation can come next if it was
- * invoked before the earliest response among the remaining operations. An operation without a
- * response can be omitted.
- */
-function searchKey(group: readonly ClientOperation[], workMax: number): KeyOutcome {
-  const search = newSearch(
-    withoutUnseen(group)
-      .slice()
-      .sort((a, b) => a.invoked - b.invoked),
-  );
-  let from = search.next[search.end] ?? search.end;
-  for (;;) {
-    if (search.answeredLeft === 0) return { kind: 'linearizable', work: search.work };
-    if (search.work >= workMax) return { kind: 'unknown', work: search.work };
-    if (takeNext(search, from)) {
-      from = search.next[search.end] ?? search.end;
-      continue;
-    }
-    remember(search);
-    const undone = undo(search);
-    if (undone < 0) return { kind: 'violated', work: search.work, found: explain(search) };
-    from = search.next[undone] ?? search.end;
-  }
+/** Counts the distinct keys that the operations access. */
+export function countKeys(operations: readonly ClientOperation[]): number {
+  const keys = new Set<ClientValue>();
+  for (const operation of operations) for (const { key } of actionsOf(operation)) keys.add(key);
+  return new Set([...keys].map(printClientValue)).size;
 }
 
-/**
- * Drops unanswered writes whose value is never observed. They can be assumed not to have happened.
- */
-function withoutUnseen(group: readonly ClientOperation[]): readonly ClientOperation[] {
-  const seen = new Set<ClientValue>();
-  for (const each of group) {
-    if (each.f === 'read') seen.add(each.value);
-    if (each.f === 'cas') seen.add(each.expected ?? null);
-  }
-  return group.filter((each) => each.returned !== null || seen.has(each.value));
+type Group = readonly ClientOperation[];
+type Outcome = 'linearizable' | 'unknown' | Violation;
+
+const explanationWorkMax = 1_000_000;
+
+function keysOf(operation: ClientOperation): readonly string[] {
+  return actionsOf(operation).map(({ key }) => printClientValue(key));
 }
 
-/** One operation of the current linearization, linked to its predecessor. */
-interface Step {
+/** Partitions the operations so that no two groups share a key, by union-find on the keys. */
+function independentGroups(operations: readonly ClientOperation[]): readonly Group[] {
+  const parents = new Map<string, string>();
+  const find = (key: string): string => {
+    let root = key;
+    for (let up = parents.get(root); up !== undefined; up = parents.get(root)) root = up;
+    if (root !== key) parents.set(key, root);
+    return root;
+  };
+  for (const operation of operations) {
+    if (operation.f !== 'txn') continue;
+    const [first = '', ...others] = new Set(keysOf(operation).map(find));
+    for (const other of others) parents.set(other, first);
+  }
+  return [...groupBy(operations, (each) => find(keysOf(each)[0] ?? '')).values()];
+}
+
+interface Candidate {
+  readonly operation: ClientOperation;
+  readonly transitions: readonly Transition[];
+  readonly isReadOnly: boolean;
+  /** The position among the answered operations, or -1 for an unanswered one. */
   readonly index: number;
+  /** One bit for an unanswered operation, and 0 for an answered one. */
+  readonly bit: bigint;
+  /** The bit of the previous unanswered operation with the same actions, or 0. */
+  readonly twin: bigint;
+}
+
+/** A linearization prefix, as its last operation and a link to the prefix before it. */
+interface Prefix {
+  readonly last: Candidate | null;
+  readonly parent: Prefix | null;
+  /** The number of answered operations in it, and the highest index among them. */
+  readonly answered: number;
+  readonly high: number;
+  /** The bits of the unanswered operations in it. */
+  readonly used: bigint;
+  /** The operations that are yet to be tried after it, in reverse order. */
+  readonly untried: Candidate[];
+}
+
+/** The memo is cleared at about this size. That bounds memory, and only costs repeated work. */
+const memoBytesMax = 400_000_000;
+const bytesPerEntry = 150;
+
+/**
+ * Searches the orders of one group, depth first. An operation can come next if it was invoked
+ * before the earliest response among the remaining operations. An unanswered one can be omitted.
+ */
+class Search {
+  work = 0;
+  readonly #store: Store;
+  readonly #answered: Candidate[] = [];
+  readonly #unanswered: Candidate[] = [];
   /**
-   * The register's value and the highest linearized index before this operation, for backtracking.
+   * The remaining answered operations as a circular doubly linked list in invocation order. The
+   * last index is the sentinel.
    */
-  readonly before: ClientValue;
-  readonly highBefore: number;
-  readonly parent: Step | null;
-  readonly depth: number;
-}
+  readonly #next: number[];
+  readonly #previous: number[];
+  /** For each state and set of answered operations, the `used` sets with which it was reached. */
+  readonly #memo = new Map<string, bigint[]>();
+  #memoBytes = 0;
 
-interface Search {
-  readonly operations: readonly ClientOperation[];
+  constructor(group: Group, model: Model, looksAhead: boolean) {
+    const operations = group.toSorted((a, b) => a.invoked - b.invoked);
+    this.#store = new Store(operations, model, looksAhead);
+    const twins = new Map<string, bigint>();
+    for (const [position, operation] of operations.entries()) {
+      const transitions = at(this.#store.transitions, position);
+      const isReadOnly = transitions.every(({ effect }) => effect === 'none');
+      if (operation.returned !== null) {
+        const index = this.#answered.length;
+        this.#answered.push({ operation, transitions, isReadOnly, index, bit: 0n, twin: 0n });
+      } else if (transitions.some(isObservable)) {
+        const actions = printClientValue(
+          actionsOf(operation).map(({ f, key, value, expected = null }) => [
+            f,
+            key,
+            value,
+            expected,
+          ]),
+        );
+        const bit = 1n << BigInt(this.#unanswered.length);
+        const twin = twins.get(actions) ?? 0n;
+        this.#unanswered.push({ operation, transitions, isReadOnly, index: -1, bit, twin });
+        twins.set(actions, bit);
+      }
+    }
+    const length = this.#answered.length + 1;
+    this.#next = Array.from({ length }, (_, index) => (index + 1) % length);
+    this.#previous = Array.from({ length }, (_, index) => (index + length - 1) % length);
+  }
+
+  run(workMax: number): Outcome {
+    let prefix: Prefix = { last: null, parent: null, answered: 0, high: -1, used: 0n, untried: [] };
+    let longest = prefix;
+    let stuck = this.#expand(prefix);
+    while (prefix.answered < this.#answered.length) {
+      if (this.work >= workMax) return 'unknown';
+      const candidate = prefix.untried.pop();
+      if (candidate === undefined) {
+        if (prefix.parent === null) return violation(longest, defined(stuck, 'one is left'));
+        prefix = this.#retract(prefix);
+        continue;
+      }
+      this.work++;
+      if (!this.#store.apply(candidate.transitions)) continue;
+      // A legal read changes nothing, so no order is lost by placing it first.
+      if (candidate.isReadOnly) prefix.untried.length = 0;
+      prefix = this.#extend(prefix, candidate);
+      if (!this.#isNew(prefix)) continue;
+      const urgent = this.#expand(prefix);
+      if (prefix.answered > longest.answered) [longest, stuck] = [prefix, urgent];
+    }
+    return 'linearizable';
+  }
+
   /**
-   * The remaining operations as a circular doubly linked list in invocation order, with the
-   * sentinel `end`.
+   * Lists the operations that can follow a prefix: reads, then updates, then unanswered operations.
+   * Returns the remaining operation with the earliest response.
    */
-  readonly next: Int32Array;
-  readonly previous: Int32Array;
-  readonly end: number;
-  readonly seen: Set<string>;
-  last: Step | null;
-  value: ClientValue;
-  /** The highest index of a linearized operation, or -1. */
-  high: number;
-  answeredLeft: number;
-  work: number;
-  /** The deepest dead end, and the operation that could not follow it. */
-  best: Step | null;
-  stuck: number;
-}
-
-function newSearch(operations: readonly ClientOperation[]): Search {
-  const end = operations.length;
-  const next = new Int32Array(end + 1);
-  const previous = new Int32Array(end + 1);
-  for (let at = 0; at <= end; at++) {
-    next[at] = at === end ? 0 : at + 1;
-    previous[at] = at === 0 ? end : at - 1;
+  #expand({ used, untried }: Prefix): ClientOperation | undefined {
+    const ready: Candidate[] = [];
+    let urgent: ClientOperation | undefined;
+    let deadline = Number.POSITIVE_INFINITY;
+    const end = this.#answered.length;
+    for (let index = at(this.#next, end); index !== end; index = at(this.#next, index)) {
+      const candidate = at(this.#answered, index);
+      const { invoked, returned } = candidate.operation;
+      if (invoked > deadline) break;
+      ready.push(candidate);
+      if (returned !== null && returned < deadline)
+        [urgent, deadline] = [candidate.operation, returned];
+    }
+    for (const each of ready) if (each.isReadOnly) untried.push(each);
+    for (const each of ready) if (!each.isReadOnly) untried.push(each);
+    for (const each of this.#unanswered) {
+      if (each.operation.invoked > deadline) break;
+      // Unanswered operations with the same actions are interchangeable, so they are used in order.
+      if ((used & (each.bit | each.twin)) === each.twin) untried.push(each);
+    }
+    untried.reverse();
+    return urgent;
   }
-  return {
-    ...{ operations, next, previous, end, seen: new Set<string>() },
-    ...{ last: null, value: null, high: -1, work: 0, best: null, stuck: -1 },
-    answeredLeft: operations.filter((each) => each.returned !== null).length,
-  };
-}
 
-function operationAt(search: Search, index: number): ClientOperation {
-  return defined(search.operations[index], 'the index refers to an operation');
-}
-
-/**
- * Linearizes the first operation at or after `from` that is legal and leads to an unvisited
- * configuration. Returns false if there is none.
- */
-function takeNext(search: Search, from: number): boolean {
-  const { deadline } = firstAnswer(search);
-  for (let index = from; index !== search.end; index = search.next[index] ?? search.end) {
-    const operation = operationAt(search, index);
-    if (operation.invoked > deadline) return false;
-    search.work++;
-    if (operation.f === 'read' && operation.value !== search.value) continue;
-    if (operation.f === 'cas' && (operation.expected ?? null) !== search.value) continue;
-    take(search, index, operation);
-    if (!search.seen.has(configuration(search))) return true;
-    undo(search);
+  #extend(parent: Prefix, last: Candidate): Prefix {
+    const { index, bit } = last;
+    if (index >= 0) {
+      this.#next[at(this.#previous, index)] = at(this.#next, index);
+      this.#previous[at(this.#next, index)] = at(this.#previous, index);
+    }
+    const answered = parent.answered + (index >= 0 ? 1 : 0);
+    const high = Math.max(parent.high, index);
+    return { last, parent, answered, high, used: parent.used | bit, untried: [] };
   }
-  return false;
-}
 
-/**
- * Finds the earliest response among the remaining operations. Operations invoked after it cannot
- * come next.
- */
-function firstAnswer(search: Search): { readonly deadline: number; readonly index: number } {
-  let deadline = Number.POSITIVE_INFINITY;
-  let found = -1;
-  let index = search.next[search.end] ?? search.end;
-  for (; index !== search.end; index = search.next[index] ?? search.end) {
-    const { invoked, returned } = operationAt(search, index);
-    if (invoked > deadline) break;
-    if (returned === null || returned >= deadline) continue;
-    deadline = returned;
-    found = index;
+  #retract({ last, parent }: Prefix): Prefix {
+    const { index, transitions } = defined(last, 'the prefix is not empty');
+    if (index >= 0) {
+      this.#next[at(this.#previous, index)] = index;
+      this.#previous[at(this.#next, index)] = index;
+    }
+    this.#store.undo(transitions.length);
+    return defined(parent, 'the prefix is not empty');
   }
-  return { deadline, index: found };
+
+  /**
+   * Records the current configuration. Returns false if it was reached before with a subset of the
+   * unanswered operations, because that visit had all the options of this one.
+   */
+  #isNew({ high, used }: Prefix): boolean {
+    // Listing only the gaps below the highest index keeps the key short.
+    const parts: (string | number)[] = [this.#store.encode(), high];
+    const end = this.#answered.length;
+    for (let gap = at(this.#next, end); gap < high; gap = at(this.#next, gap)) parts.push(gap);
+    const key = parts.join(' ');
+    const visits = this.#memo.get(key) ?? [];
+    // A subset test takes about a tenth of the time of trying an operation.
+    this.work += Math.floor(visits.length / 10);
+    if (visits.some((earlier) => (earlier & used) === earlier)) return false;
+    this.#memoBytes += key.length + bytesPerEntry;
+    if (this.#memoBytes > memoBytesMax) {
+      this.#memo.clear();
+      this.#memoBytes = 0;
+    }
+    this.#memo.set(key, [used, ...visits.filter((earlier) => (earlier & used) !== used)]);
+    return true;
+  }
 }
 
-function take(search: Search, index: number, operation: ClientOperation): void {
-  const { next, previous, last } = search;
-  next[previous[index] ?? 0] = next[index] ?? 0;
-  previous[next[index] ?? 0] = previous[index] ?? 0;
-  search.last = {
-    index,
-    before: search.value,
-    highBefore: search.high,
-    parent: last,
-    depth: (last?.depth ?? 0) + 1,
-  };
-  if (operation.f !== 'read') search.value = operation.value;
-  if (operation.returned !== null) search.answeredLeft--;
-  search.high = Math.max(search.high, index);
-}
-
-/** Undoes the last linearized operation. Returns its index, or -1 if there is none. */
-function undo(search: Search): number {
-  const { last, next, previous } = search;
-  if (last === null) return -1;
-  const { index } = last;
-  next[previous[index] ?? 0] = index;
-  previous[next[index] ?? 0] = index;
-  search.value = last.before;
-  search.high = last.highBefore;
-  if (operationAt(search, index).returned !== null) search.answeredLeft++;
-  search.last = last.parent;
-  return index;
-}
-
-/** Records the current configuration as a dead end. */
-function remember(search: Search): void {
-  search.seen.add(configuration(search));
-  if (search.stuck >= 0 && (search.last?.depth ?? 0) <= (search.best?.depth ?? 0)) return;
-  search.best = search.last;
-  search.stuck = firstAnswer(search).index;
-}
-
-/**
- * Encodes the register's value and the set of linearized operations. The key lists only the gaps
- * below the highest linearized index, so it is short.
- */
-function configuration(search: Search): string {
-  let key = `${typeof search.value}${String(search.value)}|${search.high}`;
-  let index = search.next[search.end] ?? search.end;
-  for (; index < search.high; index = search.next[index] ?? search.end) key += `,${index}`;
-  return key;
-}
-
-function explain(search: Search): {
-  readonly ordered: readonly ClientOperation[];
-  readonly stuck: ClientOperation;
-} {
+function violation(longest: Prefix, stuck: ClientOperation): Violation {
   const ordered: ClientOperation[] = [];
-  for (let step = search.best; step !== null; step = step.parent) {
-    ordered.push(operationAt(search, step.index));
+  for (let prefix: Prefix | null = longest; prefix?.last; prefix = prefix.parent) {
+    ordered.push(prefix.last.operation);
   }
-  return { ordered: ordered.reverse(), stuck: operationAt(search, search.stuck) };
+  return { kind: 'violated', key: stuck.key, ordered: ordered.reverse(), stuck };
 }

@@ -33,6 +33,7 @@ const failurePrefix = 'fault in ';
 export class ClientInterface {
   readonly program: Program;
   readonly #outputs = new Interner<ClientOutput>();
+  readonly #failures = new Set<number>();
   readonly #sends = new Interner<ClientSend>();
 
   constructor(program: Program) {
@@ -51,15 +52,19 @@ export class ClientInterface {
 
   /** True if a process has stopped with a runtime error in any run so far. */
   get hasFailures(): boolean {
-    for (let id = 0; id < this.#outputs.size; id++) {
-      if (this.#outputs.at(id).channel.startsWith(failurePrefix)) return true;
-    }
-    return false;
+    return this.#failures.size > 0;
+  }
+
+  /** Returns whether one of the outputs reports a runtime error. */
+  includesFailure(outputs: readonly number[]): boolean {
+    return this.hasFailures && outputs.some((id) => this.#failures.has(id));
   }
 
   /** Returns the pseudo-output that makes a runtime error visible in the history. */
   failureOf(role: string, kind: string): number {
-    return this.outputOf(`${failurePrefix}${role}`, 0, [kind], { bag: false });
+    const id = this.outputOf(`${failurePrefix}${role}`, 0, [kind], { bag: false });
+    this.#failures.add(id);
+    return id;
   }
 
   output(id: number): ClientOutput {
@@ -84,6 +89,7 @@ export class ClientInterface {
 
   printOutput(id: number): string {
     const { channel, client, fact } = this.output(id);
+    if (this.#failures.has(id)) return `runtime ${channel} (${fact.join()})`;
     return `client:${client} is sent ${this.printFact(channel, fact)}`;
   }
 

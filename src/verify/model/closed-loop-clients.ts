@@ -3,7 +3,8 @@
  * the workload) before they send the next.
  *
  * Refinement is checked for the most general clients. A program's own invariants may rely on its
- * workload, so they are checked only on closed-loop runs. A retry may still arrive at any time.
+ * workload, so they are checked only on closed-loop runs without a command from outside the
+ * workload. A retry may still arrive at any time.
  */
 import { equalValues, type Value } from '../../exec/value.ts';
 import type { Program } from '../../ir/program.ts';
@@ -29,9 +30,15 @@ interface CommandOrder {
 export class ClosedLoopClients {
   readonly #clients: ClientInterface;
   readonly #orders: readonly CommandOrder[];
+  /** The bits of the commands that the workload excludes. */
+  readonly #excluded: number;
 
   constructor(clients: ClientInterface, { commands }: CommandSet) {
     this.#clients = clients;
+    this.#excluded = commands.reduce(
+      (bits, each, at) => bits | (each.isUndeclared ? 1 << at : 0),
+      0,
+    );
     this.#orders = commands.map((command, index) => {
       const own = commands.map((each) => each.client === command.client);
       return {
@@ -51,6 +58,7 @@ export class ClosedLoopClients {
    */
   allowsStep({ sent, emitted }: GlobalState, next: GlobalState): boolean {
     if (sent === next.sent) return true;
+    if ((next.sent & this.#excluded) !== 0) return false;
     const outputs = emitted.map((id) => this.#clients.output(id));
     const hasWaited = ({ later, earlier }: CommandOrder): boolean =>
       (next.sent & later) === 0 &&

@@ -1,15 +1,17 @@
 /**
- * A finite model of the most general client. A *command set* is a few commands drawn from the
- * declared workload over a small domain. Clients may send each command once, at any time and to any
- * member, and may retry one of them.
+ * A finite model of the most general client. A *command set* is a few commands over a small domain,
+ * drawn from the workload or, for the other client channels, from the column types. Clients may
+ * send each command once, at any time and to any member, and may retry one of them.
  */
-import { defined } from '../../base/assert.ts';
+import { at, defined } from '../../base/assert.ts';
 import { multisets } from '../../base/collections.ts';
+import { memberCount } from '../../exec/topology.ts';
 import { type Fact, keyOfFact, type Value } from '../../exec/value.ts';
 import { evaluateInteger } from '../../ir/constant.ts';
 import type { Expression } from '../../ir/expression.ts';
-import type { Program, WorkloadCommand } from '../../ir/program.ts';
+import type { Channel, Program, WorkloadCommand } from '../../ir/program.ts';
 import type { Type } from '../../ir/type.ts';
+import { clientChannels, conflicts, generatedFact, numbered } from './client-values.ts';
 
 export interface ClientCommand {
   readonly client: number;
@@ -17,6 +19,8 @@ export interface ClientCommand {
   readonly fact: Fact;
   /** The receiving member. Null allows any member. */
   readonly member: number | null;
+  /** Set if the program has a workload that does not issue the command. */
+  readonly isUndeclared?: true;
 }
 
 export interface CommandSet {
@@ -25,7 +29,7 @@ export interface CommandSet {
   readonly retries: number;
 }
 
-/** A command of the workload, identified by its channel. */
+/** A command, identified by its channel. */
 export type NamedCommand = Pick<ClientCommand, 'channel' | 'member'>;
 
 export interface CommandSetOptions {
@@ -39,60 +43,93 @@ export interface CommandSetOptions {
   readonly sends: readonly NamedCommand[] | null;
 }
 
+/** A kind of command. `declared` is null if the workload does not issue the channel. */
+interface Template {
+  readonly channel: Channel;
+  readonly declared: WorkloadCommand | null;
+}
+
 /**
- * Enumerates every multiset of the workload's templates up to the given size, on one key and on
- * different keys. Smaller sets come first, so that the first counterexample is small. Returns no
- * sets if the program has no workload.
+ * Enumerates every multiset of templates up to the given size, on one key and on different keys.
+ * Smaller sets come first, so that the first counterexample is small. A set is omitted if its
+ * generated commands break a dependency of their channel.
  */
 export function commandSetsOf(program: Program, options: CommandSetOptions): readonly CommandSet[] {
   const { workload } = program;
-  if (workload === null) return [];
-  const drawn = (template: WorkloadCommand, id: number, key: number): ClientCommand =>
-    commandOf(program, template, {
-      client: id % Math.min(options.clients, workload.clients),
-      id,
-      key,
+  const { sends, retries, clients } = options;
+  const all = templatesOf(program);
+  if (all.length === 0) return [{ commands: [], retries: 0 }];
+  const drawn = (template: Template, id: number, key: number): ClientCommand => {
+    const members = memberCount(program, template.channel.from, clients);
+    const client = id % Math.min(clients, members, workload?.clients ?? clients);
+    return commandOf(program, template, { client, clients, id, key });
+  };
+  const isLegal = (templates: readonly Template[], commands: readonly ClientCommand[]): boolean =>
+    templates.every(({ channel, declared }, index) => {
+      const clashes = (other: ClientCommand): boolean =>
+        other.channel === channel.name && conflicts(channel, other.fact, at(commands, index).fact);
+      return declared !== null || !commands.some(clashes);
     });
-  if (options.sends !== null) {
-    const commands = options.sends.map(({ channel, member }, at) => {
-      const template = workload.commands.find(({ send }) => send.relation === channel);
-      return { ...drawn(defined(template, 'a command of the workload'), at, 0), member };
-    });
-    return [{ commands, retries: options.retries }];
+  if (sends !== null) {
+    const templates = sends.map((send) =>
+      defined(
+        all.find(({ channel }) => channel.name === send.channel),
+        'a client channel',
+      ),
+    );
+    const setOn = (key: (id: number) => number): readonly ClientCommand[] =>
+      templates.map((each, id) => ({ ...drawn(each, id, key(id)), member: at(sends, id).member }));
+    const onOneKey = setOn(() => 0);
+    return [{ commands: isLegal(templates, onOneKey) ? onOneKey : setOn((id) => id), retries }];
   }
   const commandSets = new Map<string, CommandSet>();
   for (let size = 1; size <= options.commands; size++) {
-    for (const templates of multisets(workload.commands, size)) {
-      for (const keys of keyChoices(size, Math.min(options.keys, workload.keys))) {
-        const commands = templates.map((template, at) =>
-          drawn(template, at, defined(keys[at], 'a key for each command')),
-        );
-        const commandSet = { commands, retries: options.retries };
+    for (const templates of multisets(all, size)) {
+      for (const keys of keyChoices(size, Math.min(options.keys, workload?.keys ?? options.keys))) {
+        const commands = templates.map((template, id) => drawn(template, id, at(keys, id)));
         const name = commands.map(
           (each) => `${each.client} ${each.channel} ${keyOfFact(each.fact)}`,
         );
-        commandSets.set(name.join('\n'), commandSet);
+        if (isLegal(templates, commands)) commandSets.set(name.join('\n'), { commands, retries });
       }
     }
   }
   return [...commandSets.values()];
 }
 
+/** Returns the commands of the workload, and then one template for each other client channel. */
+function templatesOf(program: Program): readonly Template[] {
+  const channels = clientChannels(program);
+  const issued = (program.workload?.commands ?? []).flatMap((declared) =>
+    channels.flatMap((channel) =>
+      channel.name === declared.send.relation ? [{ channel, declared }] : [],
+    ),
+  );
+  const others = channels.filter((channel) => issued.every((each) => each.channel !== channel));
+  return [...issued, ...others.map((channel) => ({ channel, declared: null }))];
+}
+
 interface Draw {
   readonly client: number;
+  readonly clients: number;
   readonly id: number;
   readonly key: number;
 }
 
-function commandOf(program: Program, template: WorkloadCommand, draw: Draw): ClientCommand {
-  const channel = defined(
-    program.channels.find((each) => each.name === template.send.relation),
-    'the type checker ensures that the workload names channels',
+function commandOf(program: Program, { channel, declared }: Template, draw: Draw): ClientCommand {
+  const command = { client: draw.client, channel: channel.name, member: null };
+  if (declared !== null) {
+    const fact = declared.send.args.map((arg, column) =>
+      argument(program, arg, at(channel.columns, column).type, draw),
+    );
+    return { ...command, fact };
+  }
+  // The first free column stands for the key, and the others for a payload.
+  const id = draw.id + 1;
+  const fact = generatedFact(program, channel, { ...draw, id }, (column) =>
+    numbered(column === 0 ? draw.key : id),
   );
-  const fact = template.send.args.map((arg, at) =>
-    argument(program, arg, defined(channel.columns[at], 'arity was checked').type, draw),
-  );
-  return { client: draw.client, channel: channel.name, fact, member: null };
+  return { ...command, fact, ...(program.workload === null ? {} : { isUndeclared: true }) };
 }
 
 /**
@@ -113,6 +150,10 @@ function argument(program: Program, arg: Expression, type: Type, draw: Draw): Va
     case 'string':
     case 'bool':
       return arg.value;
+    case 'tuple':
+      return arg.items.map((item, index) =>
+        argument(program, item, type.kind === 'tuple' ? at(type.items, index) : type, draw),
+      );
     default:
       return constant(program, arg);
   }
@@ -135,5 +176,5 @@ function constant(program: Program, expression: Expression): number {
 function keyChoices(size: number, keys: number): readonly (readonly number[])[] {
   const same = Array.from({ length: size }, () => 0);
   if (size === 1 || keys < 2) return [same];
-  return [same, same.map((_, at) => at % keys)];
+  return [same, same.map((_, index) => index % keys)];
 }

@@ -88,7 +88,7 @@ export function makeEngine(program: Program, options: EngineOptions): Engine {
       label: process.name,
       timers: role.timers.map((timer) => timer.name),
       eager: eagerChannels(program, role),
-      durable: restartsAlone(process.code),
+      durable: restartsAlone(program, process.code),
     };
   });
   return {

@@ -1,7 +1,7 @@
 /**
  * The fault model (docs/theory.md#faults). The processes of one logical member form one fault
  * domain. If a process with volatile state restarts, the whole member restarts, and the messages
- * between its processes are lost. A process whose state is all on disk may restart alone; in the
+ * between its processes are lost. A process that passes `restartsAlone` may restart alone; in the
  * original, this corresponds to the member losing messages.
  */
 import { groupBy } from '../../base/collections.ts';

@@ -22,6 +22,8 @@ interface LocalState {
   readonly state: NodeState | null;
   /** True if the process has crashed in mid-step and will restart with `state`. */
   readonly crashing: boolean;
+  /** True if the crash lost a flush, in a member that has other processes. */
+  readonly lostFlush?: boolean;
 }
 
 export interface SystemLimits {
@@ -35,6 +37,9 @@ export interface SystemLimits {
 
 /** The capacity of each step cache, in entries. */
 const cacheCapacity = 500_000;
+
+/** The work of executing a tick and interning its state, relative to a cached step. */
+const tickWork = 20;
 
 export class System {
   readonly engine: Engine;
@@ -51,6 +56,8 @@ export class System {
   readonly #ownInputs = new Map<number, readonly number[]>();
   /** The number of transitions that searches have generated, counting repeats. */
   stepsMet = 0;
+  /** A deterministic measure of effort. A cached step counts 1, and an executed tick more. */
+  work = 0;
   /** Roles found never to settle. Their processes may consume a batch between any two ticks. */
   readonly nonSettlingRoles: Set<string> = new Set();
 
@@ -60,10 +67,7 @@ export class System {
     this.#limits = limits;
     const none = this.#locals.idOf('stopped', () => ({
       process: -1,
-      state: null /**
-       * Returns the local state after a crash in mid-step. `flush` is the fate of the last disk
-       * write.
-       */,
+      state: null,
       crashing: true,
     }));
     invariant(none === stopped, 'the stopped state has the first id');
@@ -164,6 +168,7 @@ export class System {
    * Consumes the batch and ticks until the process settles. A non-settling role executes one tick.
    */
   advance(process: number, local: number, batch: readonly number[]): LocalStep {
+    this.work++;
     return this.#steps.of(local, batch, () => this.#compute(process, local, batch));
   }
 
@@ -207,14 +212,35 @@ export class System {
     return nodes.some((local) => local !== stopped && this.isCrashing(local));
   }
 
+  /**
+   * Returns whether a process of this one's member has crashed and lost its last flush.
+   * Until it restarts, the member then takes only its own messages (docs/theory.md#faults).
+   */
+  hasLostFlush({ nodes, used }: GlobalState, process: number): boolean {
+    if (used.crashes === 0) return false;
+    return this.#memberOf(process).some((other) => {
+      const local = nodes[other] ?? stopped;
+      return local !== stopped && this.#locals.at(local).lostFlush === true;
+    });
+  }
+
+  #memberOf(process: number): readonly number[] {
+    return this.engine.deployment.domains[this.place(process).group]?.nodes ?? [];
+  }
+
+  /** Returns the local state after a crash in mid-step. `flush` is the fate of the last write. */
   crashing(process: number, local: number, flush: 'kept' | 'lost'): number {
     const state = this.localState(local);
     invariant(state !== null, 'a stopped process cannot crash');
     const afterRestart = this.engine.restart(process, state, flush);
-    const text = `crashing ${process} ${this.engine.states.keyOf(afterRestart)}`;
+    const key = this.engine.states.keyOf(afterRestart);
+    const lostFlush =
+      this.#memberOf(process).length > 1 &&
+      key !== this.engine.states.keyOf(this.engine.restart(process, state, 'kept'));
+    const text = `crashing ${process} ${lostFlush} ${key}`;
     return this.#locals.idOf(text, () => {
       this.#derivations.push({ kind: 'crashing', from: local, flush });
-      return { process, state: this.engine.states.shared(afterRestart), crashing: true };
+      return { process, state: this.engine.states.shared(afterRestart), crashing: true, lostFlush };
     });
   }
 
@@ -296,6 +322,7 @@ export class System {
     let state = this.localState(local);
     invariant(state !== null, 'a stopped process takes no batch');
     for (let tick = 0; tick <= this.#limits.settleTicksMax; tick++) {
+      this.work += tickWork;
       const inputs = tick === 0 ? batch.map((id) => this.nodeInput(id)) : [];
       const result = this.engine.step(process, state, inputs);
       if (result.kind === 'fault') return this.#failed(role, result.fault, sent);
@@ -434,6 +461,13 @@ export function insertQueued(
   let at = queued.length;
   while (at > 0 && streamOf(system, queued[at - 1] as number) > stream) at--;
   return [...queued.slice(0, at), id, ...queued.slice(at)];
+}
+
+/** Puts a message in flight. */
+export function withMessage(system: System, state: GlobalState, id: number): GlobalState {
+  return streamOf(system, id) >= 0
+    ? { ...state, queued: insertQueued(system, state.queued, id) }
+    : { ...state, flight: mergeSorted(state.flight, [id]) };
 }
 
 /** Returns the FIFO stream of an input, or -1 if it is not an ordered message. */

@@ -107,7 +107,13 @@ export function transitionsWithin(
     const local = defined(state.nodes[process], 'a process of the global state');
     if (system.isCrashing(local)) continue;
     if (!system.isSettled(local)) takeEmpty(context, process);
-    takeBatches(context, process, waiting.get(process) ?? []);
+    const inputs = waiting.get(process) ?? [];
+    const isInternal = ({ input }: Waiting): boolean => {
+      const info = system.input(input);
+      return info.kind === 'message' && info.internal;
+    };
+    const isCutOff = system.hasLostFlush(state, process);
+    takeBatches(context, process, isCutOff ? inputs.filter(isInternal) : inputs);
   }
   for (const at of heads(system, state.queued)) {
     lose(context, defined(state.queued[at], 'an index of the list'), 'queue');
@@ -163,6 +169,53 @@ export function transitionsTaking(
   if (from === 'queue') lose(context, input, 'queue');
   else leave(context, waiting, isFree);
   return context;
+}
+
+/** No bound applies to the steps that a caller chooses itself, and nothing is duplicated. */
+function chosenContext(system: System, state: GlobalState, crash: CrashTarget | null): Context {
+  const environment = { bounds: unbounded, crashes: crash === null ? [] : [crash], choices: [] };
+  return { system, state, environment, list: [], bounded: false };
+}
+
+const unbounded: Bounds = {
+  firings: Number.POSITIVE_INFINITY,
+  expiries: Number.POSITIVE_INFINITY,
+  firingMember: null,
+  duplicates: 0,
+  losses: 0,
+  crashes: Number.POSITIVE_INFINITY,
+  batch: Number.POSITIVE_INFINITY,
+};
+
+/**
+ * Returns the step in which a process consumes these pending inputs, followed by each way in which
+ * `crash` can interrupt it. Returns nothing if a stream forbids the batch or timers have no effect.
+ */
+export function transitionsConsuming(
+  system: System,
+  state: GlobalState,
+  process: number,
+  inputs: readonly number[],
+  crash: CrashTarget | null,
+): readonly Transition[] {
+  const context = chosenContext(system, state, crash);
+  const batch = inputs.map((input): Waiting => {
+    if (system.input(input).kind !== 'message') return { input, from: 'own', choice: null };
+    return { input, from: streamOf(system, input) < 0 ? 'flight' : 'queue', choice: null };
+  });
+  if (state.queued.length === 0 || isPossible(context, batch)) take(context, process, batch);
+  return context.list;
+}
+
+/** Returns the transition in which the target crashes, or completes its crash in mid-step. */
+export function transitionsCrashing(
+  system: System,
+  state: GlobalState,
+  target: CrashTarget,
+): readonly Transition[] {
+  const context = chosenContext(system, state, target);
+  crash(context, target);
+  return context.list;
 }
 
 function leave(context: Context, waiting: Waiting, isFree: boolean): void {
@@ -433,7 +486,7 @@ function crash(context: Context, target: CrashTarget): void {
  * Finds a message that can be delivered at once without losing a history (eager-channels.ts).
  * Returns null if there is none.
  */
-function firstEager(
+export function firstEager(
   system: System,
   state: GlobalState,
   crashes: readonly CrashTarget[],

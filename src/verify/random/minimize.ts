@@ -11,11 +11,8 @@ import {
   type RandomSubject,
 } from './random-run.ts';
 
-/**
- * The number of runs spent on shrinking one finding. Liveness violations have long runs, and
- * history comparisons are expensive.
- */
-const runsMax = { violated: 160, stalls: 24, compared: 24 } as const;
+/** The number of runs spent on shrinking one finding. Liveness violations have long runs. */
+const runsMax = { violated: 160, stalls: 24 } as const;
 
 interface Attempt {
   readonly finding: RandomFinding;
@@ -31,12 +28,8 @@ export function minimizeFinding(
   const { finding, faults, shownAfter } = found;
   if (finding === null) return null;
   const { kind, task } = finding;
-  if (task.kind === 'assumed') return finding;
-  const shrinker = new Shrinker(
-    subject,
-    { finding, faults, shownAfter },
-    runsMax[task.kind === 'compared' ? 'compared' : kind],
-  );
+  if (task.kind !== 'checked') return finding;
+  const shrinker = new Shrinker(subject, { finding, faults, shownAfter }, runsMax[kind]);
   shrinker.fewerCommands();
   shrinker.fewerClients();
   for (const fault of task.run.faults) {
@@ -44,7 +37,7 @@ export function minimizeFinding(
   }
   shrinker.fewerFaults();
   shrinker.fewerCommands();
-  return shrinker.best.finding;
+  return { ...shrinker.best.finding, culprit: finding.culprit };
 }
 
 class Shrinker {

@@ -1,15 +1,10 @@
-/**
- * Converts the history of a simulation into the inputs of the linearizability checker and the
- * refinement checker.
- */
+/** Converts the history of a simulation into the input of the linearizability checker. */
 import { defined } from '../../base/assert.ts';
-import { keyOfFact, keyOfValue, type Value } from '../../exec/value.ts';
+import { keyOfValue, type Value } from '../../exec/value.ts';
 import type { Atom } from '../../ir/clause.ts';
 import type { HistoryOperation, HistorySpecification } from '../../ir/program.ts';
 import type { ClientEvent, History } from '../../sim/history.ts';
 import type { ClientOperation } from '../history/client-history.ts';
-import type { ClientInterface } from '../model/client-interface.ts';
-import type { HistoryEvent } from '../model/history-event.ts';
 
 /**
  * Extracts register operations according to the program's `history` block. Each command is one
@@ -68,30 +63,4 @@ function valueAt(atom: Atom, event: ClientEvent, name: string): Value | null {
 function textOf(value: Value | null): string | null {
   if (value === null) return null;
   return typeof value === 'string' ? value : keyOfValue(value);
-}
-
-/**
- * Converts a history to model checker events. A repeated output is dropped unless its channel is a
- * bag.
- */
-export function observedEvents(
-  history: History,
-  clients: ClientInterface,
-): readonly HistoryEvent[] {
-  const counts = new Map<string, number>();
-  return history.flatMap((event): readonly HistoryEvent[] => {
-    const { client, channel, fact } = event;
-    if (event.kind === 'send') {
-      const member = Number(defined(event.to, 'a send has a receiver').split(':').at(-1));
-      const send = clients.sendOf({ client, channel, fact, member }, member);
-      return [{ kind: 'send', send }];
-    }
-    const flags = clients.program.channels.find((each) => each.name === channel)?.flags;
-    const bag = flags?.bag ?? false;
-    const key = `${channel} ${client} ${keyOfFact(fact)}`;
-    const count = (counts.get(key) ?? 0) + 1;
-    counts.set(key, count);
-    if (count > 1 && !bag) return [];
-    return [{ kind: 'output', output: clients.outputOf(channel, client, fact, { bag }), count }];
-  });
 }

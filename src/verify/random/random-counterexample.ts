@@ -17,6 +17,7 @@ export interface Programs {
 }
 
 export function randomCounterexample(programs: Programs, finding: RandomFinding): Counterexample {
+  if (finding.shown !== null) return finding.shown;
   const { run, kind: taskKind } = finding.task;
   const program = taskKind === 'assumed' ? programs.original : programs.plan;
   const result = simulateRun(program, run, programs.functions);
@@ -28,6 +29,7 @@ export function randomCounterexample(programs: Programs, finding: RandomFinding)
   return {
     kind: finding.kind,
     claim: finding.claim,
+    culprit: finding.culprit,
     history: result.history.map(
       ({ kind, client, channel, fact, to }) =>
         `client:${client} ${kind === 'send' ? `sends to ${to}` : 'receives'} ${clients.printFact(channel, fact)}`,

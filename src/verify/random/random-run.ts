@@ -1,11 +1,11 @@
 /**
- * Simulates one random run and checks it for invariants, declared dependencies, linearizability,
- * liveness and trace inclusion.
+ * Simulates one random run and checks it for invariants, declared dependencies, linearizability and
+ * liveness.
  */
 
-import { defined } from '../../base/assert.ts';
 import type { ExternalFunctions } from '../../exec/functions.ts';
 import type { Program } from '../../ir/program.ts';
+import { describeConflict } from '../../plan/describe.ts';
 import type { BrokenDependencyText } from '../../plan/document.ts';
 import { describeBrokenDependency } from '../../sim/dependency-monitor.ts';
 import { type FaultName, harshFaultRates } from '../../sim/faults.ts';
@@ -16,18 +16,10 @@ import {
   simulate,
 } from '../../sim/simulate.ts';
 import { withFewerKeys } from '../../sim/workload.ts';
+import { type Counterexample, type Culprit, invariantClaim } from '../counterexample.ts';
 import { checkLinearizable, defaultLinearizabilityLimits } from '../history/linearizability.ts';
-import { ClientInterface } from '../model/client-interface.ts';
-import { makeEngine } from '../model/engine.ts';
-import type { HistoryEvent } from '../model/history-event.ts';
 import type { Scope } from '../model/scope.ts';
-import { System } from '../model/system.ts';
-import { AmpleSets, untilValid } from '../reduction/partial-order/ample-sets.ts';
-import { Symmetry } from '../reduction/symmetry.ts';
-import { checkHistory } from '../refinement/escalate.ts';
-import type { Answer } from '../refinement/quiescence.ts';
-import { Specification } from '../refinement/specification.ts';
-import { observedEvents, observedOperations } from './observed-history.ts';
+import { observedOperations } from './observed-history.ts';
 
 /**
  * Simulated microseconds without a response after which a command counts as unanswered. This allows
@@ -53,10 +45,11 @@ export interface RandomRun {
  *
  * - `assumed` runs the original and checks the declared dependencies that proofs assume.
  * - `checked` runs the plan and checks invariants, dependencies, linearizability and liveness.
- * - `compared` runs the plan and searches for its history in the original.
+ * - `compared` and `raced` are whole rounds of scheduled runs (scheduled-runs.ts). They use only
+ *   the seed and the number of commands.
  */
 export interface RandomTask {
-  readonly kind: 'assumed' | 'checked' | 'compared';
+  readonly kind: 'assumed' | 'checked' | 'compared' | 'raced';
   readonly run: RandomRun;
 }
 
@@ -67,7 +60,10 @@ export interface RandomFinding {
    */
   readonly what: string;
   readonly claim: string;
+  readonly culprit: Culprit;
   readonly task: RandomTask;
+  /** The counterexample of a scheduled run. Null for a simulated run, which can be replayed. */
+  readonly shown: Counterexample | null;
 }
 
 /** The counters of one run, or their sums over many. */
@@ -80,13 +76,12 @@ export interface RunCounts {
    */
   readonly linearizable: number;
   readonly linearizabilityUnknown: number;
-  /** Plan histories found in the original. `comparedUnknown` counts the inconclusive searches. */
-  readonly compared: number;
-  readonly comparedUnknown: number;
 }
 
 export interface RandomOutcome extends RunCounts {
   readonly task: RandomTask;
+  /** The client channels on which a command was sent. */
+  readonly channels: readonly string[];
   /** The names of the violated invariants. */
   readonly broken: readonly string[];
   readonly dependencies: readonly BrokenDependencyText[];
@@ -119,7 +114,7 @@ export interface RunLimits {
 
 const thorough: RunLimits = { ticksMax: null, care: 'thorough' };
 
-/** Runs one task. The outcome depends only on the arguments. */
+/** Runs one simulated task. The outcome depends only on the arguments. */
 export function checkRandomRun(
   subject: RandomSubject,
   task: RandomTask,
@@ -130,20 +125,22 @@ export function checkRandomRun(
   const { figures, shownAfter } = result;
   const checkResult = checkSimulation(subject, task, result, limits);
   const counts = task.kind === 'checked';
+  const sends = result.history.filter(({ kind }) => kind === 'send');
+  const culprit = counts ? 'plan' : 'original';
   return {
     task,
     commands: counts ? figures.issued : 0,
     answered: counts ? figures.answered : 0,
     linearizable: checkResult.linearizable === 'linearizable' ? 1 : 0,
     linearizabilityUnknown: checkResult.linearizable === 'unknown' ? 1 : 0,
-    compared: checkResult.compared === 'yes' ? 1 : 0,
-    comparedUnknown: checkResult.compared === 'unknown' ? 1 : 0,
+    channels: counts ? [...new Set(sends.map(({ channel }) => channel))] : [],
     broken:
       task.kind !== 'checked'
         ? []
         : result.invariants.flatMap(({ name, verdict }) => (verdict === 'violated' ? [name] : [])),
     dependencies: result.brokenDependencies.map(describeBrokenDependency),
-    finding: checkResult.found === null ? null : { ...checkResult.found, task },
+    finding:
+      checkResult.found === null ? null : { ...checkResult.found, culprit, task, shown: null },
     shownAfter,
     faults: figures.faults,
   };
@@ -169,9 +166,8 @@ export function simulateRun(
 }
 
 interface CheckResult {
-  readonly found: Omit<RandomFinding, 'task'> | null;
+  readonly found: Pick<RandomFinding, 'kind' | 'what' | 'claim'> | null;
   readonly linearizable: 'linearizable' | 'violated' | 'unknown' | null;
-  readonly compared: Answer | null;
 }
 
 function checkSimulation(
@@ -180,7 +176,7 @@ function checkSimulation(
   result: SimulationResult,
   limits: RunLimits,
 ): CheckResult {
-  const nothing: CheckResult = { found: null, linearizable: null, compared: null };
+  const nothing: CheckResult = { found: null, linearizable: null };
   const violated = (what: string, claim: string): CheckResult => {
     return { ...nothing, found: { kind: 'violated', what, claim } };
   };
@@ -188,19 +184,12 @@ function checkSimulation(
     const dependency = brokenDependency('original', result);
     return dependency === null ? nothing : violated(dependency.what, `${dependency.claim}.`);
   }
-  if (kind === 'compared') return compared(subject, run, result);
-  const broken = result.invariants.find((each) => each.verdict === 'violated');
-  if (broken !== undefined) {
-    return violated(`invariant ${broken.name}`, `The invariant ${broken.name} is violated.`);
-  }
-  if (result.fault !== null) return violated('fault', `The plan fails: ${result.fault.message}.`);
+  const [broken] = result.violations;
+  if (broken !== undefined)
+    return violated(`invariant ${broken.invariant}`, invariantClaim(broken));
+  if (result.fault !== null) return violated('fault', `A process fails: ${result.fault.message}.`);
   const dependency = brokenDependency('plan', result);
-  if (dependency !== null) {
-    return violated(
-      dependency.what,
-      `${dependency.claim}; ${describeOriginalDependencies(subject, run)}.`,
-    );
-  }
+  if (dependency !== null) return violated(dependency.what, `${dependency.claim}.`);
   // A truncated run is incomplete, so neither linearizability nor liveness is checked.
   if (limits.ticksMax !== null && result.stop === 'ticks') return nothing;
   const linear = linearizability(subject.original, result);
@@ -225,25 +214,30 @@ function brokenDependency(
 ): { readonly what: string; readonly claim: string } | null {
   const [first] = result.brokenDependencies.map(describeBrokenDependency);
   if (first === undefined) return null;
-  const { relation, dependency, node, facts } = first;
+  const { relation, dependency } = first;
   return {
     what: `${dependency} of ${relation}`,
-    claim: `The ${owner} breaks the declared ${dependency} of ${relation}: ${node} has ${facts.join(' and ')} in one tick`,
+    claim: `The ${owner} breaks the declared ${dependency} of ${relation}: ${describeConflict(first)}`,
   };
 }
 
-/**
- * Describes whether the original also breaks a dependency with the same seed and faults. If it does
- * not, the rewrites are the likely cause.
- */
-function describeOriginalDependencies(
-  { original, functions }: RandomSubject,
-  run: RandomRun,
-): string {
-  const same = brokenDependency('original', simulateRun(original, run, functions));
-  return same === null
-    ? 'the original breaks none of its own with the same seed and faults'
-    : `the original breaks the declared ${same.what} with the same seed and faults`;
+/** Returns whether a run of the original violates the property `what` of a finding. */
+export function violatesAlone(subject: RandomSubject, run: RandomRun, what: string): boolean {
+  const { original, functions } = subject;
+  const result = simulateRun(original, run, functions);
+  switch (what) {
+    case 'an answer':
+      return result.stop !== 'done';
+    case 'fault':
+      return result.fault !== null;
+    case 'linearizability':
+      return linearizability(original, result)?.kind === 'violated';
+    default:
+      return (
+        result.violations.some(({ invariant }) => what === `invariant ${invariant}`) ||
+        (!what.startsWith('invariant ') && result.brokenDependencies.length > 0)
+      );
+  }
 }
 
 /**
@@ -281,68 +275,4 @@ function linearizability(original: Program, result: SimulationResult): Lineariza
   const { f, process, value } = verdict.stuck;
   const claim = `The history is not linearizable: the ${f} of ${value} at key ${verdict.key} (client and command ${process}) has no linearization point.`;
   return { kind: 'violated', claim };
-}
-
-/**
- * Checks that the history of a crash-free run is a history of the original under the same network
- * faults.
- */
-function compared(subject: RandomSubject, run: RandomRun, result: SimulationResult): CheckResult {
-  const { original, scope, functions } = subject;
-  const clients = new ClientInterface(original);
-  const system = new System(
-    makeEngine(original, { functions, clients: scope.clients }),
-    clients,
-    scope,
-  );
-  const events = observedEvents(result.history, clients);
-  const duplicates = run.faults.includes('duplicate') ? 2 : 0;
-  const timers = { firings: 2, expiries: 1_000_000, firingMember: null };
-  const bounds = { ...timers, losses: 0, crashes: 0, batch: scope.batchMax };
-  const levels = [0, 1, 2].map((more) => ({
-    ...bounds,
-    firings: bounds.firings + more,
-    duplicates: duplicates + more,
-    batch: bounds.batch + more,
-  }));
-  const never = (): boolean => false;
-  const widest = defined(levels.at(-1), 'there is a level');
-  const symmetry = new Symmetry(system, { bounds: widest, crashes: [], enabled: false });
-  const ampleSets = new AmpleSets(system, {
-    bounds: widest,
-    crashes: [],
-    symmetry,
-    free: never,
-    choices: [],
-    enabled: false,
-  });
-  const starts = [system.start()];
-  const answer = untilValid(ampleSets, () => {
-    const lost = { free: never, lostOutput: never };
-    const specificationOptions = {
-      levels,
-      crashes: [],
-      choices: [],
-      symmetry,
-      starts,
-      ampleSets: levels.map(() => ampleSets),
-      ...lost,
-      limits: scope,
-    };
-    return isHistoryOf(new Specification(system, specificationOptions), events);
-  });
-  const claim = 'The plan produces a client history that the original cannot produce.';
-  const found = answer === 'no' ? { kind: 'violated' as const, what: 'history', claim } : null;
-  return { found, linearizable: null, compared: answer };
-}
-
-/** Tries the cheap search for a single witness at every level before the full search. */
-function isHistoryOf(specification: Specification, events: readonly HistoryEvent[]): Answer {
-  for (let level = 0; level < specification.levels; level++) {
-    const { kind } = specification.witness(level, events, null);
-    if (kind !== 'no') return kind;
-  }
-  const verdict = checkHistory(specification, events);
-  if (verdict.kind === 'unknown') return 'unknown';
-  return verdict.kind === 'matched' ? 'yes' : 'no';
 }

@@ -1,6 +1,6 @@
 /**
- * Random testing of a plan at full size, with seeded fault injection. Each run is checked as
- * described in random-run.ts.
+ * Random testing of a plan at full size: simulated runs with seeded faults (random-run.ts), and
+ * rounds of scheduled runs that are compared with the original (scheduled-runs.ts).
  *
  * A run depends only on its task, so runs can execute in any process and in any order. The report
  * merges them in task order up to the first finding, and is therefore independent of the
@@ -11,6 +11,7 @@ import type { Program } from '../../ir/program.ts';
 import type { BrokenDependencyText } from '../../plan/document.ts';
 import type { FaultName } from '../../sim/faults.ts';
 import type { InvariantOutcome } from '../../sim/invariant-monitor.ts';
+import { blameRound, simulationBlamesOriginal } from '../culprit.ts';
 import type { Scope } from '../model/scope.ts';
 import { minimizeFinding } from './minimize.ts';
 import {
@@ -21,6 +22,7 @@ import {
   type RandomTask,
   type RunCounts,
 } from './random-run.ts';
+import { noRuns, type RoundCounts, roundTask, runRound } from './scheduled-runs.ts';
 
 export interface RandomOptions {
   readonly seeds: number;
@@ -28,8 +30,8 @@ export interface RandomOptions {
   readonly seed: number;
   readonly commands: number;
   /**
-   * The number of short runs whose history is searched for in the original. Each has
-   * `comparedCommands` commands.
+   * The number of rounds of scheduled runs. Each has a fixed amount of work, and one long run of up
+   * to `comparedCommands` commands.
    */
   readonly comparedSeeds: number;
   readonly comparedCommands: number;
@@ -47,8 +49,19 @@ const mixes: readonly (readonly FaultName[])[] = [
   ['loss', 'duplicate', 'reorder', 'crash', 'partition'],
 ];
 
-export interface RandomReport extends RunCounts {
+/** A `raced` round is as much work as this many `compared` ones, and is run once for that many. */
+const comparedPerRaced = 4;
+
+/** The outcome of a task of any kind. */
+export type TaskOutcome = RandomOutcome & RoundCounts;
+
+export interface RandomReport extends RunCounts, RoundCounts {
+  /** The number of simulated runs and rounds. */
   readonly seeds: number;
+  /** The number of simulated runs of the plan. */
+  readonly simulated: number;
+  /** The client channels on which the plan was sent a command. */
+  readonly channels: readonly string[];
   readonly invariants: readonly InvariantOutcome[];
   /**
    * The declared keys and functional dependencies that a run violated. The proofs assume that there
@@ -70,9 +83,9 @@ export function testRandomly(
 ): RandomTestResult {
   const { functions, scope } = options;
   const subject: RandomSubject = { original, plan, functions, scope };
-  const outcomes: RandomOutcome[] = [];
-  for (const task of randomTasks(options)) {
-    const outcome = checkRandomRun(subject, task);
+  const outcomes: TaskOutcome[] = [];
+  for (const task of randomTasks(plan, options)) {
+    const outcome = runTask(subject, task);
     outcomes.push(outcome);
     if (outcome.finding !== null) break;
   }
@@ -80,16 +93,49 @@ export function testRandomly(
   return { report, finding: found === null ? null : minimizeFinding(subject, found) };
 }
 
+/** Runs one task and names the culprit of its finding. The outcome is deterministic. */
+export function runTask(subject: RandomSubject, task: RandomTask): TaskOutcome {
+  if (task.kind === 'compared' || task.kind === 'raced') return runRoundTask(subject, task);
+  const outcome = { ...noRuns, ...checkRandomRun(subject, task) };
+  const { finding } = outcome;
+  if (finding?.culprit !== 'plan' || !simulationBlamesOriginal(subject, finding.what, task.run)) {
+    return outcome;
+  }
+  return { ...outcome, finding: { ...finding, culprit: 'original' } };
+}
+
+function runRoundTask(subject: RandomSubject, task: RandomTask): TaskOutcome {
+  const { found, ...counts } = runRound(subject, task);
+  const unsimulated = { commands: 0, answered: 0, linearizable: 0, linearizabilityUnknown: 0 };
+  const outcome = {
+    ...counts,
+    ...unsimulated,
+    task,
+    dependencies: [],
+    shownAfter: null,
+    faults: 0,
+  };
+  if (found === null) return { ...outcome, broken: [], finding: null };
+  const { what } = found;
+  const shown = blameRound(subject, what, found.shown);
+  const { claim, culprit } = shown;
+  const kind = shown.kind === 'stalls' ? 'stalls' : 'violated';
+  const names = subject.plan.invariants.map(({ name }) => name);
+  const broken = names.filter((name) => what === `invariant ${name}`);
+  return { ...outcome, broken, finding: { kind, what, claim, culprit, task, shown } };
+}
+
 /**
  * Lists all tasks in order: the `assumed` runs (short ones first, one per fault mix), the `checked`
- * runs, and the `compared` runs.
+ * runs, and the `compared` and `raced` rounds.
  */
 export function randomTasks(
-  options: Omit<RandomOptions, 'functions' | 'scope'> & {
-    readonly scope: Pick<Scope, 'clients'>;
-  },
+  { workload, invariants }: Program,
+  options: Omit<RandomOptions, 'functions' | 'scope'>,
 ): readonly RandomTask[] {
-  const { seeds, seed, commands, comparedSeeds, comparedCommands, scope } = options;
+  // The simulator's clients need a workload.
+  const seeds = workload === null ? 0 : options.seeds;
+  const { seed, commands, comparedSeeds, comparedCommands } = options;
   const all = { clients: null, keptFaults: null };
   const assumed = [Math.min(4, commands), commands].flatMap((size) =>
     mixes.slice(0, seeds).map((faults, index): RandomTask => {
@@ -100,13 +146,10 @@ export function randomTasks(
     const faults = mixes[(seed + index) % mixes.length] ?? [];
     return { kind: 'checked', run: { seed: seed + index, commands, ...all, faults } };
   });
-  const compared = Array.from({ length: comparedSeeds }, (_, index): RandomTask => {
-    const faults = mixes[index % 3] ?? [];
-    const { clients } = scope;
-    const run = { seed: seed + index, commands: comparedCommands, clients, faults };
-    return { kind: 'compared', run: { ...run, keptFaults: null } };
-  });
-  return [...assumed, ...checked, ...compared];
+  const rounds = (kind: 'compared' | 'raced', length: number): readonly RandomTask[] =>
+    Array.from({ length }, (_, index) => roundTask(kind, seed + index, comparedCommands));
+  const raced = invariants.length === 0 ? 0 : Math.floor(comparedSeeds / comparedPerRaced);
+  return [...assumed, ...checked, ...rounds('compared', comparedSeeds), ...rounds('raced', raced)];
 }
 
 /**
@@ -115,11 +158,11 @@ export function randomTasks(
  */
 export function mergeOutcomes(
   plan: Program,
-  outcomes: readonly RandomOutcome[],
+  outcomes: readonly TaskOutcome[],
 ): { readonly report: RandomReport; readonly found: RandomOutcome | null } {
   const end = outcomes.findIndex((each) => each.finding !== null);
   const counted = end < 0 ? outcomes : outcomes.slice(0, end + 1);
-  const sum = (of: (outcome: RandomOutcome) => number): number =>
+  const sum = (of: (outcome: TaskOutcome) => number): number =>
     counted.reduce((total, each) => total + of(each), 0);
   const broken = new Set(counted.flatMap((each) => each.broken));
   const dependencies = new Map<string, BrokenDependencyText>();
@@ -129,12 +172,17 @@ export function mergeOutcomes(
   }
   const report: RandomReport = {
     seeds: sum(({ task }) => (task.kind === 'assumed' ? 0 : 1)),
+    simulated: sum(({ task }) => Number(task.kind === 'checked')),
+    channels: [...new Set(counted.flatMap((each) => each.channels))].sort(),
     commands: sum((each) => each.commands),
     answered: sum((each) => each.answered),
     linearizable: sum((each) => each.linearizable),
     linearizabilityUnknown: sum((each) => each.linearizabilityUnknown),
+    scheduled: sum((each) => each.scheduled),
     compared: sum((each) => each.compared),
     comparedUnknown: sum((each) => each.comparedUnknown),
+    comparedCommandsMax: counted.reduce((max, each) => Math.max(max, each.comparedCommandsMax), 0),
+    originalFails: sum((each) => each.originalFails),
     invariants: plan.invariants.map(({ name }) => ({
       name,
       verdict: broken.has(name) ? ('violated' as const) : ('held' as const),

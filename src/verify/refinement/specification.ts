@@ -6,6 +6,9 @@
  * only the states that have sent it; any other outputs that they have sent count as still in
  * flight. Only the earliest such states are kept, because they can reach the later ones. An empty
  * set means that the original lacks the history within the bounds of its level.
+ *
+ * A state in which the original has stopped with a runtime error matches everything that follows.
+ * The error stops a whole member there, but only one process of the plan.
  */
 import { defined } from '../../base/assert.ts';
 import { bitOf, type SendChoice } from '../model/client-interface.ts';
@@ -19,8 +22,8 @@ import {
   type MarkedEvent,
 } from '../model/history-event.ts';
 import { Interner } from '../model/packed-numbers.ts';
-import { mergeSorted, without } from '../model/sorted-lists.ts';
-import { insertQueued, type System, streamOf } from '../model/system.ts';
+import { without } from '../model/sorted-lists.ts';
+import { type System, withMessage } from '../model/system.ts';
 import { type Bounds, type Environment, transitionsOf } from '../model/transitions.ts';
 import type { AmpleSets } from '../reduction/partial-order/ample-sets.ts';
 import { emptySleepSet } from '../reduction/partial-order/sleep-sets.ts';
@@ -277,6 +280,7 @@ export class Specification {
    * lost. No successor can then meet the condition.
    */
   isBeyond({ emitted }: Pick<GlobalState, 'emitted'>, terminal: TerminalCondition): boolean {
+    if (this.#system.clients.includesFailure(emitted)) return false;
     return !without(emitted, terminal.emitted).every(this.#options.lostOutput);
   }
 
@@ -286,6 +290,7 @@ export class Specification {
    */
   endsIn(state: GlobalState, terminal: TerminalCondition): Answer {
     const { emitted, allowance, quiet } = terminal;
+    if (this.#system.clients.includesFailure(state.emitted)) return 'yes';
     if (this.isBeyond(state, terminal) || without(emitted, state.emitted).length > 0) return 'no';
     const answer = this.#quiescence.isComplete(state, allowance);
     if (answer === 'pausing') return quiet === 'as quiet' ? 'yes' : 'no';
@@ -314,6 +319,7 @@ export class Specification {
 
   #hasSent(id: number, event: { readonly output: number; readonly count: number }): boolean {
     const { emitted } = this.#stateTable.at(id);
+    if (this.#system.clients.includesFailure(emitted)) return true;
     return emitted.filter((each) => each === event.output).length >= event.count;
   }
 
@@ -357,12 +363,7 @@ export class Specification {
     if (input === null) return id;
     const choice = this.#options.choices.find((each) => each.send === send);
     const bit = choice === undefined ? 0 : bitOf(before.sent, choice);
-    const state = { ...before, sent: before.sent | bit };
-    if (streamOf(this.#system, input) >= 0) {
-      const queued = insertQueued(this.#system, state.queued, input);
-      return this.#idOf({ ...state, queued });
-    }
-    return this.#idOf({ ...state, flight: mergeSorted(state.flight, [input]) });
+    return this.#idOf(withMessage(this.#system, { ...before, sent: before.sent | bit }, input));
   }
 
   #next(level: number, id: number): readonly number[] {

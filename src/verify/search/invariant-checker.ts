@@ -54,6 +54,9 @@ interface Observation {
 
 const cacheCapacity = 200_000;
 
+/** The cost of replaying a local run, in the units of `System.work`. */
+const replayWork = 30;
+
 export class InvariantChecker {
   readonly #system: System;
   readonly #monitor: InvariantMonitor;
@@ -77,6 +80,36 @@ export class InvariantChecker {
       const sent = sends.map((send): Observation => ({ shown: this.#bySend(send), now: null }));
       return this.#check(exposed, [...sent, ...runs.flatMap((run) => this.#observationsOf(run))]);
     });
+  }
+
+  /**
+   * Checks a whole run from the initial state. Returns its first violation and the number of steps
+   * up to it, or null. Unlike `after`, this takes linear time.
+   */
+  firstViolation(
+    start: GlobalState,
+    transitions: readonly Transition[],
+  ): { readonly violation: Violation; readonly steps: number } | null {
+    const system = this.#system;
+    const boots = start.nodes.flatMap((_, process) =>
+      this.#observationsOf({ process, local: system.fresh(process), batch: [], ticks: null }),
+    );
+    const steps = transitions.map((step, at) => [
+      ...step.sends.map((send): Observation => ({ shown: this.#bySend(send), now: null })),
+      ...runsOf(system, transitions[at - 1]?.next ?? start, step).flatMap((run) =>
+        this.#observationsOf(run),
+      ),
+    ]);
+    this.#monitor.reset([]);
+    for (const [count, observations] of [boots, ...steps].entries()) {
+      for (const { shown, now } of observations) {
+        const facts = shown.map((id) => this.#facts.at(id));
+        const [violation = now] = facts.length === 0 ? [] : this.#monitor.add(facts);
+        system.work += facts.length;
+        if (violation !== null) return { violation, steps: count };
+      }
+    }
+    return null;
   }
 
   #check(exposed: ExposedFacts, observations: readonly Observation[]): CheckedStep {
@@ -148,6 +181,7 @@ export class InvariantChecker {
       : (ticks ?? Number.POSITIVE_INFINITY);
     const observations: Observation[] = [];
     machine.load(state);
+    system.work += replayWork;
     for (let tick = 0; tick < ticksMax; tick++) {
       const result = machine.tick(tick === 0 ? batch.map((id) => system.nodeInput(id)) : []);
       if (result.kind === 'fault') break;

@@ -6,8 +6,8 @@
 
 import type { ExternalFunctions } from '../../exec/functions.ts';
 import type { Program } from '../../ir/program.ts';
-import { type InvariantOutcome, printBodyFact } from '../../sim/invariant-monitor.ts';
-import { type Counterexample, counterexampleOf } from '../counterexample.ts';
+import type { InvariantOutcome } from '../../sim/invariant-monitor.ts';
+import { type Counterexample, counterexampleOf, invariantClaim } from '../counterexample.ts';
 import { type CommandSet, commandSetsOf } from '../model/command-set.ts';
 import type { Scope } from '../model/scope.ts';
 import type { Trail } from '../model/trail.ts';
@@ -57,6 +57,8 @@ export interface ExhaustiveReport {
   readonly near: DelayBoundedReport | null;
   /** The declared invariants, checked on one run to each state (invariant-checker.ts). */
   readonly invariants: readonly InvariantOutcome[];
+  /** The client channels of the configurations that were searched, at least in part. */
+  readonly channels: readonly string[];
   readonly scope: Scope;
 }
 
@@ -83,7 +85,7 @@ export interface ModelCheckResult {
 export interface ModelCheckOptions {
   readonly scope: Scope;
   readonly functions: ExternalFunctions;
-  /** The command sets to check. Null derives them from the workload. */
+  /** The command sets to check. Null derives them from the client channels. */
   readonly commandSets: readonly CommandSet[] | null;
   /** Called with the result so far after each search. */
   readonly onProgress?: (soFar: ModelCheckResult) => void;
@@ -126,6 +128,7 @@ export function modelCheck(
         name,
         verdict: name === tally.brokenInvariant ? 'violated' : 'held',
       })),
+      channels: [...tally.channels],
       scope,
     };
     return { ...tally.verdict(report), report };
@@ -246,6 +249,7 @@ class SearchTally {
   near: DelayBoundedReport = { states: 0, delays: null };
   /** The states of all searches, including those that will be repeated. */
   spent = 0;
+  readonly channels = new Set<string>();
   violation: Counterexample | null = null;
   /** The name of the invariant that `violation` violates, if any. */
   brokenInvariant: string | null = null;
@@ -298,6 +302,7 @@ class SearchTally {
     if (this.#truncated.has(key)) return 'left';
     const found = runSearch(this.#systems, configuration, limits, depth);
     this.spent += found.states;
+    for (const { channel } of configuration.commandSet.commands) this.channels.add(channel);
     const isStrict = configuration.mode !== 'plain';
     const isClean = [found.violation, found.stall, found.unknown, found.broken].every(
       (each) => each === null,
@@ -362,10 +367,8 @@ class SearchTally {
   #noteBroken(configuration: Configuration, broken: Exploration['broken']): void {
     if (broken === null || this.violation !== null) return;
     const { trail, violation } = broken;
-    const { invariant, facts } = violation;
-    this.brokenInvariant = invariant;
-    const list = facts.map((fact) => printBodyFact(fact)).join(', ');
-    const claim = `The invariant ${invariant} is violated: ${list}.`;
+    this.brokenInvariant = violation.invariant;
+    const claim = invariantClaim(violation);
     this.violation = describe(this.#systems, configuration, 'violated', trail, claim);
   }
 
@@ -387,12 +390,6 @@ function describe(
 ): Counterexample {
   const { plan } = systems;
   const { commandSet, assignment, from } = configuration;
-  const replay = {
-    commands: commandSet.commands.map((each) => plan.clients.printFact(each.channel, each.fact)),
-    faults: assignment.name,
-  };
-  return counterexampleOf(kind, plan, from, trail, {
-    replay,
-    ...(claim === undefined ? {} : { claim }),
-  });
+  const replay = { commands: commandSet.commands, faults: assignment.name };
+  return counterexampleOf(kind, plan, from, trail, { replay, claim });
 }

@@ -95,7 +95,15 @@ export function compareFastPath(
   const all = first.flat();
   for (const input of inputs) {
     const expected = settle(full, [input]);
-    if (expected === null) return taken;
+    if (expected === null) {
+      // The fast path must not hide the failure.
+      const isTaken = fast.runFastPath([input], 0) === 1;
+      expect([input, isTaken && fast.settled ? [] : settle(fast, isTaken ? [] : [input])]).toEqual([
+        input,
+        null,
+      ]);
+      return taken;
+    }
     let sent: Sent | null;
     if (fast.runFastPath([input], 0) === 1) {
       taken += 1;

@@ -29,27 +29,31 @@ export function messages(inputs: readonly ChannelInput[]): readonly NodeInput[] 
 
 /**
  * Runs role `n` with one list of inputs per tick. Checks its facts and messages against the
- * reference, and that a machine loaded from the previous state reaches the same state.
+ * reference, and that a machine loaded from the previous state reaches the same state. Both must
+ * fault in the same tick, which ends the run. Returns the messages of each tick, or `fault`.
  */
-export function compareWithReference(
+export function outcomesLikeReference(
   text: string,
   runs: readonly (readonly ChannelInput[])[],
-): void {
+): readonly string[] {
   const program = programOf(text);
   const role = program.roles.find((each) => each.name === 'n');
   if (role === undefined) throw new Error('the role is declared');
   const code = codeOf(program, 'n');
   const naive = new NaiveNode(program, role, 0, (name) => memberCount(program, name, 2));
   const machine = new Machine(code, 0);
+  const outcomes: string[] = [];
   for (const inputs of runs) {
     const inbox = messages(inputs);
     const isQuiet = machine.settled && inbox.length === 0;
     const before: NodeState = machine.save();
     const result = machine.tick(inbox);
-    if (result.kind === 'fault') throw new Error(result.fault.message);
     const expected = naive.tick(inputs.map(([name, ...fact]) => ({ name, fact })));
+    expect(result.kind === 'fault', text).toBe(expected.isFaulty);
+    if (result.kind === 'fault') return [...outcomes, 'fault'];
     const sent = result.outbox.map((m) => `${m.channel}@${m.destination} ${keyOfFact(m.fact)}`);
     expect(sent.sort()).toEqual(expected.sent);
+    outcomes.push(sent.join('; '));
     if (isQuiet) expect(stateKey(machine.save())).toBe(stateKey(before));
     for (const { name } of role.relations) {
       const facts = machine.facts(code.names.indexOf(name));
@@ -61,4 +65,13 @@ export function compareWithReference(
     other.tick(inbox);
     expect(stateKey(other.save())).toBe(stateKey(machine.save()));
   }
+  return outcomes;
+}
+
+/** Like `outcomesLikeReference`, for a run that must not fault. */
+export function compareWithReference(
+  text: string,
+  runs: readonly (readonly ChannelInput[])[],
+): void {
+  expect(outcomesLikeReference(text, runs)).not.toContain('fault');
 }

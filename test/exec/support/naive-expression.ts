@@ -1,31 +1,38 @@
-/** The reference evaluator's interpreter for the expressions that random programs use. */
+/**
+ * The reference evaluator's interpreter for the expressions that random programs use. Null stands
+ * for an undefined value, and arithmetic is done on big integers.
+ */
 import { builtinImplementation } from '../../../src/exec/builtin-functions.ts';
 import { compareValues, equalValues, makeSet, type Value } from '../../../src/exec/value.ts';
 import { parameterValues } from '../../../src/ir/constant.ts';
-import type { Expression } from '../../../src/ir/expression.ts';
+import { type Expression, subexpressions, variablesOf } from '../../../src/ir/expression.ts';
 import type { Program } from '../../../src/ir/program.ts';
 
-export type Binding = ReadonlyMap<string, Value>;
+export type Binding = ReadonlyMap<string, Value | null>;
 
 export function isKnown(expression: Expression, binding: Binding): boolean {
-  if (expression.kind === 'variable') return binding.has(expression.name);
-  if (expression.kind === 'binary') {
-    return isKnown(expression.left, binding) && isKnown(expression.right, binding);
-  }
-  if (expression.kind === 'tuple') return expression.items.every((e) => isKnown(e, binding));
-  if (expression.kind === 'call') return expression.args.every((e) => isKnown(e, binding));
-  return true;
+  return variablesOf(expression).every((name) => binding.has(name));
 }
 
 export function evaluate(
   expression: Expression,
   binding: Binding,
   context: { readonly program: Program; readonly me: number },
-): Value {
-  const of = (e: Expression): Value => evaluate(e, binding, context);
+): Value | null {
+  const of = (e: Expression): Value | null => evaluate(e, binding, context);
+  if (expression.kind === 'variable') return binding.get(expression.name) ?? null;
+  if (expression.kind === 'if') {
+    const condition = of(expression.condition);
+    return condition === null ? null : of(condition ? expression.then : expression.otherwise);
+  }
+  if (expression.kind === 'binary' && ['&&', '||'].includes(expression.operator)) {
+    const left = of(expression.left);
+    return left === (expression.operator === '&&') ? of(expression.right) : left;
+  }
+  const operands = subexpressions(expression).map(of);
+  if (!operands.every((operand) => operand !== null)) return null;
+  const [a, b] = operands as [Value, Value];
   switch (expression.kind) {
-    case 'variable':
-      return binding.get(expression.name) as Value;
     case 'int':
     case 'bool':
     case 'string':
@@ -35,34 +42,39 @@ export function evaluate(
     case 'me':
       return context.me;
     case 'tuple':
-      return expression.items.map(of);
+      return operands;
     case 'component':
-      return (of(expression.of) as readonly Value[])[expression.index] as Value;
+      return (a as readonly Value[])[expression.index] as Value;
     case 'set':
-      return makeSet(expression.items.map(of));
+      return makeSet(operands);
     case 'call':
-      return (builtinImplementation(expression.function) as (args: readonly Value[]) => Value)(
-        expression.args.map(of),
-      );
-    case 'if':
-      return of(of(expression.condition) === true ? expression.then : expression.otherwise);
+      return builtinImplementation(expression.function)?.(operands) as Value;
+    case 'unary':
+      return expression.operator === '!' ? !a : binary('-', 0, a);
     case 'binary':
-      return arithmetic(expression.operator, of(expression.left), of(expression.right));
+      return binary(expression.operator, a, b);
     default:
       throw new Error(`the reference has no ${expression.kind}`);
   }
 }
 
-function arithmetic(operator: string, a: Value, b: Value): Value {
+/** Returns the integer as a value, or null if it is out of range. */
+export function inRange(integer: bigint): number | null {
+  return integer > -(2n ** 53n) && integer < 2n ** 53n ? Number(integer) : null;
+}
+
+function binary(operator: string, a: Value, b: Value): Value | null {
   if (operator === '==') return equalValues(a, b);
   if (operator === '!=') return !equalValues(a, b);
   if (operator === '<') return compareValues(a, b) < 0;
   if (operator === '<=') return compareValues(a, b) <= 0;
   if (operator === '>') return compareValues(a, b) > 0;
   if (operator === '>=') return compareValues(a, b) >= 0;
-  const [x, y] = [Number(a), Number(b)];
-  if (operator === '+') return x + y;
-  if (operator === '-') return x - y;
-  if (operator === '%') return ((x % y) + y) % y;
-  throw new Error(`the reference has no ${operator}`);
+  const [x, y] = [BigInt(a as number), BigInt(b as number)];
+  if (operator === '+') return inRange(x + y);
+  if (operator === '-') return inRange(x - y);
+  if (operator === '*') return inRange(x * y);
+  if (y === 0n) return null;
+  const rest = ((x % y) + y) % y;
+  return inRange(operator === '%' ? rest : (x - rest) / y);
 }

@@ -11,11 +11,11 @@ import {
   keyOfFact,
   type Value,
 } from '../../../src/exec/value.ts';
-import type { Atom, Clause, HeadArgument, Literal } from '../../../src/ir/clause.ts';
+import type { Clause, HeadArgument, Literal } from '../../../src/ir/clause.ts';
 import { evaluateInteger, parameterValues } from '../../../src/ir/constant.ts';
 import type { Expression } from '../../../src/ir/expression.ts';
 import type { Program, Role } from '../../../src/ir/program.ts';
-import { type Binding, evaluate, isKnown } from './naive-expression.ts';
+import { type Binding, evaluate, inRange, isKnown } from './naive-expression.ts';
 
 /** The facts of each relation, channel, timer or stable view, by name and then by key. */
 type Facts = Map<string, Map<string, Fact>>;
@@ -41,6 +41,39 @@ function plain(arg: HeadArgument): Expression {
   throw new Error('a plain argument');
 }
 
+interface Valuation {
+  readonly binding: Binding;
+  /** False if some literal is neither true nor false. */
+  readonly isTrue: boolean;
+}
+
+/** The variables that positive atoms bind, and the value that each computed argument must have. */
+interface Match {
+  readonly binding: Binding;
+  readonly equations: readonly (readonly [Expression, Value])[];
+}
+
+function extend(match: Match, args: readonly Expression[], fact: Fact): Match | null {
+  let current: Match | null = match;
+  for (const [at, arg] of args.entries()) {
+    if (current === null) break;
+    const { binding, equations }: Match = current;
+    const value = fact[at] as Value;
+    if (arg.kind === 'tuple') current = extend(current, arg.items, value as Fact);
+    else if (arg.kind === 'wildcard') continue;
+    else if (arg.kind !== 'variable')
+      current = { binding, equations: [...equations, [arg, value]] };
+    else if (!binding.has(arg.name))
+      current = { binding: new Map(binding).set(arg.name, value), equations };
+    else if (!areEqual(binding.get(arg.name) ?? null, value)) return null;
+  }
+  return current;
+}
+
+function areEqual(a: Value | null, b: Value | null): boolean | null {
+  return a === null || b === null ? null : equalValues(a, b);
+}
+
 export interface NaiveInput {
   readonly name: string;
   readonly fact: Fact;
@@ -52,6 +85,8 @@ export interface NaiveTick {
   readonly sent: readonly string[];
   /** By clause: the keys of its head facts. */
   readonly heads: readonly ReadonlySet<string>[];
+  /** Whether the tick faults. The other fields, and the node, are then meaningless. */
+  readonly isFaulty: boolean;
 }
 
 export class NaiveNode {
@@ -64,6 +99,7 @@ export class NaiveNode {
   #diskBefore: Facts | null = null;
   #held = new Map<string, ReadonlySet<string>>();
   #expired = new Map<string, ReadonlySet<string>>();
+  #isFaulty = false;
   #phase: 'fresh' | 'restarted' | 'running' = 'fresh';
 
   constructor(program: Program, role: Role, me: number, members: (role: string) => number) {
@@ -100,10 +136,17 @@ export class NaiveNode {
     }
     this.#carried = next;
     this.#phase = 'running';
+    // Only the final facts of the tick decide whether it faults.
+    this.#isFaulty = false;
     const heads = this.#role.clauses.map(
       (clause) => new Set(this.#heads(clause, facts).map(keyOfFact)),
     );
-    return { facts: (relation) => all(facts, relation).toSorted(compareFacts), sent, heads };
+    return {
+      facts: (relation) => all(facts, relation).toSorted(compareFacts),
+      sent,
+      heads,
+      isFaulty: this.#isFaulty,
+    };
   }
 
   /** Crashes and restarts from the disk. With `lost`, the crash precedes the last flush. */
@@ -248,8 +291,17 @@ export class NaiveNode {
   }
 
   #heads(clause: Clause, facts: Facts): readonly Fact[] {
-    const bindings = this.#solve(clause.body, new Map(), facts);
     const { args, destination } = clause.head;
+    const fallback = args.flatMap((arg) =>
+      arg.kind === 'aggregate' && arg.fallback !== null ? [arg.fallback] : [],
+    )[0];
+    if (fallback !== undefined && all(facts, fallback.over.relation).length === 0) return [];
+    const row = args.flatMap((arg) => (isPlain(arg) ? [arg.value] : arg.of));
+    const bindings = this.#solve(
+      clause.body,
+      destination === null ? row : [destination, ...row],
+      facts,
+    );
     const place = (b: Binding): readonly Value[] =>
       destination === null ? [] : [this.#evaluate(destination, b)];
     if (args.every((arg) => arg.kind === 'plain')) {
@@ -264,11 +316,9 @@ export class NaiveNode {
     if (index !== undefined) return this.#ranked(index.of, args, bindings, place);
     const groups = new Map<string, Binding[]>();
     for (const b of bindings) groups.set(keyOf(b), [...(groups.get(keyOf(b)) ?? []), b]);
-    const fallback = args.flatMap((arg) =>
-      arg.kind === 'aggregate' && arg.fallback !== null ? [arg.fallback] : [],
-    )[0];
     if (fallback !== undefined) {
-      const over = this.#solve([{ kind: 'atom', atom: fallback.over }], new Map(), facts);
+      const defaults = [...args.filter(isPlain).map(plain), fallback.value];
+      const over = this.#solve([{ kind: 'atom', atom: fallback.over }], defaults, facts);
       return over.map((b) => {
         const group = groups.get(keyOf(b)) ?? [];
         return [...place(b), ...args.flatMap((arg) => this.#column(arg, b, group))];
@@ -317,7 +367,9 @@ export class NaiveNode {
       case 'count':
         return [sorted.length];
       case 'sum':
-        return [sorted.map((tuple) => Number(tuple[0])).reduce((a, b) => a + b)];
+        return [
+          inRange(sorted.reduce((sum, [x]) => sum + BigInt(x as number), 0n)) ?? this.#fault(),
+        ];
       case 'min':
         return sorted[0] as Fact;
       case 'max':
@@ -329,73 +381,69 @@ export class NaiveNode {
     }
   }
 
-  /**
-   * Returns all solutions of a body: joins the atoms in order, then applies assignments and
-   * filters.
-   */
-  #solve(body: readonly Literal[], start: Binding, facts: Facts): readonly Binding[] {
-    let bindings: readonly Binding[] = [start];
-    const atoms = body.filter((literal) => literal.kind !== 'condition' && literal.kind !== 'bind');
-    const binds = body.filter((literal) => literal.kind === 'bind');
-    for (const literal of atoms) {
-      if (literal.kind === 'negated') continue;
-      const name = nameOf(literal, this.#program);
-      bindings = bindings.flatMap((b) =>
-        all(facts, name).flatMap((fact) => this.#match(literal.atom, fact, b) ?? []),
+  /** Returns the valuations of a body in which no literal is false (docs/language.md). */
+  #valuations(body: readonly Literal[], facts: Facts): readonly Valuation[] {
+    let matches: readonly Match[] = [{ binding: new Map(), equations: [] }];
+    for (const literal of body) {
+      if (literal.kind === 'condition' || literal.kind === 'bind' || literal.kind === 'negated')
+        continue;
+      const candidates = all(facts, nameOf(literal, this.#program));
+      matches = matches.flatMap((match) =>
+        candidates.flatMap((fact) => extend(match, literal.atom.args, fact) ?? []),
       );
     }
-    for (let round = 0; round < binds.length; round++) {
-      for (const { variable, value } of binds) {
-        bindings = bindings.flatMap((b) => {
-          if (!this.#isKnown(value, b)) return [b];
-          const computed = this.#evaluate(value, b);
-          const existing = b.get(variable);
-          if (existing !== undefined) return equalValues(existing, computed) ? [b] : [];
-          return [new Map([...b, [variable, computed]])];
-        });
+    const binds = body.filter((literal) => literal.kind === 'bind');
+    return matches.flatMap((match) => {
+      const binding = new Map(match.binding);
+      for (const { variable, value } of binds.flatMap(() => binds)) {
+        if (binding.has(variable) || !isKnown(value, binding)) continue;
+        binding.set(variable, this.#attempt(value, binding));
       }
+      const truths = [
+        ...match.equations.map(([arg, value]) => areEqual(this.#attempt(arg, binding), value)),
+        ...body.map((literal) => this.#truthOf(literal, binding, facts)),
+      ];
+      return truths.includes(false) ? [] : [{ binding, isTrue: !truths.includes(null) }];
+    });
+  }
+
+  /** Returns null for a literal that is neither true nor false. Positive atoms have matched. */
+  #truthOf(literal: Literal, binding: Binding, facts: Facts): Value | null {
+    if (literal.kind === 'condition') return this.#attempt(literal.expression, binding);
+    if (literal.kind === 'bind') {
+      return areEqual(this.#attempt(literal.value, binding), binding.get(literal.variable) ?? null);
     }
-    // Check the atoms again, because computed arguments were skipped while their variables were
-    // unbound.
-    bindings = bindings.filter((b) =>
-      atoms.every((literal) => {
-        const found = all(facts, nameOf(literal, this.#program)).some(
-          (fact) => this.#match(literal.atom, fact, b) !== null,
-        );
-        return literal.kind === 'negated' ? !found : found;
-      }),
+    if (literal.kind !== 'negated') return true;
+    const values = literal.atom.args.map((arg) =>
+      arg.kind === 'wildcard' || !isKnown(arg, binding) ? undefined : this.#attempt(arg, binding),
     );
-    return bindings.filter((b) =>
-      body.every(
-        (literal) => literal.kind !== 'condition' || this.#evaluate(literal.expression, b) === true,
-      ),
+    if (values.includes(null)) return null;
+    return !all(facts, literal.atom.relation).some((fact) =>
+      values.every((value, at) => value === undefined || areEqual(value, fact[at] as Value)),
     );
   }
 
-  #match(atom: Atom, fact: Fact, binding: Binding): Binding | null {
-    let current = new Map(binding);
-    for (const [at, arg] of atom.args.entries()) {
-      const value = fact[at] as Value;
-      if (arg.kind === 'wildcard') continue;
-      if (arg.kind === 'variable' && !current.has(arg.name)) current.set(arg.name, value);
-      else if (this.#isKnown(arg, current)) {
-        if (!equalValues(this.#evaluate(arg, current), value)) return null;
-      } else if (arg.kind === 'tuple') {
-        const inner: Atom = { relation: '', args: arg.items, at: null };
-        const found = this.#match(inner, value as readonly Value[], current);
-        if (found === null) return null;
-        current = new Map(found);
-      }
-    }
-    return current;
+  /** Returns the valuations in which the body holds and the row is defined. */
+  #solve(body: readonly Literal[], row: readonly Expression[], facts: Facts): readonly Binding[] {
+    return this.#valuations(body, facts).flatMap(({ binding, isTrue }) => {
+      if (isTrue && row.every((each) => this.#attempt(each, binding) !== null)) return [binding];
+      this.#isFaulty = true;
+      return [];
+    });
   }
 
-  #isKnown(expression: Expression, binding: Binding): boolean {
-    return isKnown(expression, binding);
+  #attempt(expression: Expression, binding: Binding): Value | null {
+    return evaluate(expression, binding, { program: this.#program, me: this.#me });
   }
 
   #evaluate(expression: Expression, binding: Binding): Value {
-    return evaluate(expression, binding, { program: this.#program, me: this.#me });
+    return this.#attempt(expression, binding) ?? this.#fault();
+  }
+
+  /** Records a fault, and returns a value with which the tick can end. */
+  #fault(): Value {
+    this.#isFaulty = true;
+    return 0;
   }
 
   #sites(): readonly { name: string; relation: string }[] {

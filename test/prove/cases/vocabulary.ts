@@ -39,7 +39,6 @@ export const v: Variable = variable('v', valueSort);
 export const w: Variable = variable('w', valueSort);
 export const n: Variable = variable('n', nodeSort);
 export const c: Variable = variable('c', intSort);
-export const q: Variable = variable('q', intSort);
 export const x: Variable = variable('x', intSort);
 
 export interface ClauseParts {
@@ -109,14 +108,18 @@ export const chosen: Relation = relation('chosen', [
   ['value', valueSort],
 ]);
 export const done: Relation = relation('done', [['slot', slotSort]]);
-export const result: Relation = relation('result', [
+const result: Relation = relation('result', [
   ['slot', slotSort],
   ['value', valueSort],
   ['node', nodeSort],
 ]);
 export const votes: Relation = relation(
   'votes',
-  [['slot', slotSort], ['ballot', ballotSort], { name: 'count', sort: intSort, growth: 'up' }],
+  [
+    ['slot', slotSort],
+    ['ballot', ballotSort],
+    ['count', intSort],
+  ],
   { dependencies: [{ from: [0, 1], to: [2] }] },
 );
 export const frozenVotes: Relation = relation('votes', [
@@ -141,7 +144,7 @@ export const config: Relation = relation(
   { constant: true, dependencies: keyed },
 );
 
-export const count = (group: readonly Term[]): Aggregate => ({
+const count = (group: readonly Term[]): Aggregate => ({
   operator: 'count',
   of: [n],
   group,
@@ -159,7 +162,7 @@ export const join = (input: Relation): Clause =>
   clause({ head: atom(result, [s, v, n]), body: [atom(input, [s, v]), atom(owner, [s, n])] });
 
 export const f: FunctionSymbol = functionSymbol('f', [slotSort], slotSort);
-export const write: Relation = relation(
+const write: Relation = relation(
   'write',
   [
     ['slot', slotSort],
@@ -167,7 +170,7 @@ export const write: Relation = relation(
   ],
   { dependencies: keyed },
 );
-export const register: Relation = relation(
+const register: Relation = relation(
   'register',
   [
     ['slot', slotSort],

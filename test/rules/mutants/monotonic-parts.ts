@@ -47,9 +47,9 @@ export const monotonicPartsMutants: readonly ConditionMutant[] = [
   {
     rule: 'decouple/monotonic-parts',
     without: 'monotonic(late)',
-    program: recursive('owns@c(x) :~ owner(x), !owner(4), client(c)', {}),
-    commands: ['put(0, 1)', 'put(0, 2)'],
-    outcome: 'rejected: monotonic',
+    program: recursive('owns@c(x) :~ owner(x), !owner(3), client(c)', {}),
+    commands: ['put(0, -3)'],
+    outcome: 'violated',
   },
   {
     rule: 'decouple/monotonic-parts',

@@ -283,7 +283,7 @@ channel gap(x: int): server -> client
       '',
     ),
     commands: ['put(0, 1)', 'put(0, 2)', 'ask(0)'],
-    outcome: 'rejected: monotonic',
+    outcome: 'violated',
   },
   {
     rule: 'decouple/monotonic',

@@ -38,7 +38,7 @@ export async function weakened(
   const base = load(mutant.program);
   if (rule.kind === 'program') {
     const weaker = { ...rule, where: rule.where.filter(keeps) };
-    const given = { rules: [weaker], solver, ruleVerdicts: new Map(), facts: runFacts };
+    const given = { rules: [weaker], solver, facts: runFacts };
     const { program, steps, declined } = await normalize(base, given);
     const again = loadProgram({ name: 'plan.ir', text: printProgram(program) });
     const plan = again.kind === 'ok' ? again.value.program : null;

@@ -20,7 +20,7 @@ const solver = createSolver({ workersMax: 1 });
 afterAll(() => solver.dispose());
 
 function rewritten(program: Program, facts: ProgramFacts): Promise<Normalized> {
-  return normalize(program, { rules: [askQuorum], solver, ruleVerdicts: new Map(), facts });
+  return normalize(program, { rules: [askQuorum], solver, facts });
 }
 
 const [example] = askQuorum.examples.fires;
@@ -39,7 +39,7 @@ test(
       'sends `p2a` to 2 of 3 members, round-robin by `s`, and to all after a retransmission',
     ]);
     expect(printProgram(after)).toContain(
-      'p2a@a(me, x, s, n) :~ propose(x, s, n), acceptor(a), (ordinal(a) + (s + s / 3)) % 3 < 2\n',
+      'p2a@a(me, x, s, n) :~ propose(x, s, n), acceptor(a), (ordinal(a) + (s % 3 + s / 3)) % 3 < 2\n',
     );
     const forLatency = await rewritten(paxos, { ...facts, optimizesLatency: true });
     expect(forLatency.steps).toEqual([]);
@@ -53,13 +53,9 @@ test(
   },
 );
 
-test('a condition tested by simulation is not reported as proved, and its rule is opt-in', async () => {
+test('a condition tested by simulation gives no witness, and its rule is opt-in', async () => {
   const { steps } = await rewritten(load(program), runFacts);
-  const proofs = steps.flatMap((step) => step.proofs);
-  const simulated = proofs.filter(({ kind }) => kind === 'run');
-  expect(simulated.map(({ lemma, verdict }) => [lemma, verdict])).toEqual([
-    ['answers-alike', 'unknown'],
-  ]);
+  expect(steps.map(({ rule, match }) => rule.witness(match))).toEqual([{ kind: 'none' }]);
   const isUsed = (flag: string): boolean => {
     const read = readRules(flag);
     return read.kind === 'ok' && read.value.includes(askQuorum);

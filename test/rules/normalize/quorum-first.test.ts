@@ -17,7 +17,7 @@ const solver = createSolver({ workersMax: 1 });
 afterAll(() => solver.dispose());
 
 function rewritten(program: Program, facts: ProgramFacts): Promise<Normalized> {
-  return normalize(program, { rules: [quorumFirst], solver, ruleVerdicts: new Map(), facts });
+  return normalize(program, { rules: [quorumFirst], solver, facts });
 }
 
 function measured(program: Program): ProgramFacts {

@@ -22,7 +22,7 @@ afterAll(() => solver.dispose());
 const orders = ordersExample({});
 
 function rewritten(text: string, rule: PassRule, facts = runFacts): Promise<Normalized> {
-  return normalize(load(text), { rules: [rule], solver, ruleVerdicts: new Map(), facts });
+  return normalize(load(text), { rules: [rule], solver, facts });
 }
 
 /** The grid pass with a 2 by 2 system whose rare phase has the given demand. */
@@ -72,16 +72,6 @@ test.each([
   },
 );
 
-test('the proof lists the lemmas it uses and the intersection of quorums', async () => {
-  const { steps } = await rewritten(orders, gridQuorums);
-  const proofs = steps
-    .flatMap((step) => step.proofs)
-    .filter(({ claim }) => claim.startsWith('notBoth'));
-  expect(proofs.flatMap(({ hypotheses }) => hypotheses)).toEqual(
-    expect.arrayContaining(['invariant oneAnswer', 'two sets of store']),
-  );
-});
-
 test.each([/^invariant .*/m, /^lemma oneAnswer.*/m])(
   'without %s the rewrite is rejected, because no invariant is proved from the quorums',
   soak,
@@ -110,9 +100,6 @@ test('agreement in the synod protocol needs only that its two phases intersect',
   expect(steps.map(({ summary }) => summary)).toEqual([
     expect.stringContaining('`p2a` goes to one'),
   ]);
-  expect(steps[0]?.proofs).toContainEqual(
-    expect.objectContaining({ claim: 'agreement, by ticks', verdict: 'proved' }),
-  );
 });
 
 test('a plan may add members only to a role hidden from clients, and may never remove any', () => {

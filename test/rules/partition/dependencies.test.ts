@@ -15,7 +15,7 @@ import { defaultLoadOptions, measureLoad } from '../../../src/sim/profile/profil
 import { createSolver } from '../../../src/smt/solver.ts';
 import { shipped } from '../../support/protocols.ts';
 import { load } from '../../verify/support.ts';
-import { search } from '../support/apply-rules.ts';
+import { queriesOf, search } from '../support/apply-rules.ts';
 import { choosing, planProgram } from '../support/choose-plan.ts';
 
 const solver = createSolver({ workersMax: 1 });
@@ -114,8 +114,8 @@ test('storage by hash has no key of plain columns, and every clause is proved fo
   expect(declined[0]?.counterexample.join()).toContain(
     'partition of incoming = partition0,partition of stored = partition1',
   );
-  const proofs = own.flatMap(([, each]) => each.proofs);
-  expect(proofs.map((each) => each.claim)).toContain('h == hash(v) in every incoming of storage.1');
+  const queries = await Promise.all(own.map(([, each]) => queriesOf(each, 'dependencies', solver)));
+  expect(queries.flat(2)).toContain('h == hash(v) in every incoming of storage.1');
   const [node] = own[0] ?? [];
   const plan = planProgram(saturated, choosing(saturated, node ?? (0 as never)));
   const text = printProgram(plan);
@@ -152,7 +152,5 @@ test('an extern function can be a key, and is assumed to be total', async () => 
   const saturated = await search(load(text), [partitionDependencies], solver);
   const [own] = [...saturated.applications.values()];
   expect(own?.match.proposal.summary).toContain('put(region(x))');
-  expect(own?.proofs.flatMap((each) => each.hypotheses)).toContain(
-    '`region` gives a value for all arguments',
-  );
+  expect(own?.assumed).toContain('`region` gives a value for all arguments');
 });

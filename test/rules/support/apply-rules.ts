@@ -2,7 +2,12 @@
 import type { Program, Relation } from '../../../src/ir/program.ts';
 import { NO_FACTS, type ProgramFacts } from '../../../src/rewrite/program-facts.ts';
 import type { Rule } from '../../../src/rewrite/rule.ts';
-import { type Saturated, saturate, searchLimits } from '../../../src/rewrite/saturate.ts';
+import {
+  type Application,
+  type Saturated,
+  saturate,
+  searchLimits,
+} from '../../../src/rewrite/saturate.ts';
 import { findAnswerDifference } from '../../../src/sim/compare-answers.ts';
 import type { Solver } from '../../../src/smt/solver.ts';
 import type { ClientCommand, CommandSet } from '../../../src/verify/model/command-set.ts';
@@ -16,6 +21,26 @@ export function search(
   solver: Solver,
 ): Promise<Saturated> {
   return saturate(program, { rules, solver, limits: searchLimits, rate: () => 1, facts: runFacts });
+}
+
+/**
+ * Returns the solver queries behind one side condition of an application. Each is described by its
+ * title, followed by the hypotheses that its proof uses.
+ */
+export async function queriesOf(
+  { rule, match }: Application,
+  condition: string,
+  solver: Solver,
+): Promise<readonly (readonly string[])[]> {
+  const holds = rule.where.find(({ name }) => name === condition)?.holds(match);
+  return Promise.all(
+    (holds?.kind === 'ask' ? holds.obligations : []).map(async (obligation) => {
+      const verdict = await solver.check(obligation);
+      if (verdict.kind !== 'proved') throw new Error(`not proved: ${obligation.title}`);
+      const used = obligation.hypotheses.filter(({ name }) => verdict.core.includes(name));
+      return [obligation.title, ...used.map(({ text }) => text)];
+    }),
+  );
 }
 
 /** Program facts without cost information. Conditions that are tested by simulation do run. */

@@ -4,7 +4,6 @@ import type { Prng } from '../../../src/base/prng.ts';
 import { RandomExtractor } from '../../../src/egraph/extract/extract-random.ts';
 import type { ClassId, NodeId } from '../../../src/egraph/ids.ts';
 import type { Clause } from '../../../src/ir/clause.ts';
-import { printProgram } from '../../../src/ir/print/program.ts';
 import type { Program } from '../../../src/ir/program.ts';
 import { lowerPlacement } from '../../../src/plan/lower.ts';
 import type { PlacedComponent, PlacedForward, Placement } from '../../../src/plan/placement.ts';
@@ -12,10 +11,12 @@ import {
   type ComponentPayload,
   type Forward,
   type Policy,
+  restoringLookups,
   termClause,
 } from '../../../src/rewrite/language.ts';
 import type { Saturated } from '../../../src/rewrite/saturate.ts';
 import { loadProgram } from '../../../src/syntax/load.ts';
+import { printChecked } from '../../../src/syntax/round-trip.ts';
 
 /** Selects an e-node for each plan class, and a term for each clause class. */
 export interface PlanChoice {
@@ -50,20 +51,19 @@ export function choosing({ space, applications }: Saturated, wanted: NodeId): Pl
 export function planProgram(saturated: Saturated, choice: PlanChoice): Program {
   const { base } = saturated.space;
   const { program } = lowerPlacement(base, placementOf(saturated, choice));
-  const text = printProgram(program);
-  const again = loadProgram({ name: 'plan.ir', text });
-  const message = again.kind === 'ok' ? '' : again.error.map((each) => each.message).join('\n');
-  invariant(again.kind === 'ok', `a plan is a program that loads:\n${message}\n${text}`);
+  const again = loadProgram({ name: 'plan.ir', text: printChecked(program) });
+  invariant(again.kind === 'ok', 'a checked text loads');
   return again.value.program;
 }
 
 function placementOf({ space, roots }: Saturated, choice: PlanChoice): Placement {
   const { egraph, introduced } = space;
+  const restore = restoringLookups(space.base);
   const parts: PlacedComponent[] = [];
   const forwards: PlacedForward[] = [];
   const place = (component: ClassId, home: boolean, by: string, policy: Policy | null): void => {
     const { payload, children } = egraph.node(choice.nodeOf(component));
-    const clauses = children.map((id) => choice.clauseOf(id));
+    const clauses = children.map((id) => restore(choice.clauseOf(id)));
     const { role, relayed } = payload as ComponentPayload;
     const instances = policy === null ? 1 : 2;
     parts.push({ role, home, by, clauses, relayed, policy, instances });

@@ -138,19 +138,18 @@ export async function withoutConditions(
     const { plans, caughtAfter } = defined(found.get(name), 'a condition of the rule');
     return plans < plansMax && caughtAfter === null;
   };
-  const context = { signal: undefined, ruleVerdicts: new Map() };
   for (let number = 0; number < programs && names.some(isOpen); number++) {
     const prng = Prng.fromSeed(seed * 1_000_000 + number);
     const program = randomProgramFor(rule, prng);
     const saturated = await search(program, [...equations, { ...rule, where: [] }], solver);
     const checker = new ScheduleChecker(program, fuzzScope);
     for (const [node, { match }] of [...saturated.applications].slice(0, 8)) {
-      const [whole] = await decide([{ rule, match }], solver, context);
+      const [whole] = await decide([{ rule, match }], solver);
       if (whole?.outcome.kind !== 'declined' || !isOpen(whole.outcome.condition)) continue;
       const { condition } = whole.outcome;
       const weaker = { ...rule, where: rule.where.filter(({ name }) => name !== condition) };
-      const [rest] = await decide([{ rule: weaker, match }], solver, context);
-      if (rest?.outcome.kind !== 'proved') continue;
+      const [rest] = await decide([{ rule: weaker, match }], solver);
+      if (rest?.outcome.kind !== 'accepted') continue;
       const { plans } = defined(found.get(condition), 'a condition of the rule');
       const plan = planProgram(saturated, choosing(saturated, node));
       const pools = Array.from({ length: 6 }, () => randomCommandSet(program, prng));

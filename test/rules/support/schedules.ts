@@ -53,11 +53,21 @@ export class ScheduleChecker {
   readonly #scope: Scope;
   readonly #clients: ClientInterface;
   readonly #original: System;
+  /** Refinement ends at a fault of the original (docs/theory.md#partial-operations). */
+  #originalFaults = false;
 
   constructor(original: Program, scope: Scope) {
     this.#scope = scope;
     this.#clients = new ClientInterface(scaleDown(original, scope));
     this.#original = systemOf(original, { scope, functions: {}, clients: this.#clients });
+    const { engine } = this.#original;
+    const { step } = engine;
+    const watched: typeof step = (...args) => {
+      const result = step(...args);
+      this.#originalFaults ||= result.kind === 'fault';
+      return result;
+    };
+    Object.assign(engine, { step: watched });
   }
 
   /**
@@ -82,7 +92,9 @@ export class ScheduleChecker {
       for (let at = 0; at < schedules && found === null; at++) found = runs.next(prng);
       checked += runs.checked;
       inconclusive += runs.inconclusive;
-      if (found !== null) return { checked, inconclusive, found };
+      if (found === null) continue;
+      if (!this.#originalFaults) return { checked, inconclusive, found };
+      inconclusive++;
     }
     return { checked, inconclusive, found: null };
   }
@@ -239,11 +251,8 @@ class Schedules {
   #shown(kind: 'violated' | 'stalls', steps: readonly Transition[]): Counterexample {
     const { plan } = this.#systems;
     const { commandSet, assignment, from } = this.#search;
-    const commands = commandSet.commands.map(({ channel, fact }) =>
-      plan.clients.printFact(channel, fact),
-    );
     return counterexampleOf(kind, plan, from, this.#trail(steps), {
-      replay: { commands, faults: assignment.name },
+      replay: { commands: commandSet.commands, faults: assignment.name },
     });
   }
 }

@@ -5,8 +5,6 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { componentOfRole } from '../../../src/analysis/component.ts';
-import { recoverable } from '../../../src/analysis/recoverability.ts';
 import { Prng } from '../../../src/base/prng.ts';
 import { compileRole, defaultCompileOptions } from '../../../src/exec/compile.ts';
 import type { Program } from '../../../src/ir/program.ts';
@@ -205,9 +203,11 @@ export function pause(ms: number): Promise<void> {
 export function restartsAloneIn(program: Program): (role: string) => boolean {
   const names = program.roles
     .filter((role) => !role.external)
-    .filter((role) => recoverable(componentOfRole(program, role.name)).kind === 'holds')
     .filter((role) =>
-      restartsAlone(compileRole(program, role, { ...defaultCompileOptions, members: () => 1 })),
+      restartsAlone(
+        program,
+        compileRole(program, role, { ...defaultCompileOptions, members: () => 1 }),
+      ),
     )
     .map(({ name }) => name);
   return (role) => names.includes(role);

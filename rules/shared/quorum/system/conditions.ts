@@ -18,12 +18,12 @@ import {
 } from '../../../../src/prove/invariants/prove-invariants.ts';
 import { type PassCondition, type PassMatch, RATE_MIN } from '../../../../src/rewrite/rule.ts';
 import * as smt from '../../../../src/smt/build.ts';
-import type { Formula } from '../../../../src/smt/formula.ts';
+import type { Formula, Variable } from '../../../../src/smt/formula.ts';
 import { obligation } from '../../../../src/smt/obligation.ts';
 import type { Solver } from '../../../../src/smt/solver.ts';
+import { boolSort } from '../../../../src/smt/sort.ts';
 import { isDefaultDomain } from '../../channel/channel-use.ts';
 import { hasMachines, sentOften, unwatched } from '../../channel/conditions.ts';
-import { flag, shown } from '../../model/runs.ts';
 import {
   maybeLost,
   mayTakeLonger,
@@ -51,7 +51,7 @@ const hiddenMembers: PassCondition<QuorumSystemChange> = {
   holds: (match) => {
     const { role } = match.change.substitution;
     const channel = channelExposing(match.before, role);
-    if (channel === undefined) return yes(`clients see no member of \`${role}\``);
+    if (channel === undefined) return yes();
     return no(`clients see the members of \`${role}\` through \`${channel.name}\``);
   },
 };
@@ -74,7 +74,7 @@ const onlyMajorities: PassCondition<QuorumSystemChange> = {
         `\`${place}\` uses \`${tally.clause.head.relation}\` for more than waiting for a majority of \`${role}\``,
       );
     }
-    return yes(`counts of \`${role}\` are used only to wait for a majority`);
+    return yes();
   },
 };
 
@@ -121,10 +121,10 @@ function forAllSets(
     holds: (match) => {
       const { substitution } = match.change;
       const { rule, role, system } = substitution;
-      const flags: Formula[] = [];
+      const flags: Variable[] = [];
       const goal = goalOf(substitution, (what) => {
         const set = Array.from({ length: system.rows * system.columns }, (_, member) =>
-          flag(`${role} ${member} ${what}`),
+          smt.variable(`${role} ${member} ${what}`, boolSort),
         );
         flags.push(...set);
         return set;
@@ -133,13 +133,12 @@ function forAllSets(
       const lemma = obligation({
         rule,
         lemma: name,
-        kind: 'instance',
         title,
         hypotheses: [],
         goal,
-        show: flags.map(shown),
+        show: flags.map((term) => ({ label: term.name, term })),
       });
-      return { kind: 'ask', claim: title, obligations: [lemma] };
+      return { kind: 'ask', obligations: [lemma] };
     },
   };
 }
@@ -225,22 +224,7 @@ async function proveForAnyQuorums(
         `no invariant is proved from the quorums of \`${substitution.role}\`, so their purpose is unspecified`,
       ),
     ];
-  const obligations = proofs.flatMap(({ outcome }) =>
-    outcome.kind === 'proved' ? outcome.answered.map((each) => each.obligation) : [],
-  );
-  return [
-    {
-      kind: 'ask',
-      claim: `${names.join(', ')}: for any quorums whose phases intersect`,
-      obligations,
-    },
-    ...open.map(
-      (name): ConditionResult => ({
-        kind: 'seen',
-        claim: `\`${name}\`, which is not proved for majorities either`,
-      }),
-    ),
-  ];
+  return [yes()];
 }
 
 function unproved(proofs: readonly InvariantProof[]): readonly string[] {

@@ -11,8 +11,9 @@ import {
   type Literal,
   variablesIn,
 } from '../../../../src/ir/clause.ts';
-import { changeRole, freshName, freshVariables, mapClauses } from '../../../../src/ir/edit.ts';
+import { changeRole, mapClauses } from '../../../../src/ir/edit.ts';
 import { type Expression, int, variable, WILDCARD } from '../../../../src/ir/expression.ts';
+import { distinctNames, freshName } from '../../../../src/ir/names.ts';
 import type { Invariant, Program, Relation } from '../../../../src/ir/program.ts';
 import { membersOf } from '../../../../src/ir/size.ts';
 import { INT } from '../../../../src/ir/type.ts';
@@ -132,8 +133,7 @@ function countFor(program: Program, tally: Tally, demand: Demand, system: Quorum
         now(relation.name, head.args.with(tally.column, count([column], null)), body),
     };
   }
-  const name =
-    freshVariables(program, [...columns.map((each) => each.name), 'column']).at(-1) ?? '';
+  const name = distinctNames([...columns.map((each) => each.name), 'column']).at(-1) ?? '';
   const relation = volatile(freshName(program, `${hint}InColumn`), [
     ...columns,
     { name, type: INT },
@@ -253,5 +253,5 @@ function unusedVariable(program: Program, hint: string): string {
       ...conclusion,
     ]),
   ];
-  return freshVariables(program, [...variablesIn(literals), hint]).at(-1) ?? hint;
+  return distinctNames([...variablesIn(literals), hint]).at(-1) ?? hint;
 }

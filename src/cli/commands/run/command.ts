@@ -3,8 +3,6 @@
  */
 
 import { join } from 'node:path';
-import { componentOfRole } from '../../../analysis/component.ts';
-import { recoverable } from '../../../analysis/recoverability.ts';
 import { counted } from '../../../base/counted.ts';
 import type { Diagnostic } from '../../../base/diagnostic.ts';
 import { compileRole, defaultCompileOptions } from '../../../exec/compile.ts';
@@ -193,14 +191,12 @@ function finish(
   }
   if (killed.length > 0) err.write(`killed, since they did not stop: ${killed.join(', ')}\n`);
   for (const { message } of failures) err.write(`error: ${message}\n`);
-  if (failures.some(({ kind }) => kind !== 'program')) return EXIT.environment;
-  return failures.length > 0 ? EXIT.no : EXIT.yes;
+  if (failures.some(({ kind }) => kind !== 'program' && kind !== 'limit')) return EXIT.environment;
+  if (failures.some(({ kind }) => kind === 'program')) return EXIT.no;
+  return failures.length > 0 ? EXIT.unknown : EXIT.yes;
 }
 
-/**
- * Finds the roles whose processes may restart while the rest of their member keeps running. Both
- * the static analysis and the compiled code must allow it.
- */
+/** Finds the roles whose processes may restart while the rest of their member keeps running. */
 function independentlyRestartable(
   program: Program,
   functions: ExternalFunctions,
@@ -208,8 +204,7 @@ function independentlyRestartable(
   const options = { ...defaultCompileOptions, functions, members: () => 1 };
   const names = program.roles
     .filter((role) => !role.external)
-    .filter((role) => recoverable(componentOfRole(program, role.name)).kind === 'holds')
-    .filter((role) => restartsAlone(compileRole(program, role, options)))
+    .filter((role) => restartsAlone(program, compileRole(program, role, options)))
     .map(({ name }) => name);
   return (role) => names.includes(role);
 }

@@ -26,7 +26,10 @@ const addressesMs = 500;
 /** The time to wait for outstanding commands at the end. */
 const lingerMs = 2_000;
 
-/** Resolves once the clients are connected, or to null if the program has no workload. */
+/**
+ * Resolves once the clients are connected or a node has failed for good. Resolves to null if the
+ * program has no workload.
+ */
 export async function startLoad(
   supervisor: Supervisor,
   options: RunLoadOptions,
@@ -48,14 +51,26 @@ export async function startLoad(
     retryPolicy: { retryMs: program.workload.retryMs, timeoutMs },
     historyFile: null,
   });
-  const refresh = setInterval(() => load.setAddresses(supervisor.addresses), addressesMs);
-  await load.ready();
-  load.start({ kind: 'closed', clients, commands: null });
+  let refresh: ReturnType<typeof setInterval> | undefined;
+  let isStarted = false;
+  await new Promise<void>((resolve) => {
+    refresh = setInterval(() => {
+      load.setAddresses(supervisor.addresses);
+      // Clients never connect to a node that faults in its first tick.
+      if (supervisor.failures.length > 0) resolve();
+    }, addressesMs);
+    void load.ready().then(() => {
+      isStarted = true;
+      load.start({ kind: 'closed', clients, commands: null });
+      resolve();
+    });
+  });
   return {
     answered: () => load.answered,
     retried: () => load.retried,
     close: async () => {
       clearInterval(refresh);
+      if (!isStarted) return load.kill();
       const deadline = new Promise<void>((resolve) => void systemClock.after(lingerMs, resolve));
       await Promise.race([load.drain(), deadline]);
       await load.read();

@@ -8,7 +8,7 @@ import {
   defaultDeploymentOptions,
 } from '../../../runtime/supervisor/deployment-options.ts';
 import { type Failure, inputError } from '../../failure.ts';
-import { functionsOption, setOption } from '../../options/shared.ts';
+import { functionsOption, limitTicksOption, setOption } from '../../options/shared.ts';
 import {
   oneOf,
   optional,
@@ -49,6 +49,7 @@ one process, and the processes communicate over loopback.
     .option('--clients <n>', 'maximum number of clients that may connect', '4096')
     .option('--folder <folder>', 'where to keep logs and data (default: a new folder in .compart)')
     .option('--seed <n>', 'seed of the workload and of random delays', '0')
+    .addOption(limitTicksOption())
     .addOption(setOption())
     .addOption(functionsOption())
     .option('--json', 'print JSON statistics on exit', false);
@@ -65,6 +66,7 @@ export interface RunFlags {
   readonly clients: string;
   readonly folder?: string;
   readonly seed: string;
+  readonly limitTicks?: string;
   readonly set: readonly string[];
   readonly functions?: string;
   readonly json: boolean;
@@ -94,6 +96,7 @@ export async function readRunFlags(flags: RunFlags): Promise<Result<RunOptions, 
   const load = optional(flags.load, (text) => readInteger('--load', text, 1, 100_000));
   const clients = readInteger('--clients', flags.clients, 1, 10_000_000);
   const seed = readInteger('--seed', flags.seed, 0, 2 ** 31 - 1);
+  const limitTicks = optional(flags.limitTicks, (text) => readInteger('--limit-ticks', text, 1));
   const set = readSettings(flags.set);
   const functions = await readFunctionsFlag(flags.functions);
   if (
@@ -106,16 +109,22 @@ export async function readRunFlags(flags: RunFlags): Promise<Result<RunOptions, 
     load.kind === 'err' ||
     clients.kind === 'err' ||
     seed.kind === 'err' ||
+    limitTicks.kind === 'err' ||
     set.kind === 'err' ||
     functions.kind === 'err'
   ) {
     const read = [engine, transport, durability, batching, port, seconds, load, clients, seed, set];
-    const errors = [...read, functions].flatMap((each) => (each.kind === 'err' ? each.error : []));
+    const errors = [...read, limitTicks, functions].flatMap((each) =>
+      each.kind === 'err' ? each.error : [],
+    );
     return err(inputError(...errors));
   }
+  const { limits } = defaultDeploymentOptions;
+  const settleTicksMax = limitTicks.value ?? limits.exec.settleTicksMax;
   return ok({
     deployment: {
       ...defaultDeploymentOptions,
+      limits: { ...limits, exec: { ...limits.exec, settleTicksMax } },
       transport: transport.value,
       durability: durability.value,
       batching: batching.value,

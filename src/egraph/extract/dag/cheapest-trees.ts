@@ -11,7 +11,10 @@ import { type Selection, unchosen } from './selection.ts';
 export type CheapestTrees = {
   /** The root node of each class's cheapest tree, or -1 if the class has no finite term. */
   readonly selection: Selection;
-  /** The cost of each class's cheapest tree, or infinity if the class has no finite term. */
+  /**
+   * The cost of each class's cheapest tree, or infinity if the class has no finite term. A cost
+   * that would overflow is `Number.MAX_VALUE`.
+   */
   readonly treeCosts: Float64Array;
 };
 
@@ -46,7 +49,9 @@ export function cheapestTrees(graph: ChoiceGraph, options: TreeOptions = {}): Ch
   const sums = costs.slice();
   const queue = new TinyQueue<QueueEntry>([], (a, b) => a.cost - b.cost || a.node - b.node);
   const reach = (node: number): void => {
-    const cost = valueAt(sums, node);
+    if (valueAt(costs, node) === Number.POSITIVE_INFINITY) return;
+    // Tree costs grow exponentially with the depth of sharing. An overflow must not forbid a node.
+    const cost = Math.min(valueAt(sums, node), Number.MAX_VALUE);
     // Requeue a class only at a lower cost. Its first entry to leave the queue is the cheapest.
     if (cost >= valueAt(treeCosts, at(classOf, node))) return;
     treeCosts[at(classOf, node)] = cost;

@@ -43,6 +43,16 @@ function loadSolver(): Promise<Highs> {
   return loader();
 }
 
+/**
+ * Returns a power of two by which to divide costs of about `limit`. HiGHS has absolute tolerances,
+ * so it treats very small costs as zero and very large ones as infinite.
+ */
+export function ilpUnit(limit: number): number {
+  if (limit >= 1 && limit <= 1e12) return 1;
+  const exponent = Math.floor(Math.log2(Math.min(limit, Number.MAX_VALUE)));
+  return Math.max(2 ** (exponent - 20), Number.MIN_VALUE);
+}
+
 /** Solves the ILP. If the solver fails, the result has no solution and a bound of 0. */
 export async function solveIlp(
   graph: ChoiceGraph,

@@ -33,6 +33,8 @@ const momentum = 0.7;
 const stagnationMax = 20;
 /** The search ends when the step size has shrunk by this factor. */
 const shortestStep = 1e-3;
+/** Above this target the prices stay zero, because their sums could overflow. */
+const targetMax = 1e280;
 
 /** Maximizes the bound over the prices. Every root must have a node with a finite cost. */
 export function lagrangianBound(
@@ -45,7 +47,7 @@ export function lagrangianBound(
   let scale = 1;
   let stagnation = 0;
   for (let iteration = 0; iteration < iterationsMax && best < target; iteration++) {
-    if (!relaxation.step(target, scale * stepLength)) break;
+    if (target > targetMax || !relaxation.step(target, scale * stepLength)) break;
     const bound = relaxation.evaluate();
     if (bound > best + 1e-6 * Math.abs(best)) {
       best = bound;

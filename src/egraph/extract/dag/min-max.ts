@@ -9,7 +9,7 @@
 import { at, valueAt } from '../../typed-arrays.ts';
 import type { ChoiceGraph } from './choice-graph.ts';
 import { buildIlp, withMinMaxObjective } from './ilp.ts';
-import { solveIlp } from './ilp-solver.ts';
+import { ilpUnit, solveIlp } from './ilp-solver.ts';
 import { checkSelection, type Selection } from './selection.ts';
 import { type ExactOptions, solveByBranching } from './solve.ts';
 
@@ -66,13 +66,15 @@ export async function solveMinMax(
     if (shouldStop()) break;
   }
   if (hasGap() && !shouldStop()) {
-    const solved = await solveIlp(graph, withMinMaxObjective(buildIlp(graph), loads), {
-      limit: least,
+    const unit = ilpUnit(least);
+    const scaled = loads.map((load) => load.map((amount) => amount / unit));
+    const solved = await solveIlp(graph, withMinMaxObjective(buildIlp(graph), scaled), {
+      limit: least / unit,
       shouldStop,
       ...options.ilp,
     });
     if (solved.better !== undefined) consider(solved.better);
-    bound = Math.max(bound, solved.bound);
+    bound = Math.max(bound, solved.bound * unit);
   }
   if (best === undefined) return { kind: 'none', roots: [...graph.roots] };
   const { selection, sums } = best;

@@ -9,7 +9,7 @@ import { rootsWithoutTerm } from './cheapest-trees.ts';
 import type { ChoiceGraph } from './choice-graph.ts';
 import { type SearchResult, searchHeuristically } from './heuristic-search.ts';
 import { buildIlp } from './ilp.ts';
-import { solveIlp } from './ilp-solver.ts';
+import { ilpUnit, solveIlp } from './ilp-solver.ts';
 import type { CostedSelection } from './local-search.ts';
 import { checkSelection, restrictSelection, type Selection } from './selection.ts';
 
@@ -85,13 +85,16 @@ export async function solveExact(
   const { best, bound, remaining } = searchAndBranch(graph, options, shareIfTight);
   const shouldStop = options.shouldStop ?? defaults.shouldStop;
   if (remaining === undefined || shouldStop()) return toSolution(graph, best.selection, bound);
-  const solved = await solveIlp(remaining.graph, buildIlp(remaining.graph), {
-    limit: best.cost - remaining.offset,
+  const limit = best.cost - remaining.offset;
+  const unit = ilpUnit(limit);
+  const scaled = { ...remaining.graph, costs: remaining.graph.costs.map((cost) => cost / unit) };
+  const solved = await solveIlp(scaled, buildIlp(scaled), {
+    limit: limit / unit,
     shouldStop,
     ...options.ilp,
   });
   const selection = solved.better === undefined ? best.selection : remaining.lift(solved.better);
-  return toSolution(graph, selection, Math.max(bound, solved.bound + remaining.offset));
+  return toSolution(graph, selection, Math.max(bound, solved.bound * unit + remaining.offset));
 }
 
 function searchAndBranch(
@@ -118,8 +121,13 @@ function searchAndBranch(
   return { best: better, bound, remaining: bound < better.cost ? remaining : undefined };
 }
 
-/** The relative tolerance for floating-point sums that are taken in different orders. */
-const tolerance = 1e-9;
+/**
+ * The amount by which rounding may keep a bound below an optimal cost. It is relative, so that it
+ * suits every unit of cost, and it hides no difference between integer costs below 10^14.
+ */
+function toleranceOf(cost: number): number {
+  return Math.max(1e-14 * cost, Math.min(1e-9 * cost, 1e-3));
+}
 
 /** Validates a selection and recomputes its cost, independently of the search that found it. */
 function toSolution(graph: ChoiceGraph, selection: Selection, bound: number): Solution {
@@ -129,7 +137,7 @@ function toSolution(graph: ChoiceGraph, selection: Selection, bound: number): So
     throw new Error(`the search produced an invalid solution: ${kind} at class ${classId}`);
   }
   const { cost, order } = checked;
-  const isOptimal = bound >= cost - tolerance * Math.max(1, cost);
+  const isOptimal = bound >= cost - toleranceOf(cost);
   return {
     kind: 'found',
     selection: restrictSelection(selection, order),

@@ -7,7 +7,6 @@
  */
 import { defined } from '../../../base/assert.ts';
 import type { Goal } from '../../goal.ts';
-import { isTotal, totalFunctions } from '../../total.ts';
 import { countsOnDemand } from '../aggregate/emit-count.ts';
 import { emitFlushCall, emitGroupUpdate } from '../aggregate/emit-groups.ts';
 import { groupKind, isIncrementalAggregate } from '../aggregate/group-kind.ts';
@@ -21,6 +20,7 @@ import { type ModuleContext, supportOf } from '../module-context.ts';
 import { boundTestsOf } from '../plan/bounds.ts';
 import type { ClausePlan } from '../plan/clause-plan.ts';
 import { carriersOf, countGoalsOn, idleClauses, isEmptyWhenIdle } from '../plan/idle-tick.ts';
+import { isPartial } from '../plan/partial.ts';
 import { isRegisterClause } from '../plan/transient.ts';
 import {
   emitAllocate,
@@ -105,7 +105,6 @@ export class DeltaPropagator {
     const isOther = options.isRecursive || options.isEvent || options.virtualCount !== null;
     const isTimed = plan.layout.sites.some(({ source }) => source === slot);
     if (isOther || isTimed || plan.isLattice[slot] === true) return ['true'];
-    const isTotalFunction = totalFunctions(plan.program);
     const stable = plan.layout.stable.get(slot);
     const readers = [
       ...this.#readers(slot),
@@ -117,19 +116,11 @@ export class DeltaPropagator {
       const isRecursive = plan.strata.some(
         (stratum) => stratum.recursive && stratum.clauses.includes(reader),
       );
-      const expressions = [
-        ...reader.head.row,
-        ...reader.goals.flatMap((goal) => {
-          if (goal.kind === 'test') return [goal.expression];
-          if (goal.kind === 'bind') return [goal.value];
-          const tests = goal.kind === 'absent' ? goal.tests : [];
-          return [...goal.args.filter(({ kind }) => kind !== 'wildcard'), ...tests];
-        }),
-      ];
-      // A delta join may fail on values that never hold together, and the fast path cannot roll
-      // back.
-      const isSafe = expressions.every((each) => isTotal(each, isTotalFunction));
-      return isRecursive || !isSafe ? ['true'] : [];
+      // An expression or a sum may fail, and the fast path cannot roll back.
+      const isSum = reader.head.parts.some(
+        (part) => part.kind === 'aggregate' && part.aggregate === 'sum',
+      );
+      return isRecursive || isSum || isPartial(reader, plan.isTotal) ? ['true'] : [];
     });
   }
 

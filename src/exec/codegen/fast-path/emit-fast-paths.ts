@@ -156,8 +156,10 @@ function emitDispatch(messages: readonly InputHandler[], timers: readonly InputH
  * alone.
  */
 function emitDerivesWhenIdle(context: ModuleContext): Lines {
+  // A full tick decides whether a failed operation is a fault.
+  const join = { ...context.join, onFailure: 'return true;' };
   const found = ({ goals }: ClausePlan): Lines =>
-    emitIdleJoin(context, new JoinWriter(context.join), goals, ['return true;']);
+    emitIdleJoin(context, new JoinWriter(join), goals, ['return true;']);
   const clauses = idleClauses(context.plan, 'now');
   if (clauses.length === 0) return [];
   return emitJoinFunction('derivesWhenIdle', '', context.join, [

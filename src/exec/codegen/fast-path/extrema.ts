@@ -34,7 +34,7 @@ export class Extrema {
       strategy === 'delta' && hasGroupRecords(plan) && table.options.virtualCount === null;
     if (!isOnly || !isMaintained || emitBeatsExtremum(this.#context, plan, [], []) === null)
       return null;
-    const name = identifier(role.layout.names[slot] ?? '', slot);
+    const name = identifier('extremum', slot, role.layout.names[slot] ?? '');
     this.#names.set(slot, name);
     return {
       variables: [`s_${name} = null`, `g_${name} = null`],

@@ -28,6 +28,7 @@ import { comment, identifier, indent, type Lines, range } from '../js-source.ts'
 import { emitSend, type ModuleContext } from '../module-context.ts';
 import type { ClausePlan } from '../plan/clause-plan.ts';
 import { isEmptyWhenIdle } from '../plan/idle-tick.ts';
+import { isPartial } from '../plan/partial.ts';
 import { countsSolutions, solutionsDiffer } from '../plan/solutions.ts';
 import type { DeltaPropagator } from './delta-propagator.ts';
 import { emitCommit, type Insertion } from './emit-commit.ts';
@@ -64,7 +65,7 @@ export class FastPathWriter {
 
   /** The name of the generated function. */
   get name(): string {
-    return identifier(`fast_${this.#context.plan.layout.names[this.#slot]}`, this.#slot);
+    return identifier('fast_', this.#slot, this.#context.plan.layout.names[this.#slot] ?? '');
   }
 
   emit(): Lines {
@@ -233,7 +234,7 @@ export class FastPathWriter {
     if (existing !== undefined) return existing;
     const { names, columns } = this.#context.plan.layout;
     const local = this.#locals.fact(
-      identifier(names[slot] ?? '', slot),
+      identifier('now', slot, names[slot] ?? ''),
       columns[slot]?.length ?? 0,
     );
     this.#localFacts.set(slot, local);
@@ -266,7 +267,8 @@ export class FastPathWriter {
   ): Lines {
     return this.#versions(plan.goals).flatMap((modes) => {
       if (isRedundant(modes)) return [];
-      const writer = new JoinWriter(this.#context.join);
+      // Nothing has changed yet, so a failed operation leaves the input to a full tick.
+      const writer = new JoinWriter({ ...this.#context.join, onFailure: null });
       this.#join(writer, plan.goals, modes);
       return ['{', ...indent(writer.text(found(writer))), '}'];
     });
@@ -358,12 +360,14 @@ export class FastPathWriter {
       return;
     }
     const own = ownGoal(this.#context, plan);
-    if (own === null && plan.strategy === 'delta' && this.#negatesLocalFact(plan))
+    // A derivation that changes nothing can be skipped, unless it may fail.
+    const isSkippable = own !== null && !isPartial(plan, this.#context.plan.isTotal);
+    if (!isSkippable && plan.strategy === 'delta' && this.#negatesLocalFact(plan))
       this.#bailOutIfReached(plan);
     this.#bailOutIfReplaced(plan);
     // A fact that is already carried stays, so another derivation of it changes nothing.
     const isOld = (modes: readonly Mode[]): boolean =>
-      own !== null && plan.strategy === 'delta' && modes[plan.goals.indexOf(own)] === 'n';
+      isSkippable && plan.strategy === 'delta' && modes[plan.goals.indexOf(own)] === 'n';
     this.#add(
       plan,
       this.#solutions(plan, (writer) => this.#insert(plan, own, writer), isOld),
@@ -378,7 +382,7 @@ export class FastPathWriter {
     if (own?.kind === 'match' && writer.records.has(own.args)) return [bailOut];
     const { slot, index } = plan;
     if (!this.#propagator.canChange(slot)) return [bailOut];
-    const name = identifier(`next_${this.#context.plan.layout.names[slot]}`, index);
+    const name = identifier('next', index, this.#context.plan.layout.names[slot] ?? '');
     const existing = this.#insertions.find(({ when }) => when === `b_${name}`);
     const change = existing ?? { slot, ...this.#locals.fact(name, plan.head.row.length) };
     if (existing === undefined) this.#insertions.push(change);

@@ -18,7 +18,7 @@ export interface Access {
 
 /** Returns the accesses of a clause, in join order. */
 export function accessesOf(
-  { goals }: ClausePlan,
+  { goals }: Pick<ClausePlan, 'goals'>,
   isSmall: (slot: number) => boolean,
 ): readonly Access[] {
   const bound = new Set<string>();

@@ -6,6 +6,7 @@
 import { defined } from '../../../base/assert.ts';
 import { stronglyConnected } from '../../../base/graph.ts';
 import { atomOf, type Clause } from '../../../ir/clause.ts';
+import { eventRelations, isEventClause } from '../../../ir/events.ts';
 import { type Expression, variablesOf } from '../../../ir/expression.ts';
 import type { Program, Role } from '../../../ir/program.ts';
 import { visibleIn } from '../../../ir/schema.ts';
@@ -14,10 +15,10 @@ import type { Goal } from '../../goal.ts';
 import { boundBy, evaluable, goalOf } from '../../goal.ts';
 import { planHead } from '../../head.ts';
 import { type Layout, slotOfLiteral } from '../../layout.ts';
-import { totalFunctions } from '../../total.ts';
+import { type IsTotal, totalityIn } from '../../total.ts';
 import { range } from '../js-source.ts';
 import { type ClausePlan, readsOf } from './clause-plan.ts';
-import { eventRelations, isEventClause } from './events.ts';
+import { exposeFailures } from './partial.ts';
 import { findTransients, type Transients } from './transient.ts';
 import { inlineViews } from './views.ts';
 
@@ -35,6 +36,7 @@ export interface RolePlan {
   readonly program: Program;
   readonly role: Role;
   readonly layout: Layout;
+  readonly isTotal: IsTotal;
   readonly clauses: readonly ClausePlan[];
   /** The strata in evaluation order. */
   readonly strata: readonly Stratum[];
@@ -74,15 +76,16 @@ export function planRole(
   constant: (expression: Expression) => number,
   measure: boolean,
 ): RolePlan {
-  const events = eventRelations(role, layout);
+  const events = eventRelations(program, role);
   const isEvent = layout.names.map(
     (name, slot) => events.has(name) || layout.sites.some((site) => site.slot === slot),
   );
+  const isTotal = totalityIn(program);
   const written = role.clauses.map((clause, index) =>
-    planClause(clause, index, { layout, events, constant }),
+    planClause(clause, index, { layout, events, constant, isTotal }),
   );
   const hidden = measure ? noSlots : hiddenSlots(program, role, layout);
-  const inlined = measure ? written : inlineViews(written, hidden, totalFunctions(program));
+  const inlined = measure ? written : inlineViews(written, hidden, isTotal);
   const keyColumns = keyColumnsOf(program, role, layout);
   const transient = measure
     ? noTransients
@@ -112,6 +115,7 @@ export function planRole(
     program,
     role,
     layout,
+    isTotal,
     clauses,
     strata,
     isEvent: isEvent.map(
@@ -177,14 +181,16 @@ export function isPersist(clause: Clause): boolean {
 interface ClauseSite {
   readonly layout: Layout;
   readonly events: ReadonlySet<string>;
+  readonly isTotal: IsTotal;
   readonly constant: (expression: Expression) => number;
 }
 
 function planClause(clause: Clause, index: number, site: ClauseSite): ClausePlan {
-  const { layout, events, constant } = site;
-  const goals = evaluable(
-    clause.body.map((literal) => goalOf(literal, (each) => slotOfLiteral(layout, each, constant))),
+  const { layout, events, constant, isTotal } = site;
+  const written = clause.body.map((literal) =>
+    goalOf(literal, (each) => slotOfLiteral(layout, each, constant)),
   );
+  const goals = exposeFailures(evaluable(written), isTotal);
   const head = planHead(clause.head);
   const overs = head.fallbacks.map(({ over }) => ({
     slot: defined(layout.slotOf.get(over.relation), 'the checker resolves every relation name'),

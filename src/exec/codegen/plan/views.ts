@@ -12,23 +12,26 @@
 import { invariant } from '../../../base/assert.ts';
 import { type Expression, substitute, variable, variablesOf } from '../../../ir/expression.ts';
 import { boundBy, type Goal, isKnown, namesIn } from '../../goal.ts';
-import { isTotal } from '../../total.ts';
+import type { IsTotal } from '../../total.ts';
 import { type ClausePlan, readsOf } from './clause-plan.ts';
+import { isPartial } from './partial.ts';
 import { isConstant } from './solutions.ts';
 
 /** Inlines every `hidden` slot that qualifies, and gives its clauses the strategy `view`. */
 export function inlineViews(
   clauses: readonly ClausePlan[],
   hidden: ReadonlySet<number>,
-  isTotalFunction: (name: string) => boolean,
+  isTotal: IsTotal,
 ): readonly ClausePlan[] {
   let plans = clauses;
   for (const slot of new Set(clauses.map((plan) => plan.slot))) {
     const views = plans.filter((plan) => plan.slot === slot);
     const isRead = plans.some((plan) => plan.reads.includes(slot));
     if (!hidden.has(slot) || !isRead || !views.every(isView)) continue;
+    // An inlined clause is never evaluated on its own, so its faults would go unnoticed.
+    if (views.some((view) => isPartial(view, isTotal))) continue;
     const changed = plans.map((plan) =>
-      plan.reads.includes(slot) ? withoutViews(plan, views, isTotalFunction) : plan,
+      plan.reads.includes(slot) ? withoutViews(plan, views) : plan,
     );
     if (changed.includes(null)) continue;
     plans = changed.flatMap((plan) => {
@@ -53,11 +56,7 @@ function isView({ clause, head, strategy, slot, reads }: ClausePlan): boolean {
 }
 
 /** Inlines the views into a reader. Returns null if one cannot be expressed as a single goal. */
-function withoutViews(
-  plan: ClausePlan,
-  views: readonly ClausePlan[],
-  isTotalFunction: (name: string) => boolean,
-): ClausePlan | null {
+function withoutViews(plan: ClausePlan, views: readonly ClausePlan[]): ClausePlan | null {
   const slot = views[0]?.slot;
   if (plan.defaultDomains.some((over) => over.slot === slot)) return null;
   const goals: Goal[] = [];
@@ -70,7 +69,7 @@ function withoutViews(
     const others = plan.goals.filter((_, other) => other !== at);
     for (const view of views) {
       const body = bodyFor(view, goal.args, others, `${plan.index}.${at}.${view.index}`);
-      const negated = body === null ? null : negate(body, others, isTotalFunction);
+      const negated = body === null ? null : negate(body, others);
       if (negated === null) return null;
       goals.push(negated);
     }
@@ -134,14 +133,9 @@ function isImplied(goal: Goal, by: Goal, rest: readonly Goal[]): boolean {
 }
 
 /** Expresses the negation of a body as one goal, or returns null. */
-function negate(
-  body: readonly Goal[],
-  others: readonly Goal[],
-  isTotalFunction: (name: string) => boolean,
-): Goal | null {
+function negate(body: readonly Goal[], others: readonly Goal[]): Goal | null {
   const bound = boundBy(others);
   const tests = body.flatMap((goal) => (goal.kind === 'test' ? [goal.expression] : []));
-  if (!tests.every((test) => isTotal(test, isTotalFunction))) return null;
   const [fact, ...more] = body.filter((goal) => goal.kind !== 'test');
   if (fact === undefined || more.length > 0) return null;
   if (fact.kind === 'match') {

@@ -8,6 +8,7 @@ import { membersOf } from '../../../ir/size.ts';
 import type { MatchGoal } from '../../goal.ts';
 import { accessesOf } from './access-patterns.ts';
 import type { ClausePlan } from './clause-plan.ts';
+import { threeValued } from './partial.ts';
 import type { RolePlan } from './role-plan.ts';
 import { countsSolutions } from './solutions.ts';
 
@@ -40,8 +41,9 @@ export function virtualCountOf(plan: RolePlan, slot: number): VirtualCount | nul
   if (writer === undefined || writers.length > 1 || !plan.hidden.has(slot)) return null;
   if (writer.clause.kind !== 'now' || writer.strategy !== 'delta' || !countsSolutions(writer))
     return null;
+  // A recursive stratum reads the changes of its inputs, which needs their records.
   const isRecursive = plan.strata.some(
-    (stratum) => stratum.recursive && stratum.slots.includes(slot),
+    ({ recursive, clauses }) => recursive && clauses.some(({ reads }) => reads.includes(slot)),
   );
   // A count fills one column, so head parts and columns correspond one to one.
   const columns = writer.head.parts.flatMap((part, column) =>
@@ -49,14 +51,23 @@ export function virtualCountOf(plan: RolePlan, slot: number): VirtualCount | nul
   );
   if (isRecursive || columns.length === 0) return null;
   const readers = plan.clauses.filter((each) => each.reads.includes(slot));
+  // The search for a fault also needs the group, and must not find it undefined.
+  const knowsGroups = ({ goals }: ClausePlan): boolean => {
+    const checked = threeValued(goals, plan.isTotal);
+    return [{ goals }, checked]
+      .flatMap((body) => accessesOf(body, (other) => plan.isSmall[other] === true))
+      .filter((reading) => reading.slot === slot)
+      .every(
+        ({ known, args }) =>
+          args.every(checked.isDefined) && columns.every((column) => known.includes(column)),
+      );
+  };
   const isLookedUpByGroup = readers.every(
     (reader) =>
       reader.strategy === 'event' &&
       !plan.transient.clauses.has(reader.index) &&
       reader.defaultDomains.every((over) => over.slot !== slot) &&
-      accessesOf(reader, (other) => plan.isSmall[other] === true)
-        .filter((reading) => reading.slot === slot)
-        .every(({ known }) => columns.every((column) => known.includes(column))),
+      knowsGroups(reader),
   );
   return isLookedUpByGroup ? { index: writer.index, columns, votes: votesOf(plan, writer) } : null;
 }

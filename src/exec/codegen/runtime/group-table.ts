@@ -8,6 +8,7 @@
 import { assertNever, defined } from '../../../base/assert.ts';
 import type { AggregateName } from '../../../ir/clause.ts';
 import { addend, type HeadPart, tupleToValue } from '../../aggregate.ts';
+import { addToSum, exact, type Sum } from '../../arithmetic.ts';
 import { compareFacts, distinctSorted, type Fact, keyOfValue, type Value } from '../../value.ts';
 import type { Counted } from './tuple-heap.ts';
 import { keyOfColumn, keyOfTuple, TupleHeap, type TupleKey } from './tuple-heap.ts';
@@ -18,8 +19,7 @@ export type Emit = (sign: -1 | 1, head: Fact) => void;
 interface Column {
   /** The distinct tuples of the aggregate's expressions, with their multiplicities. */
   readonly tuples: Map<TupleKey, Counted>;
-  sum: number;
-  isExact: boolean;
+  sum: Sum;
   readonly heap: TupleHeap | null;
 }
 
@@ -107,7 +107,7 @@ export class GroupTable {
           : aggregate === 'min' || aggregate === 'choose'
             ? new TupleHeap(compareFacts)
             : null;
-      return { tuples: new Map(), sum: 0, isExact: true, heap };
+      return { tuples: new Map(), sum: 0, heap };
     });
     return { plain: row, columns, rows: 0, head: null, isDirty: false };
   }
@@ -132,18 +132,13 @@ function count(column: Column, part: AggregatePart, sign: number, row: Fact): vo
     existing.times += sign;
     if (existing.times !== 0) return;
     column.tuples.delete(key);
-    if (aggregate === 'sum') addTo(column, -addend(existing.tuple));
+    if (aggregate === 'sum') column.sum = addToSum(column.sum, -addend(existing.tuple));
     return;
   }
   // The changes of a tick arrive in any order, so a deletion may precede its insertion.
   column.tuples.set(key, { tuple, times: sign });
-  if (aggregate === 'sum') addTo(column, addend(tuple));
+  if (aggregate === 'sum') column.sum = addToSum(column.sum, addend(tuple));
   column.heap?.push(tuple);
-}
-
-function addTo(column: Column, value: number): void {
-  column.sum += value;
-  if (!Number.isSafeInteger(column.sum)) column.isExact = false;
 }
 
 function valuesOf(column: Column, aggregate: AggregateName): readonly Value[] {
@@ -151,7 +146,7 @@ function valuesOf(column: Column, aggregate: AggregateName): readonly Value[] {
     case 'count':
       return [column.tuples.size];
     case 'sum':
-      return [column.isExact ? column.sum : sumOf(column)];
+      return [exact(Number(column.sum))];
     case 'min':
     case 'max':
       return topOf(column);
@@ -164,12 +159,6 @@ function valuesOf(column: Column, aggregate: AggregateName): readonly Value[] {
     default:
       return assertNever(aggregate);
   }
-}
-
-function sumOf(column: Column): number {
-  let sum = 0;
-  for (const { tuple } of column.tuples.values()) sum += addend(tuple);
-  return sum;
 }
 
 function topOf(column: Column): Fact {

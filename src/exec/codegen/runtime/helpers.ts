@@ -1,8 +1,8 @@
 /** The run-time library of generated code: hashes, comparisons, checked arithmetic and aborts. */
 import { defined, invariant } from '../../../base/assert.ts';
-import { divisor, exact, floorModulo, integer } from '../../arithmetic.ts';
+import { divisor, exact, floorDivide, floorModulo, integer } from '../../arithmetic.ts';
 import { FactSet } from '../../fact-set.ts';
-import { EvaluationAbort } from '../../fault.ts';
+import { asUndefined, EvaluationAbort } from '../../fault.ts';
 import { type HeadPlan, headFacts } from '../../head.ts';
 import type { Outgoing } from '../../node-state.ts';
 import {
@@ -81,6 +81,12 @@ export interface Runtime {
   readonly div: (a: Value, b: Value) => number;
   readonly mod: (a: Value, b: Value) => number;
   readonly neg: (a: Value) => number;
+  readonly asUndefined: typeof asUndefined;
+  /** Returns the value of an expression, or its failure. */
+  readonly attempt: (evaluate: () => Value) => Value | EvaluationAbort;
+  readonly isDefined: (outcome: Value | EvaluationAbort) => boolean;
+  /** Returns the value that `attempt` returned, or throws its failure. */
+  readonly operand: (outcome: Value | EvaluationAbort) => Value;
   readonly item: (of: Value, index: number) => Value;
   readonly isTuple: (value: Value, length: number) => boolean;
   readonly makeSet: (items: readonly Value[]) => Value;
@@ -147,9 +153,22 @@ export const runtime: Runtime = {
       : exact(integer(a) + integer(b)),
   sub: (a, b) => exact(integer(a) - integer(b)),
   mul: (a, b) => exact(integer(a) * integer(b)),
-  div: (a, b) => Math.floor(integer(a) / divisor(b)),
+  div: (a, b) => floorDivide(integer(a), divisor(b)),
   mod: (a, b) => floorModulo(integer(a), divisor(b)),
   neg: (a) => -integer(a) + 0,
+  asUndefined,
+  attempt: (evaluate) => {
+    try {
+      return evaluate();
+    } catch (thrown) {
+      return asUndefined(thrown);
+    }
+  },
+  isDefined: (outcome) => !(outcome instanceof EvaluationAbort),
+  operand: (outcome) => {
+    if (outcome instanceof EvaluationAbort) throw outcome;
+    return outcome;
+  },
   item: (of, index) => {
     const item = typeof of === 'object' && isTuple(of) ? of[index] : undefined;
     if (item === undefined) throw new EvaluationAbort('expression', `no component ${index}`);

@@ -79,8 +79,9 @@ export class Table {
   #isProbed = false;
   #isReplaced = false;
 
-  constructor(name: string, number: number, options: TableOptions) {
-    this.id = identifier(name, number);
+  /** `number` is unique among the tables with this `label`. */
+  constructor(label: string, number: number, options: TableOptions) {
+    this.id = identifier(label, number, options.title);
     this.options = options;
     this.arity = options.types.length;
     this.word = Math.floor(number / 30);
@@ -231,6 +232,31 @@ export class Table {
       head: loopOver(record, { ...chain, first }),
       test: this.#tests(record, columns, values),
     };
+  }
+
+  /**
+   * Emits a loop header over at least the records with these values, where null is any value. It
+   * uses the best index that exists already. The tail must be unpacked.
+   */
+  candidates(record: string, values: readonly (string | null)[]): string {
+    const complete = this.#indexes.filter(
+      ({ columns, predicate }) => predicate === null || this.sharesChains(columns),
+    );
+    const [best] = [
+      ...(this.isList ? [] : [this.options.keyColumns]),
+      ...complete.map(({ columns }) => columns),
+    ]
+      .filter((columns) => columns.length > 0 && columns.every((at) => values[at] != null))
+      .sort((a, b) => b.length - a.length);
+    // Parentheses keep boolean constants from selecting a partial index.
+    if (best !== undefined)
+      return this.probeRecords(
+        record,
+        best,
+        best.map((at) => `(${values[at]})`),
+      ).head;
+    if (this.options.isEvent) return this.eachTouched(record);
+    return `for (const ${record} of gather(H_${this.id}, () => true, (r) => r))`;
   }
 
   /** Like `probe`, but ignores the rows of the tail. */

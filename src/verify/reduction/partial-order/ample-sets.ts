@@ -379,12 +379,3 @@ export class AmpleSets {
 function keyOfSet(processes: readonly number[]): string {
   return `${processes.join(' ')} `;
 }
-
-/** Repeats a search until none of the ample sets that it used is invalid. */
-export function untilValid<T>(ampleSets: AmpleSets, run: () => T): T {
-  for (;;) {
-    const answer = run();
-    if (!ampleSets.stale) return answer;
-    ampleSets.restart();
-  }
-}

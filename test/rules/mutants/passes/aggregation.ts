@@ -92,6 +92,14 @@ export const aggregationMutants: readonly PassMutant[] = [
   },
   {
     rule: 'normalize/push-aggregation',
+    without: 'repeats-harmless',
+    // A second clause sends a part of the group.
+    program: serverAndStore({ server: `${all}  copy@n(1) :~ put(_, _), store(n)`, store: largest }),
+    commands: ['put(0, 1)', 'get(0)'],
+    outcome: 'stalls',
+  },
+  {
+    rule: 'normalize/push-aggregation',
     without: 'best-is-enough',
     program: serverAndStore({
       server: all,

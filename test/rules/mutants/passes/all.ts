@@ -276,6 +276,21 @@ export const passMutants: readonly PassMutant[] = [
     commands: ['put(0, 1)', 'get(0)', 'get(0)'],
     outcome: 'stalls',
   },
+  {
+    rule: 'normalize/send-once',
+    without: 'repeats-harmless',
+    // The original must deliver the second `note`, because that channel loses nothing.
+    program: serverAndStore({
+      of: 'of server',
+      server: 'copy@me(x) :~ get(_), seen(x)',
+      store: 'held(x) :- copy(x)  persist held  note@s(x) :~ copy(x), sink(s)',
+      tail: `role sink { said@c(x) :~ note(x), client(c) }
+        channel note(x: int): store -> sink duplicating
+        channel said(x: int): sink -> client reliable bag`,
+    }),
+    commands: ['put(0, 1)', 'get(0)', 'get(0)'],
+    outcome: 'stalls',
+  },
   ...counterexampleMutants,
   ...askQuorumMutants,
   ...quorumFirstMutants,

@@ -25,6 +25,7 @@ const cases: Readonly<Record<string, readonly Case[]>> = {
     ['redirectable', [], 'no program'],
     ['owns-its-state', ['put(0, 1)'], 'violated'],
     ['said-in-one-place', ['put(0, 1)'], 'stalls'],
+    ['flushed-first', ['put(0, 1)', 'tap(1)', 'ask(0, 1)'], 'violated', { crashes: 1 }],
   ],
   'normalize/batch-messages': [
     ['unwatched', ['put(1)'], 'violated'],

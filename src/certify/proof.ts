@@ -1,0 +1,210 @@
+/**
+ * The proof of one step: the obligations that an argument states, and their discharge by Z3.
+ *
+ * An argument only collects obligations. The step is certified if the argument ends without a
+ * mismatch, leaves nothing open, and the solver proves every obligation.
+ */
+
+import { unusedName } from '../base/unused-name.ts';
+import { less } from '../prove/encode/sorts.ts';
+import { and, distinct, equal, iff, implies, not, or } from '../smt/build.ts';
+import { type Formula, freeVariables, type Term, visit } from '../smt/formula.ts';
+import { type Hypothesis, type Obligation, obligation } from '../smt/obligation.ts';
+import type { Solver } from '../smt/solver.ts';
+import { type Sort, sortKey } from '../smt/sort.ts';
+import { all, arbitrary, type FactSet, MEMBERS, some } from './logic.ts';
+
+export interface StepCertificate {
+  readonly status: 'certified' | 'uncertified' | 'refuted';
+  /** The solver queries that were run. */
+  readonly checks: readonly Check[];
+  /** The declared and unproved facts that the proof used. */
+  readonly assumptions: readonly string[];
+  /** Why the step is refuted, or else its open obligations. Empty if it is certified. */
+  readonly problems: readonly string[];
+}
+
+export interface Check {
+  readonly obligation: Obligation;
+  readonly verdict: 'proved' | 'refuted' | 'unknown';
+}
+
+/** Thrown if the program after the step does not have the form that the witness claims. */
+export class Mismatch extends Error {}
+
+/** Thrown if the step may be correct, but uses something that the argument does not cover. */
+export class NotCovered extends Error {}
+
+/** Refutes the step unless the condition holds. */
+export function demand(condition: unknown, problem: string): asserts condition {
+  if (!condition) throw new Mismatch(problem);
+}
+
+/** Leaves the step uncertified unless the condition holds. */
+export function covered(condition: unknown, problem: string): asserts condition {
+  if (!condition) throw new NotCovered(problem);
+}
+
+/** A fact that a proof may use if it fails without it. */
+export interface Premise {
+  readonly text: string;
+  readonly formula: Formula;
+  /** `known` follows from the program, `assumed` is declared in it, and `open` is neither. */
+  readonly standing: 'known' | 'assumed' | 'open';
+}
+
+export interface Claim {
+  /** The kind of obligation, such as `state` or `messages`. */
+  readonly lemma: string;
+  /** The claim as a sentence about the program. */
+  readonly title: string;
+  readonly goal: Formula;
+  /** The induction hypotheses and the description of the transition. */
+  readonly given?: readonly Pick<Premise, 'text' | 'formula'>[];
+  readonly premises?: () => readonly Premise[];
+  /**
+   * True if a correct plan may violate the claim, because it is only a sufficient condition. A
+   * counterexample then leaves the step uncertified and does not refute it.
+   */
+  readonly isSufficient?: boolean;
+}
+
+export class Proof {
+  readonly #claims: Claim[] = [];
+  readonly #assumptions = new Set<string>();
+  readonly #open = new Set<string>();
+  readonly #axioms = new Map<string, () => Formula>();
+
+  /** Adds an obligation. One whose goal is already `true` needs no solver and is not counted. */
+  claim(claim: Claim): void {
+    if (claim.goal.kind !== 'boolean' || !claim.goal.value) this.#claims.push(claim);
+  }
+
+  assume(text: string): void {
+    this.#assumptions.add(text);
+  }
+
+  leaveOpen(text: string): void {
+    this.#open.add(text);
+  }
+
+  /**
+   * Reserves a symbol name and returns it. Every query that mentions the symbol gets the axiom. The
+   * axiom must only define the symbol, so that it cannot make the hypotheses contradictory.
+   */
+  declare(hint: string, axiom: (name: string) => Formula): string {
+    const name = unusedName(hint, new Set(this.#axioms.keys()));
+    let formula: Formula | null = null;
+    this.#axioms.set(name, () => {
+      formula ??= axiom(name);
+      return formula;
+    });
+    return name;
+  }
+
+  /** Names a set of facts. `set` must not mention a variable of an enclosing quantifier. */
+  define(hint: string, sorts: readonly Sort[], set: FactSet): FactSet {
+    const axiom = (name: string) => all(sorts, (fact) => iff(arbitrary(name)(fact), set(fact)));
+    return arbitrary(this.declare(hint, axiom));
+  }
+
+  /** Has the solver check all obligations. `rule` labels them. */
+  async discharge(rule: string, solver: Solver, signal?: AbortSignal): Promise<StepCertificate> {
+    const checked = await Promise.all(
+      this.#claims.map((claim) => this.#check(claim, rule, solver, signal)),
+    );
+    const refuted: string[] = [];
+    for (const { claim, check, used } of checked) {
+      for (const { standing, text } of used) {
+        if (standing === 'assumed') this.assume(text);
+        if (standing === 'open') this.leaveOpen(`not proved: ${text}`);
+      }
+      if (check.verdict === 'unknown') this.leaveOpen(`no answer from the solver: ${claim.title}`);
+      else if (check.verdict === 'proved') continue;
+      else if (claim.isSufficient === true) this.leaveOpen(`not proved: ${claim.title}`);
+      else refuted.push(`refuted: ${claim.title}`);
+    }
+    const unrefuted = this.#open.size > 0 ? 'uncertified' : 'certified';
+    return {
+      status: refuted.length > 0 ? 'refuted' : unrefuted,
+      checks: [...new Map(checked.map(({ check }) => [check.obligation.id, check])).values()],
+      assumptions: [...this.#assumptions],
+      problems: refuted.length > 0 ? refuted : [...this.#open],
+    };
+  }
+
+  /** Tries the claim alone, and then with premises of ever weaker standing. */
+  async #check(claim: Claim, rule: string, solver: Solver, signal: AbortSignal | undefined) {
+    const attempt = async (premises: readonly Premise[]) => {
+      const query = this.#obligation(claim, rule, premises);
+      const withCore = premises.some(({ standing }) => standing !== 'known');
+      const options = { withCore, ...(signal === undefined ? {} : { signal }) };
+      const { verdict, core } = await solver.checkValidity(query, options);
+      const used = premises.filter((_, index) => core.includes(`${index}`));
+      return { claim, check: { obligation: query, verdict }, used };
+    };
+    let result = await attempt([]);
+    if (result.check.verdict === 'proved') return result;
+    const available = claim.premises?.() ?? [];
+    const premises: Premise[] = [];
+    for (const standing of ['known', 'assumed', 'open']) {
+      const added = available.filter((each) => each.standing === standing);
+      premises.push(...added);
+      if (added.length > 0) result = await attempt(premises);
+      if (result.check.verdict === 'proved') break;
+    }
+    return result;
+  }
+
+  #obligation(claim: Claim, rule: string, premises: readonly Premise[]): Obligation {
+    const { lemma, title, goal, given = [] } = claim;
+    const stated = [...premises, ...given];
+    const hypotheses = [
+      ...stated,
+      ...this.#background([goal, ...stated.map(({ formula }) => formula)]),
+    ].map(({ text, formula }, index): Hypothesis => ({ name: `${index}`, text, formula }));
+    return obligation({ rule, lemma, title, hypotheses, goal, show: [] });
+  }
+
+  /** Returns the axioms of the symbols that the formulas mention, directly or through axioms. */
+  #background(formulas: readonly Formula[]): readonly Pick<Premise, 'text' | 'formula'>[] {
+    const found = new Map<string, Formula>();
+    const strings = new Map<string, Term>();
+    const pending = [...formulas];
+    const add = (text: string, axiom: () => Formula): void => {
+      if (found.has(text)) return;
+      const formula = axiom();
+      found.set(text, formula);
+      pending.push(formula);
+    };
+    for (const formula of pending) {
+      for (const each of freeVariables(formula)) {
+        if (each.name.startsWith('"')) strings.set(each.name, each);
+      }
+      visit(formula, (term) => {
+        if (term.kind !== 'compound' || term.operator.kind !== 'apply') return;
+        const { name, parameters } = term.operator.function;
+        const [sort] = parameters;
+        const axiom = this.#axioms.get(name);
+        if (axiom !== undefined) add(`the definition of ${name}`, axiom);
+        else if (name === 'less' && sort !== undefined) {
+          add(`< is a total order on ${sortKey(sort)}`, () => totalOrder(sort));
+        } else if (name === MEMBERS && sort !== undefined) {
+          add(`${sortKey(sort)} has a member`, () => some([sort], arbitrary(MEMBERS)));
+        }
+      });
+    }
+    if (strings.size > 1) found.set('string literals differ', distinct([...strings.values()]));
+    return [...found].map(([text, formula]) => ({ text, formula }));
+  }
+}
+
+function totalOrder(sort: Sort): Formula {
+  const about = (count: number, law: (...values: Term[]) => Formula): Formula =>
+    all(Array(count).fill(sort), (values) => law(...values));
+  return and([
+    about(2, (a, b) => not(and([less(a, b), less(b, a)]))),
+    about(2, (a, b) => or([less(a, b), equal(a, b), less(b, a)])),
+    about(3, (a, b, c) => implies(and([less(a, b), less(b, c)]), less(a, c))),
+  ]);
+}

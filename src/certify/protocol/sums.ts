@@ -1,0 +1,278 @@
+/**
+ * Aggregates across partitions (ADR 9). Each partition computes its share in a round, and the
+ * coordinator combines the shares after the round (docs/certificates.md#sums).
+ */
+
+import { at } from '../../base/assert.ts';
+import type { Clause } from '../../ir/clause.ts';
+import * as smt from '../../smt/build.ts';
+import type { Formula, Term } from '../../smt/formula.ts';
+import { intSort } from '../../smt/sort.ts';
+import { type Aggregation, messageSorts } from '../clause.ts';
+import { PARTITION } from '../compare.ts';
+import { Execution, nothing, operatorOf } from '../execution.ts';
+import { all, arbitrary, type FactSet, some } from '../logic.ts';
+import { covered, demand } from '../proof.ts';
+import { clausesOf, namesReadBy, relationNamed, sentBy, Tick, union } from '../tick.ts';
+import type { BarrierNames, CounterNames } from '../witness.ts';
+import type { Layout, Ticks } from './layout.ts';
+import { behavesAs } from './registers.ts';
+import type { Side } from './state.ts';
+
+const { and, equal, iff, implies, not, or } = smt;
+
+type Sum = BarrierNames['sums'][number];
+
+/** Returns the generated relations of a component that the obligations of this file determine. */
+export function sumRelations(barrier: BarrierNames | null, side: Side): readonly string[] {
+  if (barrier === null || barrier.sums.length === 0) return [];
+  const { sums, snapshots, counters } = barrier;
+  return side === 'moved'
+    ? [...sums.map(({ shares }) => shares), ...Object.values(counters.process)]
+    : [
+        ...sums.map(({ total }) => total),
+        ...snapshots.map(({ copy }) => copy),
+        ...Object.values(counters.coordinator),
+      ];
+}
+
+/**
+ * Shows that the coordinator sends, after a round, what the original's clauses derive from the sums
+ * in the ticks of that round. Returns those clauses and their counterparts.
+ */
+export function sumsAgree(layout: Layout, barrier: BarrierNames, ticks: Ticks): readonly Clause[] {
+  const { sums, snapshots, counters, coordinator } = barrier;
+  if (sums.length === 0) return [];
+  const { proof, original, staying } = ticks;
+  const moved = ticks.moved(PARTITION);
+  const isTriggered = or(
+    sums.map(({ trigger }) => some(original.sorts(trigger), original.facts(trigger))),
+  );
+  counts(ticks, staying, counters.coordinator, isTriggered);
+  counts(ticks, moved, counters.process, isTriggered);
+  const ends = staying.facts(coordinator.ends)([]);
+  for (const sum of sums) {
+    sharesAddUp(ticks, sum, ends);
+    isTransient(layout, sum.trigger);
+    behavesAs(proof, moved, sum.shares, 'collects the shares of a round', {
+      now: ([number = PARTITION, ...fact]) =>
+        and([moved.facts(counters.process.number)([number]), moved.facts(sum.of)(fact)]),
+      next: (fact) =>
+        and([moved.facts(sum.shares)(fact), not(moved.facts(barrier.process.opens)([]))]),
+    });
+  }
+  for (const { of, copy, isStable } of snapshots) {
+    const source = original.read({ kind: isStable ? 'stable' : 'atom', relation: of, delayMs: 0 });
+    behavesAs(proof, staying, copy, `records \`${of}\` in each tick of a round that has sums`, {
+      now: ([number = PARTITION, ...fact]) =>
+        and([
+          staying.facts(counters.coordinator.counts)([]),
+          staying.facts(counters.coordinator.number)([number]),
+          source(fact),
+        ]),
+      next: (fact) => and([staying.facts(copy)(fact), not(ends)]),
+    });
+  }
+
+  /** The original's tick with the given number, as the coordinator has recorded it. */
+  const recorded = (number: Term): Tick =>
+    new Tick(original.program, original.role, ({ kind, relation }): FactSet => {
+      const total = sums.find(({ of }) => of === relation && kind === 'atom')?.total;
+      const copy =
+        total ??
+        snapshots.find(
+          ({ of, isStable }) => of === relation && kind === (isStable ? 'stable' : 'atom'),
+        )?.copy;
+      demand(copy !== undefined, `\`${relation}\` is read together with a sum, but not recorded`);
+      return (fact) => staying.facts(copy)([number, ...fact]);
+    });
+  const reading = ({ clauses }: Tick['role'], names: readonly string[]) =>
+    clauses.filter(
+      (clause) =>
+        clause.kind === 'send' && namesReadBy(clause).some((name) => names.includes(name)),
+    );
+  const originals = reading(
+    original.role,
+    sums.map(({ of }) => of),
+  );
+  const images = reading(
+    staying.role,
+    sums.map(({ total }) => total),
+  );
+  for (const { body, head } of originals) {
+    const needsSum = body.some(
+      (each) => each.kind === 'atom' && sums.some(({ of }) => of === each.atom.relation),
+    );
+    demand(needsSum, `\`${head.relation}\` may be sent in a tick without sums`);
+  }
+  const inSomeTick = (holds: (tick: Tick) => Formula): Formula =>
+    some([intSort], (number) => holds(recorded(at(number, 0))));
+  for (const name of sentBy([{ ...original.role, clauses: [...originals, ...images] }])) {
+    const sends = (tick: Tick, clauses: readonly Clause[]): FactSet =>
+      union(
+        clauses
+          .filter(({ head }) => head.relation === name)
+          .map((clause) => tick.derivation(clause)),
+      );
+    proof.claim({
+      lemma: 'messages',
+      title: `the same \`${name}\` messages are sent for the sums of a round`,
+      goal: all(messageSorts(original, name), (message) =>
+        iff(
+          sends(staying, images)(message),
+          inSomeTick((tick) => sends(tick, originals)(message)),
+        ),
+      ),
+    });
+  }
+  proof.claim({
+    lemma: 'faults',
+    title: 'the clauses that read sums divide by zero or overflow only where the original does',
+    goal: implies(
+      or(staying.faults(images)),
+      inSomeTick((tick) => or(tick.faults(originals))),
+    ),
+  });
+  return [...originals, ...images];
+}
+
+/** Shows that a process numbers the ticks in which a trigger holds, from 0. */
+function counts({ proof }: Ticks, tick: Tick, names: CounterNames, isTriggered: Formula): void {
+  const [counted, number] = [tick.facts(names.counted), tick.facts(names.number)];
+  const isCounted = tick.facts(names.counts)([]);
+  behavesAs(proof, tick, names.counts, 'holds when a sum can', { now: () => isTriggered });
+  behavesAs(proof, tick, names.number, 'is the number of the tick', {
+    now: (fact) =>
+      or([counted(fact), and([equal(at(fact, 0), smt.integer(0)), not(some([intSort], counted))])]),
+  });
+  behavesAs(proof, tick, names.counted, 'counts the ticks in which a sum can hold', {
+    next: (fact) =>
+      smt.ite(isCounted, number([smt.subtract(at(fact, 0), smt.integer(1))]), counted(fact)),
+  });
+}
+
+/** Returns the aggregate that is a relation's only clause. */
+function aggregateOf(tick: Tick, name: string): Aggregation & { readonly operator: string } {
+  const [only, ...others] = tick.derivations('now', name);
+  const { role } = tick;
+  demand(
+    only?.kind === 'aggregate' && others.length === 0 && clausesOf(role, 'next', name).length === 0,
+    `\`${name}\` is not defined by one aggregate`,
+  );
+  const isInitial = role.initial.some(({ relation }) => relation === name);
+  covered(
+    !isInitial && relationNamed(role, name)?.durable === false,
+    `the sum \`${name}\` is stored`,
+  );
+  return { ...only.aggregation, operator: operatorOf(only.clause) };
+}
+
+/** Shows that the total combines the partitions' results into the result of the original. */
+function sharesAddUp(ticks: Ticks, { of, trigger, total, received }: Sum, ends: Formula): void {
+  const { proof, original, staying } = ticks;
+  const whole = aggregateOf(original, of);
+  const shareAt = (partition: Term) => aggregateOf(ticks.moved(partition), of);
+  const combined = aggregateOf(staying, total);
+  const { operator, groupColumns, inputs } = whole;
+  const sorts = original.sorts(of);
+  const isCount = operator === 'count';
+  const [values, fallback] = [at(inputs, 0), inputs[1]];
+  covered(
+    sorts.length === groupColumns.length + 1 &&
+      (isCount || (['min', 'max'].includes(operator) && fallback === undefined)),
+    `the shares of \`${of}\` cannot be combined`,
+  );
+  demand(
+    shareAt(PARTITION).shape === whole.shape &&
+      combined.operator === (isCount ? 'sum' : operator) &&
+      combined.inputs.length === 1 &&
+      combined.groupColumns.join() === [0, ...groupColumns.map((column) => column + 1)].join(),
+    `\`${total}\` does not combine the shares of \`${of}\``,
+  );
+  const groupSorts = groupColumns.map((column) => at(sorts, column));
+  const other = smt.variable('another partition', intSort);
+  const isIn = (partition: Term): Aggregation['inputs'][number]['holds'] =>
+    at(shareAt(partition).inputs, 0).holds;
+  proof.claim({
+    lemma: 'tick',
+    title: `the partitions divide the values of \`${of}\` among them, and only when \`${trigger}\` holds`,
+    goal: all(groupSorts, (group) =>
+      and([
+        implies(whole.groups(group), some(original.sorts(trigger), original.facts(trigger))),
+        all(values.sorts, (value) =>
+          and([
+            iff(
+              values.holds(group, value),
+              some([intSort], (partition) => isIn(at(partition, 0))(group, value)),
+            ),
+            implies(
+              and([smt.boolean(isCount), isIn(PARTITION)(group, value), isIn(other)(group, value)]),
+              equal(PARTITION, other),
+            ),
+          ]),
+        ),
+        // Every partition reports each group of a default, so the default must add nothing.
+        ...(fallback === undefined
+          ? []
+          : [
+              iff(shareAt(PARTITION).groups(group), whole.groups(group)),
+              all([intSort], (value) =>
+                implies(
+                  or([
+                    fallback.holds(group, value),
+                    at(shareAt(PARTITION).inputs, 1).holds(group, value),
+                  ]),
+                  equal(at(value, 0), smt.integer(0)),
+                ),
+              ),
+            ]),
+      ]),
+    ),
+    premises: () => original.premises(clausesOf(original.role, 'now', of).flatMap(namesReadBy)),
+  });
+  const resultColumn = [...sorts.keys()].find((column) => !groupColumns.includes(column)) ?? 0;
+  proof.claim({
+    lemma: 'protocol',
+    title: `\`${total}\` combines one share of each partition when a round ends`,
+    goal: all([intSort, ...groupSorts], ([number = PARTITION, ...group]) =>
+      all(at(combined.inputs, 0).sorts, (value) => {
+        const fact = group.toSpliced(resultColumn, 0, at(value, 0));
+        const isShare: FactSet = (partition) =>
+          staying.facts(received)([...partition, number, ...fact]);
+        // A sum is over distinct values, so equal counts must be told apart by their partitions.
+        const isInput = isCount ? isShare(value.slice(1)) : some([intSort], isShare);
+        return iff(at(combined.inputs, 0).holds([number, ...group], value), and([ends, isInput]));
+      }),
+    ),
+  });
+  demand(
+    at(combined.inputs, 0).sorts.length === (isCount ? 2 : 1),
+    `\`${total}\` folds other columns`,
+  );
+}
+
+/** Shows that a replicated relation is empty while the coordinator is settled, between rounds. */
+function isTransient(layout: Layout, trigger: string): void {
+  const { step, cut, barrier } = layout;
+  const replicated = barrier?.copies.map(({ of }) => of) ?? [];
+  const isInput = barrier?.payloads.some(({ kind, of }) => kind === 'input' && of === trigger);
+  demand(isInput === true || replicated.includes(trigger), `\`${trigger}\` is not replicated`);
+  const kept = (name: string): FactSet => arbitrary(`kept ${name}`);
+  const run = new Execution(step.proof, step.before, cut.role, {
+    label: 'settled',
+    kept,
+    input: () => nothing,
+  });
+  step.proof.claim({
+    lemma: 'rounds',
+    title: `\`${trigger}\` holds only during a round`,
+    goal: not(some(run.tick.sorts(trigger), run.facts(trigger))),
+    given: replicated
+      .filter((name) => clausesOf(cut.role, 'next', name).length > 0)
+      .map((name) => ({
+        text: `\`${name}\` has settled`,
+        formula: all(run.tick.sorts(name), (fact) => iff(run.next(name)(fact), kept(name)(fact))),
+      })),
+    isSufficient: true,
+  });
+}

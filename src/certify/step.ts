@@ -1,0 +1,85 @@
+/**
+ * Certifies one rewrite step by translation validation (Pnueli, Siegel and Singerman, 1998): given
+ * the programs before and after the step and an untrusted witness, Z3 proves the conditions of a
+ * forward simulation (ADR 19, docs/certificates.md).
+ */
+
+import { match } from 'ts-pattern';
+import { InvariantError } from '../base/assert.ts';
+import type { Program } from '../ir/program.ts';
+import { baseRole } from '../ir/schema.ts';
+import type { Solver } from '../smt/solver.ts';
+import { combined } from './combining.ts';
+import { relay, tail } from './forwarding.ts';
+import { checkFrame } from './frame.ts';
+import { fusion } from './fusion.ts';
+import { lagging } from './lagging.ts';
+import { mapping } from './mapping.ts';
+import { partition, split } from './product.ts';
+import { Mismatch, NotCovered, Proof, type StepCertificate } from './proof.ts';
+import { protocol } from './protocol/argument.ts';
+import { derivedOnce, sentIfBest, sentOnce } from './redundancy.ts';
+import type { Accounted, Step } from './rewrite.ts';
+import { sharing } from './sharing.ts';
+import { tree } from './tree.ts';
+import type { Witness } from './witness.ts';
+
+/** Decides whether `after` refines `before`. Never throws because of a wrong witness. */
+export async function certifyStep(
+  before: Program,
+  after: Program,
+  witness: Witness,
+  solver: Solver,
+  signal?: AbortSignal,
+): Promise<StepCertificate> {
+  const proof = new Proof();
+  const step: Step = { before: withMemberIds(before), after: withMemberIds(after), witness, proof };
+  try {
+    checkFrame(step, argue(step));
+    return await proof.discharge(witness.argument.kind, solver, signal);
+  } catch (error) {
+    const failed = (status: StepCertificate['status'], problem: string): StepCertificate => ({
+      status,
+      checks: [],
+      assumptions: [],
+      problems: [problem],
+    });
+    if (error instanceof Mismatch) return failed('refuted', error.message);
+    if (error instanceof NotCovered) return failed('uncertified', error.message);
+    // The witness names columns or relations that do not fit the programs.
+    if (error instanceof InvariantError) {
+      return failed('refuted', `the witness does not fit the programs (${error.message})`);
+    }
+    throw error;
+  }
+}
+
+/** Gives each type of ids one name. The name of a component denotes the ids of its member. */
+function withMemberIds(program: Program): Program {
+  return JSON.parse(JSON.stringify(program), (_, value) =>
+    value?.kind === 'id' ? { ...value, role: baseRole(program, value.role) } : value,
+  );
+}
+
+function argue(step: Step): Accounted {
+  return match(step.witness.argument)
+    .with({ kind: 'none' }, () => {
+      throw new NotCovered('the certificate checker has no argument for this rule');
+    })
+    .with({ kind: 'equivalent' }, () => ({ roles: [], channels: [] }))
+    .with({ kind: 'split' }, () => split(step))
+    .with({ kind: 'partition' }, ({ keys }) => partition(step, keys))
+    .with({ kind: 'protocol' }, (witness) => protocol(step, witness))
+    .with({ kind: 'relay' }, () => relay(step))
+    .with({ kind: 'tail' }, () => tail(step))
+    .with({ kind: 'lagging' }, () => lagging(step))
+    .with({ kind: 'derived-once' }, (names) => derivedOnce(step, names))
+    .with({ kind: 'sent-once' }, (names) => sentOnce(step, names))
+    .with({ kind: 'sent-if-best' }, (names) => sentIfBest(step, names))
+    .with({ kind: 'combined' }, (names) => combined(step, names))
+    .with({ kind: 'mapping' }, ({ channel, images }) => mapping(step, channel, images))
+    .with({ kind: 'sharing' }, (names) => sharing(step, names))
+    .with({ kind: 'fusion' }, ({ first, second }) => fusion(step, first, second))
+    .with({ kind: 'tree' }, (names) => tree(step, names))
+    .exhaustive();
+}

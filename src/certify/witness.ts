@@ -1,0 +1,368 @@
+/**
+ * Witnesses: what a rule tells the certificate checker about one step. Nothing in a witness is
+ * trusted. A wrong one can only make the proof fail.
+ */
+
+import { z } from 'zod';
+import { err, ok, type Result } from '../base/result.ts';
+import type { Expression } from '../ir/expression.ts';
+import type { Keys } from '../ir/partition-key.ts';
+
+const name = z.string();
+
+const expression: z.ZodType<Expression> = z.lazy(() =>
+  z.discriminatedUnion('kind', [
+    z.object({ kind: z.enum(['variable', 'parameter']), name }),
+    z.object({ kind: z.enum(['wildcard', 'me']) }),
+    z.object({ kind: z.literal('int'), value: z.int() }),
+    z.object({ kind: z.literal('bool'), value: z.boolean() }),
+    z.object({ kind: z.literal('string'), value: z.string() }),
+    z.object({
+      kind: z.literal('binary'),
+      operator: z.enum(['+', '-', '*', '/', '%', '==', '!=', '<', '<=', '>', '>=', '&&', '||']),
+      left: expression,
+      right: expression,
+    }),
+    z.object({ kind: z.literal('unary'), operator: z.enum(['-', '!']), operand: expression }),
+    z.object({
+      kind: z.literal('if'),
+      condition: expression,
+      then: expression,
+      otherwise: expression,
+    }),
+    z.object({ kind: z.literal('call'), function: name, args: list(expression) }),
+    z.object({ kind: z.enum(['tuple', 'set']), items: list(expression) }),
+    z.object({ kind: z.literal('component'), of: expression, index: z.int().nonnegative() }),
+    z.object({
+      kind: z.literal('map'),
+      entries: list(z.object({ key: expression, value: expression })),
+    }),
+  ]),
+);
+
+function list<T extends z.ZodType>(item: T) {
+  return z.array(item).readonly();
+}
+
+/** The partitioning key of each relation (`ir/partition-key.ts`). */
+const keys = z.record(name, list(z.union([z.int().nonnegative(), expression]))).readonly();
+
+const channelImage = z.object({
+  channel: name,
+  where: list(expression),
+  joins: z.object({ table: name, args: list(expression) }).exactOptional(),
+  neverSentBy: list(z.string()).exactOptional(),
+});
+
+const columns = list(z.int().nonnegative());
+
+const orders = z.record(
+  name,
+  z.object({ operator: z.enum(['min', 'max']), ranked: columns, free: columns }),
+);
+
+/** An object with a name in each of the fields. */
+function names<const K extends string>(...fields: K[]) {
+  return z.object(
+    Object.fromEntries(fields.map((field) => [field, name])) as Record<K, typeof name>,
+  );
+}
+
+const counter = names('counts', 'number', 'counted');
+const transfer = names('of', 'sent', 'received', 'receivedCount', 'size');
+
+const barrier: z.ZodType<BarrierNames> = z.object({
+  coordinator: names(
+    'begun',
+    'each',
+    'busy',
+    'lockedBy',
+    'lockedCount',
+    'round',
+    'unlocks',
+    'takenBy',
+    'takenCount',
+    'ends',
+  ),
+  process: names('free', 'locking', 'unlocked', 'takes', 'opens', 'started'),
+  channel: names('lock', 'locked', 'unlock', 'turn', 'taken'),
+  payloads: list(
+    transfer.extend({
+      kind: z.enum(['input', 'seed', 'disk']),
+      taken: name,
+      now: name,
+      held: name,
+    }),
+  ),
+  gates: list(names('of', 'now', 'held')),
+  copies: list(names('of', 'copy')),
+  diskCopies: list(names('of', 'copy')),
+  sums: list(transfer.extend({ trigger: name, shares: name, total: name })),
+  snapshots: list(names('of', 'copy').extend({ isStable: z.boolean() })),
+  counters: z.object({ coordinator: counter, process: counter }),
+  collectsGarbage: z.boolean(),
+});
+
+const stream: z.ZodType<StreamNames> = names(
+  'opens',
+  'last',
+  'batch',
+  'wakeUp',
+  'size',
+  'taking',
+).extend({
+  crossings: list(transfer.extend({ delta: name, applied: name })),
+  acknowledgements: names('open', 'closed', 'waits', 'taken')
+    .extend({ held: list(names('of', 'copy')) })
+    .nullable(),
+});
+
+const argument: z.ZodType<Argument> = z.discriminatedUnion('kind', [
+  z.object({ kind: z.literal('none') }),
+  z.object({ kind: z.literal('equivalent') }),
+  z.object({ kind: z.literal('split') }),
+  z.object({ kind: z.literal('relay') }),
+  z.object({ kind: z.literal('tail') }),
+  z.object({ kind: z.literal('lagging') }),
+  z.object({ kind: z.literal('derived-once'), role: name, relation: name, record: name, orders }),
+  z.object({ kind: z.literal('sent-once'), role: name, channel: name, record: name, orders }),
+  z.object({
+    kind: z.literal('sent-if-best'),
+    role: name,
+    channel: name,
+    orders,
+    repeatOrders: orders,
+  }),
+  z.object({
+    kind: z.literal('combined'),
+    role: name,
+    channel: name,
+    operator: z.enum(['count', 'sum', 'min', 'max']),
+    groups: columns,
+    of: columns,
+    results: columns,
+    orders,
+  }),
+  z.object({ kind: z.literal('mapping'), channel: name, images: list(channelImage) }),
+  z.object({ kind: z.literal('sharing'), role: name, removed: name, kept: name }),
+  z.object({ kind: z.literal('fusion'), first: name, second: name }),
+  z.object({
+    kind: z.literal('tree'),
+    root: name,
+    channel: name,
+    branch: name,
+    counter: name,
+    queue: name,
+    pause: name,
+  }),
+  z.object({ kind: z.literal('partition'), keys }),
+  z.object({
+    kind: z.literal('protocol'),
+    keys,
+    barrier: barrier.nullable(),
+    stream: stream.nullable(),
+  }),
+]);
+
+/** Selects the argument that shows a step to be a refinement (docs/certificates.md). */
+export type Argument =
+  /** The checker has no argument for the rule, so the step stays uncertified. */
+  | { readonly kind: 'none' }
+  /** Only the spelling of clauses changed. */
+  | { readonly kind: 'equivalent' }
+  | { readonly kind: 'split' }
+  | { readonly kind: 'relay' }
+  | { readonly kind: 'tail' }
+  | { readonly kind: 'lagging' }
+  | DerivedOnce
+  | SentOnce
+  | SentIfBest
+  | Combined
+  | { readonly kind: 'mapping'; readonly channel: string; readonly images: readonly ChannelImage[] }
+  | Sharing
+  /** The role `first` sends the messages that become facts, and `second` reads them. */
+  | { readonly kind: 'fusion'; readonly first: string; readonly second: string }
+  | BroadcastTree
+  | ProtocolWitness
+  | { readonly kind: 'partition'; readonly keys: Keys };
+
+/** A channel of the plan that carries some messages, and some columns, of an old channel. */
+export interface ChannelImage {
+  readonly channel: string;
+  /** The conditions on a message, over the names of the columns and the variables of `joins`. */
+  readonly where: readonly Expression[];
+  /** A pattern that must match a row of one of the receiver's static tables. */
+  readonly joins?: { readonly table: string; readonly args: readonly Expression[] };
+  /** The texts of the original's sending clauses that have no counterpart on this channel. */
+  readonly neverSentBy?: readonly string[];
+}
+
+/** The readers of the relation `removed` read `kept` instead. */
+export interface Sharing {
+  readonly kind: 'sharing';
+  readonly role: string;
+  readonly removed: string;
+  readonly kept: string;
+}
+
+/** The role `root` sends `channel` through the partitions of the new role `branch`. */
+export interface BroadcastTree {
+  readonly kind: 'tree';
+  readonly root: string;
+  readonly channel: string;
+  readonly branch: string;
+  /** The relation in which the root numbers its ticks. */
+  readonly counter: string;
+  /** The relation in which a branch keeps the messages that it has not forwarded. */
+  readonly queue: string;
+  /** The relation that holds while a branch rests. */
+  readonly pause: string;
+}
+
+/**
+ * A fact is as good as another if its `ranked` columns are lexicographically no worse, and all
+ * others except the `free` ones are equal. Columns are counted from 0.
+ */
+export interface Order {
+  readonly operator: 'min' | 'max';
+  readonly ranked: readonly number[];
+  readonly free: readonly number[];
+}
+
+/** The relations and channels of which the plan keeps only the best facts. */
+export type Orders = Readonly<Record<string, Order>>;
+
+/** The role does not derive the facts of `relation` again that the new relation `record` holds. */
+export interface DerivedOnce {
+  readonly kind: 'derived-once';
+  readonly role: string;
+  readonly relation: string;
+  readonly record: string;
+  readonly orders: Orders;
+}
+
+/** The role does not send the messages again that the new relation `record` holds. */
+export interface SentOnce {
+  readonly kind: 'sent-once';
+  readonly role: string;
+  readonly channel: string;
+  readonly record: string;
+  /** The receiver's relations in which a repeated message may restore a dominated fact. */
+  readonly orders: Orders;
+}
+
+/** The role omits messages that are dominated by others of the same tick. */
+export interface SentIfBest {
+  readonly kind: 'sent-if-best';
+  readonly role: string;
+  readonly channel: string;
+  /** The channel, and the receiver's relations that then lack dominated facts. */
+  readonly orders: Orders;
+  /** The receiver's relations in which a repeated message may restore a dominated fact. */
+  readonly repeatOrders: Orders;
+}
+
+/** The aggregates whose results the checker can compare. */
+export type Operator = 'count' | 'sum' | 'min' | 'max';
+
+/** The role sends one aggregate for each group of messages. Columns are those of the original. */
+export interface Combined {
+  readonly kind: 'combined';
+  readonly role: string;
+  readonly channel: string;
+  readonly operator: Operator;
+  /** The columns that identify a group. */
+  readonly groups: readonly number[];
+  /** The columns that are aggregated. */
+  readonly of: readonly number[];
+  /** The columns that hold the result. The channel keeps only these and those of the group. */
+  readonly results: readonly number[];
+  /** The receiver's relations that then lack dominated facts. */
+  readonly orders: Orders;
+}
+
+/** A cut whose components run a generated protocol: barrier rounds, a batch stream, or both. */
+export interface ProtocolWitness {
+  readonly kind: 'protocol';
+  readonly keys: Keys;
+  readonly barrier: BarrierNames | null;
+  readonly stream: StreamNames | null;
+}
+
+type Names<K extends string> = Readonly<Record<K, string>>;
+
+/** A generated relation `copy` that stands for the original's relation or channel `of`. */
+export type Copy = Names<'of' | 'copy'>;
+
+/**
+ * The transfer of a set of facts of `of`. The sender counts them (`size`) and sends them (`sent`).
+ * The receiver buffers them (`received`) and counts them too (`receivedCount`).
+ */
+export type Transfer = Names<'of' | 'size' | 'sent' | 'received' | 'receivedCount'>;
+
+/** A counter of the ticks in which `counts` holds. `number` is its value, and `counted` keeps it. */
+export type CounterNames = Names<'counts' | 'number' | 'counted'>;
+
+/** The generated names of barrier rounds, as `rules/shared/coordinator/names.ts` describes them. */
+export interface BarrierNames {
+  readonly coordinator: Names<
+    | 'begun'
+    | 'each'
+    | 'busy'
+    | 'lockedBy'
+    | 'lockedCount'
+    | 'round'
+    | 'unlocks'
+    | 'takenBy'
+    | 'takenCount'
+    | 'ends'
+  >;
+  readonly process: Names<'free' | 'locking' | 'unlocked' | 'takes' | 'opens' | 'started'>;
+  readonly channel: Names<'lock' | 'locked' | 'unlock' | 'turn' | 'taken'>;
+  /** What a round broadcasts. The coordinator applies `taken`, and a partition applies `now`. */
+  readonly payloads: readonly (Transfer &
+    Names<'taken' | 'now' | 'held'> & { readonly kind: 'input' | 'seed' | 'disk' })[];
+  /** The keyed inputs. A partition buffers them in `held`, and applies `now`. */
+  readonly gates: readonly Names<'of' | 'now' | 'held'>[];
+  readonly copies: readonly Copy[];
+  readonly diskCopies: readonly Copy[];
+  /** The aggregates across partitions. Each holds only together with its replicated `trigger`. */
+  readonly sums: readonly (Transfer & Names<'trigger' | 'shares' | 'total'>)[];
+  readonly snapshots: readonly (Copy & { readonly isStable: boolean })[];
+  readonly counters: Readonly<Record<'coordinator' | 'process', CounterNames>>;
+  /** True if a round may change the disk of a partition. */
+  readonly collectsGarbage: boolean;
+}
+
+/** The generated names of a batch stream, as `rules/shared/batching` describes them. */
+export interface StreamNames
+  extends Names<'opens' | 'last' | 'batch' | 'wakeUp' | 'size' | 'taking'> {
+  /** What a batch carries: `delta` at the sender, and `applied` at the receiver. */
+  readonly crossings: readonly (Transfer & Names<'delta' | 'applied'>)[];
+  /** Null if the staying component sends the batches. `held` buffers the moved one's outputs. */
+  readonly acknowledgements:
+    | (Names<'open' | 'closed' | 'waits' | 'taken'> & { readonly held: readonly Copy[] })
+    | null;
+}
+
+/** The witness of one step. */
+export interface Witness {
+  /**
+   * The roles after the step that replace each role before it, such as the staying and the moved
+   * component of a cut. Roles that are not listed keep their names.
+   */
+  readonly roles: Readonly<Record<string, readonly string[]>>;
+  /** The role before the step that a refinement rewrote, or null for a pass. */
+  readonly subject: string | null;
+  readonly argument: Argument;
+}
+
+const witness = z.object({ roles: z.record(name, list(name)), subject: name.nullable(), argument });
+
+/** Reads a witness from a plan document. The error names the first field that is wrong. */
+export function parseWitness(json: unknown): Result<Witness, string> {
+  const parsed = witness.safeParse(json);
+  if (parsed.success) return ok(parsed.data);
+  const [issue] = parsed.error.issues;
+  return err(`${['witness', ...(issue?.path ?? [])].join('.')}: ${issue?.message}`);
+}

@@ -1,0 +1,48 @@
+/** Describes the certificate of a plan in the reports of `optimize` and `trace`. */
+
+import { counted } from '../../base/counted.ts';
+import { CERTIFICATE_CONDITION } from '../../extract/exclusions.ts';
+import type { PlanDocument } from '../../plan/document.ts';
+import { field, limitLines } from './common.ts';
+
+/** The maximum number of lines for open obligations, and for assumptions, in a short report. */
+const linesMax = 4;
+
+/** Formats the number of certified steps, the open obligations and the assumptions. */
+export function certificateLines(
+  { trace, certificate }: PlanDocument,
+  columns: number,
+  isComplete: boolean,
+): readonly string[] {
+  const certified = trace.filter(({ status }) => status === 'certified');
+  const queries = certified
+    .flatMap(({ obligations }) => obligations)
+    .filter(({ verdict }) => verdict === 'proved');
+  const proved = `for runs of any length; Z3 proved ${counted(queries.length, 'obligation')}`;
+  const count = `${certified.length} of ${counted(trace.length, 'rewrite')} certified`;
+  const summary = certified.length === 0 ? count : `${count} ${proved}`;
+  const unchanged =
+    certificate.verdict === 'certified' ? [] : ['the printed plan is not certified'];
+  const open = trace.flatMap(({ rule, open }, at) =>
+    open.map((text) => `step ${at + 1}, ${rule}: ${text}`),
+  );
+  const limited = (lines: readonly string[]): readonly string[] =>
+    isComplete ? lines : limitLines(lines, linesMax);
+  return [
+    ...field('Proof', trace.length === 0 ? unchanged : [summary], columns),
+    ...limited(field('Not proved', open, columns)),
+    ...limited(field('Assumes', certificate.assumptions, columns)),
+  ];
+}
+
+/** Describes each rewrite that passed its side conditions, but that the checker refuted. */
+export function refutedRewriteTexts({ declined }: PlanDocument): readonly string[] {
+  return declined
+    .filter(
+      ({ condition, verdict }) => condition === CERTIFICATE_CONDITION && verdict === 'refuted',
+    )
+    .map(
+      ({ rule, at, reason }) =>
+        `the checker refuted ${rule} on ${at}, so the plan does not use it. This is a bug in compart; please report it (${reason})`,
+    );
+}

@@ -1,0 +1,68 @@
+/**
+ * Keeps rewrites out of the plan after the certificate checker has refused them. The optimizer then
+ * extracts the next best plan.
+ */
+
+import type { RejectedRewrite } from '../base/search-record.ts';
+import type { Argument } from '../certify/witness.ts';
+import { type ConditionResult, no, yes } from '../prove/condition-result.ts';
+import type { Match, PassMatch, Rule } from '../rewrite/rule.ts';
+import type { Application, Saturated } from '../rewrite/saturate.ts';
+import type { PlanSpace } from './plan-table.ts';
+
+/** The name under which the checker's refusals appear among the rejected rewrites. */
+export const CERTIFICATE_CONDITION = 'certificate';
+
+/** After this many refusals a whole rule is excluded, because each one costs an extraction. */
+const refusalsMax = 6;
+
+export class Exclusions {
+  /** One record per refusal. */
+  readonly rejected: RejectedRewrite[] = [];
+  readonly #applications = new Set<Application>();
+  readonly #passes = new Set<string>();
+
+  /**
+   * Excludes a step. `application` is null for a pass. Later passes build on its result, so a pass
+   * is excluded as a whole and the search is repeated.
+   */
+  add(record: RejectedRewrite, application: Application | null): void {
+    this.rejected.push(record);
+    if (application === null) this.#passes.add(record.rule);
+    else this.#applications.add(application);
+  }
+
+  /** Returns the rules to search with. */
+  rulesLeft(rules: readonly Rule[]): readonly Rule[] {
+    return rules.filter(({ name }) => !this.#passes.has(name));
+  }
+
+  /** Returns the searched space without the excluded refinements. */
+  spaceLeft({ space, applications }: Saturated): PlanSpace {
+    const isExcluded = (application: Application | undefined): boolean =>
+      application !== undefined &&
+      (this.#applications.has(application) ||
+        this.rejected.filter(({ rule }) => rule === application.rule.name).length >= refusalsMax);
+    return {
+      viewOf: (component) => space.viewOf(component),
+      planNodes: (plan) =>
+        space
+          .planNodes(plan)
+          .filter((each) => each.kind === 'alone' || !isExcluded(applications.get(each.node))),
+    };
+  }
+}
+
+/** Makes a rule reject the matches for which it has no argument that the checker could certify. */
+export function requiringWitness(rule: Rule): Rule {
+  if (rule.kind === 'equation') return rule;
+  const name = CERTIFICATE_CONDITION;
+  const check = ({ kind }: Argument): ConditionResult =>
+    kind === 'none' ? no('the certificate checker has no proof for it') : yes();
+  if (rule.kind === 'program') {
+    const holds = (match: PassMatch): ConditionResult => check(rule.witness(match));
+    return { ...rule, where: [...rule.where, { name, holds }] };
+  }
+  const holds = (match: Match): ConditionResult => check(rule.witness(match));
+  return { ...rule, where: [...rule.where, { name, holds }] };
+}

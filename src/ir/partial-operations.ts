@@ -1,0 +1,47 @@
+/**
+ * Finds the partial operations of expressions and clauses. A rewrite must not evaluate one under
+ * fewer guards than the original does (docs/theory.md#partial-operations).
+ */
+
+import type { Literal } from './clause.ts';
+import { type Expression, subexpressions } from './expression.ts';
+import type { Program } from './program.ts';
+
+/**
+ * Describes a case in which the expression is undefined, or returns null if it is total. The test
+ * is conservative. `isTotalExtern` decides for the functions that have no body.
+ */
+export function undefinedCase(
+  program: Program,
+  of: Expression,
+  isTotalExtern: (name: string) => boolean = () => false,
+): string | null {
+  for (const each of subexpressions(of)) {
+    const found = undefinedCase(program, each, isTotalExtern);
+    if (found !== null) return found;
+  }
+  if (of.kind === 'binary') {
+    const { operator, right } = of;
+    if (operator === '/' || operator === '%') {
+      return isNonZero(program, right) ? null : `\`${operator}\` divides by zero`;
+    }
+    return ['+', '-', '*'].includes(operator) ? `\`${operator}\` overflows` : null;
+  }
+  // The built-in functions are total.
+  const called = program.functions.find(({ name }) => of.kind === 'call' && name === of.function);
+  if (called === undefined) return null;
+  if (called.body !== null) return undefinedCase(program, called.body, isTotalExtern);
+  return isTotalExtern(called.name) ? null : `\`${called.name}\` fails`;
+}
+
+/** Checks whether some expression of the literal may be undefined. */
+export function isPartialLiteral(program: Program, literal: Literal): boolean {
+  const isPartial = (each: Expression): boolean => undefinedCase(program, each) !== null;
+  if (literal.kind === 'condition') return isPartial(literal.expression);
+  return literal.kind === 'bind' ? isPartial(literal.value) : literal.atom.args.some(isPartial);
+}
+
+function isNonZero({ parameters }: Program, of: Expression): boolean {
+  if (of.kind === 'int') return of.value !== 0;
+  return of.kind === 'parameter' && parameters.some((p) => p.name === of.name && p.value !== 0);
+}

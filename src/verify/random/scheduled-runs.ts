@@ -1,0 +1,301 @@
+/**
+ * Rounds of scheduled runs. A `compared` round has one long sequential run and many short ones, and
+ * compares each history with the original. A `raced` round has thousands of very short runs, and
+ * only checks invariants. A failing run is shrunk by removing commands and faults.
+ *
+ * The runs of a round share their caches, and a round depends only on its seed.
+ */
+import { Prng } from '../../base/prng.ts';
+import type { Program } from '../../ir/program.ts';
+import { type Counterexample, counterexampleOf, invariantClaim } from '../counterexample.ts';
+import { ClientInterface } from '../model/client-interface.ts';
+import { type BoundaryValues, boundaryValuesOf, clientChannels } from '../model/client-values.ts';
+import type { CrashTarget } from '../model/crash.ts';
+import { makeEngine } from '../model/engine.ts';
+import { faultAssignments } from '../model/faults.ts';
+import { System } from '../model/system.ts';
+import { trailOf } from '../model/trail.ts';
+import type { Systems } from '../search/configuration.ts';
+import { InvariantChecker } from '../search/invariant-checker.ts';
+import { HistoryCheck } from './history-check.ts';
+import type { RandomSubject, RandomTask } from './random-run.ts';
+import { type ScheduledRun, schedule } from './scheduler.ts';
+import { drawScript, promptPolicy, type Script, type ScriptKind, scriptClients } from './script.ts';
+
+/** The counters of one round, or their sums over many. */
+export interface RoundCounts {
+  /** The number of scheduled runs. */
+  readonly scheduled: number;
+  /** Plan histories found in the original. `comparedUnknown` counts the inconclusive searches. */
+  readonly compared: number;
+  readonly comparedUnknown: number;
+  /** The number of commands in the longest history that was found in the original. */
+  readonly comparedCommandsMax: number;
+  /** Runs in which generated commands make the original stop with a runtime error. */
+  readonly originalFails: number;
+}
+
+export const noRuns: RoundCounts = {
+  scheduled: 0,
+  compared: 0,
+  comparedUnknown: 0,
+  comparedCommandsMax: 0,
+  originalFails: 0,
+};
+
+export interface RoundResult extends RoundCounts {
+  /** The client channels on which a command was sent. */
+  readonly channels: readonly string[];
+  readonly found: RoundFinding | null;
+}
+
+export interface RoundFinding {
+  /** The violated property, as in `RandomFinding`. */
+  readonly what: string;
+  readonly shown: Counterexample;
+}
+
+/**
+ * The work (`System.work`) of each part of a round, and of one exhaustive search of the original.
+ * 100,000 units take about a second.
+ */
+const budgets = {
+  long: 15_000,
+  recovery: 10_000,
+  mixed: 30_000,
+  race: 270_000,
+  'faulty race': 100_000,
+  search: 400_000,
+} as const;
+
+/** Races pay off only in their thousands, so they stop if one takes this much work on average. */
+const raceWorkMax = 1_500;
+
+/** The work of the exhaustive search that every unmatched history gets. */
+const quickSearchWork = 5_000;
+
+/** The work of drawing a script. */
+const scriptWork = 10;
+
+/** Extreme values are dropped after this many runtime errors, because each error ends its run. */
+const originalFailsMax = 8;
+
+/** The number of runs spent on shrinking. */
+const shrinkRunsMax = 120;
+
+/** A role that ticks this often without input is taken never to settle, which ends a run. */
+const settleTicksMax = 256;
+
+/** Describes a round as a task. */
+export function roundTask(kind: 'compared' | 'raced', seed: number, commands: number): RandomTask {
+  return { kind, run: { seed, commands, clients: null, faults: [], keptFaults: null } };
+}
+
+/** Runs a `compared` or `raced` task. The long run has up to `run.commands` commands. */
+export function runRound(subject: RandomSubject, { kind, run }: RandomTask): RoundResult {
+  const round = new Round(subject, run.seed);
+  const { original } = subject;
+  const hasDisk = original.roles.some(({ relations }) => relations.some(({ durable }) => durable));
+  const cycle = clientChannels(original).length;
+  const found =
+    kind === 'raced'
+      ? (round.runFor('race', () => 1) ??
+        round.runFor('faulty race', (prng) => prng.pick([1, 1, 1, 2, 3])))
+      : (round.runOne('long', run.commands) ??
+        round.runFor('mixed', (prng) => prng.between(1, prng.pick([4, 8, 12]))) ??
+        (hasDisk ? round.runFor('recovery', () => 2 * cycle + 1) : null));
+  return { ...round.counts, channels: [...round.channels], found };
+}
+
+/** What is wrong with a run. A suspect has a history that the guided replay did not match. */
+type Defect =
+  | { readonly what: string; readonly claim: string; readonly run: ScheduledRun }
+  | { readonly what: 'suspect'; readonly check: HistoryCheck; readonly run: ScheduledRun };
+
+class Round {
+  readonly counts = { ...noRuns };
+  readonly channels = new Set<string>();
+  readonly #subject: RandomSubject;
+  readonly #seed: number;
+  readonly #prng: Prng;
+  readonly #values: BoundaryValues;
+  readonly #systems: Systems;
+  readonly #restarts: readonly CrashTarget[];
+  readonly #invariants: InvariantChecker | null;
+  #hasInvestigated = false;
+
+  constructor(subject: RandomSubject, seed: number) {
+    const { original, plan, functions, scope } = subject;
+    const clients = new ClientInterface(original);
+    const systemOf = (program: Program): System =>
+      new System(makeEngine(program, { functions, clients: scriptClients }), clients, {
+        settleTicksMax,
+        reductions: 'all',
+      });
+    const system = systemOf(plan);
+    const faults = { ...scope, crashes: 1, crashing: null };
+    this.#subject = subject;
+    this.#seed = seed;
+    this.#prng = Prng.fromSeed(seed);
+    this.#values = boundaryValuesOf(original, plan);
+    this.#systems = { plan: system, original: original === plan ? system : systemOf(original) };
+    this.#restarts = faultAssignments(system, faults).flatMap(({ crash }) =>
+      crash?.target.how === 'restart' ? [crash.target] : [],
+    );
+    this.#invariants = plan.invariants.length === 0 ? null : new InvariantChecker(system);
+  }
+
+  get #work(): number {
+    const { original, plan } = this.#systems;
+    return plan.work + (original === plan ? 0 : original.work);
+  }
+
+  /** Runs scripts of one kind until its budget is spent, and returns the first finding. */
+  runFor(kind: ScriptKind, length: (prng: Prng) => number): RoundFinding | null {
+    const start = this.#work;
+    for (let runs = 0; this.#work < start + budgets[kind] && this.#settles; runs++) {
+      if (kind.endsWith('race') && this.#work - start > raceWorkMax * (runs + 10)) break;
+      const found = this.runOne(kind, length(this.#prng));
+      if (found !== null) return found;
+    }
+    return null;
+  }
+
+  /** Runs one script, which is cut short if it exceeds the budget of its kind. */
+  runOne(kind: ScriptKind, length: number): RoundFinding | null {
+    const { counts } = this;
+    const allowsExtremes = kind === 'mixed' && counts.originalFails < originalFailsMax;
+    const request = { kind, commands: Math.max(length, 1), allowsExtremes };
+    const drawn = drawScript(this.#subject.original, this.#values, request, this.#prng);
+    const run = this.#schedule(drawn, budgets[kind]);
+    this.#systems.plan.work += scriptWork;
+    if (!this.#settles) return null;
+    counts.scheduled++;
+    for (const { channel } of run.commands) this.channels.add(channel);
+    const defect = this.#defectOf(drawn, run, { compares: !kind.endsWith('race'), counts });
+    if (defect === null) return null;
+    const commands = drawn.commands.filter((each) => run.commands.includes(each));
+    return this.#investigate({ ...drawn, commands }, defect);
+  }
+
+  /** False once a role has failed to settle, after which no check is exact. */
+  get #settles(): boolean {
+    const { original, plan } = this.#systems;
+    return original.nonSettlingRoles.size + plan.nonSettlingRoles.size === 0;
+  }
+
+  #schedule(script: Script, work = Number.POSITIVE_INFINITY): ScheduledRun {
+    const { plan } = this.#systems;
+    return schedule(plan, script, { restarts: this.#restarts, workMax: plan.work + work });
+  }
+
+  #defectOf(
+    script: Script,
+    run: ScheduledRun,
+    { compares, counts }: { readonly compares: boolean; readonly counts: Round['counts'] },
+  ): Defect | null {
+    const { original, plan } = this.#systems;
+    if (!this.#settles) return null;
+    const { start, transitions } = run;
+    const broken = script.followsWorkload
+      ? this.#invariants?.firstViolation(start, transitions)
+      : null;
+    if (broken != null) {
+      const { violation, steps } = broken;
+      const prefix = { ...run, transitions: transitions.slice(0, steps) };
+      const what = `invariant ${violation.invariant}`;
+      return { what, claim: invariantClaim(violation), run: prefix };
+    }
+    const fails = plan.clients.includesFailure((transitions.at(-1)?.next ?? start).emitted);
+    if (fails && script.followsWorkload && this.#subject.original.workload !== null) {
+      return { what: 'fault', claim: 'A process stops with a runtime error.', run };
+    }
+    if (original === plan) counts.originalFails += Number(fails);
+    if (original === plan || !(compares || fails)) return null;
+    const check = new HistoryCheck(this.#systems, run, this.#subject.scope);
+    const replayed = check.replay().kind;
+    const isMatched = replayed === 'yes' || replayed === 'fails';
+    const answer = isMatched ? replayed : check.decide(quickSearchWork);
+    if (answer !== 'yes' && answer !== 'fails') return { what: 'suspect', check, run };
+    this.#countMatch(answer, run, counts);
+    return null;
+  }
+
+  #countMatch(answer: 'yes' | 'fails', run: ScheduledRun, counts: Round['counts']): void {
+    if (answer === 'fails') counts.originalFails++;
+    else {
+      counts.compared++;
+      counts.comparedCommandsMax = Math.max(counts.comparedCommandsMax, run.commands.length);
+    }
+  }
+
+  /** Shrinks a defect and confirms it. Only one inconclusive suspect per round gets this effort. */
+  #investigate(script: Script, defect: Defect): RoundFinding | null {
+    if ('claim' in defect) {
+      const smallest = this.#shrink(script, defect);
+      return this.#finding('violated', 'claim' in smallest ? smallest : defect);
+    }
+    const isRefuted = (each: HistoryCheck): boolean => each.decide(quickSearchWork) !== 'unknown';
+    const isWorthwhile = !this.#hasInvestigated && script.policy.isSequential;
+    if (isWorthwhile || isRefuted(defect.check)) {
+      this.#hasInvestigated = true;
+      for (const each of new Set([this.#shrink(script, defect), defect])) {
+        const answer = 'check' in each ? each.check.decide(budgets.search) : 'unknown';
+        if (answer === 'unknown') break;
+        if (answer === 'violated' || answer === 'stalls') {
+          return this.#finding(answer, { what: 'history', run: each.run });
+        }
+        if (each !== defect) continue;
+        this.#countMatch(answer, each.run, this.counts);
+        return null;
+      }
+    }
+    this.counts.comparedUnknown++;
+    return null;
+  }
+
+  /** Removes faults, and then commands in chunks of decreasing size, while the defect remains. */
+  #shrink(first: Script, found: Defect): Defect {
+    let [script, defect] = [first, found];
+    let left = shrinkRunsMax;
+    const workMax = this.#work + 2 * budgets.search;
+    const keeps = (smaller: Script): boolean => {
+      if (left-- <= 0 || this.#work > workMax) return false;
+      const compares = 'check' in found;
+      const run = this.#schedule(smaller);
+      const again = this.#defectOf(smaller, run, { compares, counts: { ...noRuns } });
+      if (again?.what !== found.what) return false;
+      [script, defect] = [smaller, again];
+      return true;
+    };
+    keeps({ ...script, policy: promptPolicy });
+    const commands = script.commands.map((each) => ({ ...each, restartAfter: null }));
+    keeps({ ...script, commands });
+    for (let size = Math.ceil(commands.length / 2); size >= 1; size = Math.floor(size / 2)) {
+      for (let end = script.commands.length; end >= size; end -= size) {
+        keeps({ ...script, commands: script.commands.toSpliced(end - size, size) });
+      }
+    }
+    return defect;
+  }
+
+  #finding(
+    kind: 'violated' | 'stalls',
+    { what, claim, run }: { readonly what: string; readonly claim?: string; run: ScheduledRun },
+  ): RoundFinding {
+    const { plan } = this.#systems;
+    const trail = trailOf(run.start, run.transitions, { marksCrashes: false });
+    const faults = run.transitions.flatMap(({ move }) => {
+      if (move.kind === 'crash') return ['restart'];
+      return move.kind === 'take' && move.duplicated >= 0 ? ['duplicate'] : [];
+    });
+    const replay = {
+      commands: run.commands.map(({ client, channel, fact, member }) => {
+        return { client, channel, fact, member };
+      }),
+      faults: [...new Set(faults)].join(',') || 'none',
+      seed: this.#seed,
+    };
+    return { what, shown: counterexampleOf(kind, plan, run.start, trail, { replay, claim }) };
+  }
+}
