@@ -12,7 +12,7 @@ import type { Formula } from '../smt/formula.ts';
 import { intSort, type Sort, sortKey } from '../smt/sort.ts';
 import { type AggregateInput, headSorts, isInRange } from './clause.ts';
 import { precedes } from './execution.ts';
-import { all, type Fact, type FactSet, some } from './logic.ts';
+import { all, arbitrary, type Fact, type FactSet, some } from './logic.ts';
 import type { Proof } from './proof.ts';
 import { type Contents, type Derivation, pick, Tick, union } from './tick.ts';
 import type { Operator } from './witness.ts';
@@ -58,7 +58,10 @@ export class Aggregates {
     const peers = this.#earlier.filter(([other]) => kindOf(other) === kindOf(fold));
     const axiom = (name: string): Formula =>
       isTotal
-        ? smt.and(peers.map((peer) => comparesTotals([fold, named(name)], peer)))
+        ? smt.and([
+            hasTotal(fold, named(name)),
+            ...peers.map((peer) => comparesTotals([fold, named(name)], peer)),
+          ])
         : isBest(operator, fold, named(name));
     const results = named(this.#proof.declare(`the ${operator}`, axiom));
     this.#earlier.push([fold, results]);
@@ -74,6 +77,13 @@ function isBest(operator: 'min' | 'max', { groupSorts, sorts, holds }: Fold, bes
         smt.and([holds(group, best(group)), isAsGood(operator, best(group), value)]),
       ),
     ),
+  );
+}
+
+/** Constrains nothing, but makes the solver consider the total of each group that has a value. */
+function hasTotal({ groupSorts, sorts, holds }: Fold, total: Results): Formula {
+  return all(groupSorts, (group) =>
+    all(sorts, (value) => smt.implies(holds(group, value), arbitrary('is a total')(total(group)))),
   );
 }
 

@@ -5,13 +5,17 @@
  */
 
 import { at, defined } from '../base/assert.ts';
+import { memoized } from '../base/memoized.ts';
 import { type Atom, type Clause, type Literal, widthOf } from '../ir/clause.ts';
 import { constantIn } from '../ir/constant.ts';
 import {
   type Expression,
   substitute as replaceVariables,
   subexpressions,
+  WILDCARD,
 } from '../ir/expression.ts';
+import { keyColumn } from '../ir/partition-key.ts';
+import type { Program } from '../ir/program.ts';
 import { channelNamed, visibleIn } from '../ir/schema.ts';
 import { variableTypes } from '../ir/typing.ts';
 import { expressionEncoder, type Scope } from '../prove/encode/clause.ts';
@@ -19,8 +23,7 @@ import { coerce, sortOf } from '../prove/encode/sorts.ts';
 import * as smt from '../smt/build.ts';
 import type { Formula, Term } from '../smt/formula.ts';
 import { boolSort, intSort, namedSort, type Sort, sameSort, sortKey } from '../smt/sort.ts';
-import { substitute, substitution } from '../smt/substitute.ts';
-import { type Fact, type FactSet, some, sortsOf } from './logic.ts';
+import { type Fact, type FactSet, replace, some, sortsOf } from './logic.ts';
 
 /** What an atom reads: the facts of this tick, those on disk, or those whose delay expires. */
 export interface Source {
@@ -113,12 +116,18 @@ export function aggregationOf(scope: Scope, clause: Clause, read: Reader): Aggre
 export function faultOf(scope: Scope, clause: Clause, read: Reader): Formula {
   const plain = headColumns(clause).filter((each) => each !== null);
   const folded = clause.head.args.flatMap((arg) => (arg.kind === 'plain' ? [] : arg.of));
-  const defaults = clause.head.args.flatMap((arg) => {
-    if (arg.kind !== 'aggregate' || arg.fallback === null) return [];
-    const over = new Body(scope, [{ kind: 'atom', atom: arg.fallback.over }], read);
-    return [over.faults([...plain, arg.fallback.value])];
-  });
-  return smt.or([new Body(scope, clause.body, read).faults([...plain, ...folded]), ...defaults]);
+  const fallbacks = clause.head.args.flatMap((arg) =>
+    arg.kind === 'aggregate' && arg.fallback !== null ? [arg.fallback] : [],
+  );
+  const only = (atom: Atom): Body => new Body(scope, [{ kind: 'atom', atom }], read);
+  // A clause with a default has no valuations while the relation after `over` is empty.
+  const hasGroups = fallbacks.map(({ over }) =>
+    only({ ...over, args: over.args.map(() => WILDCARD) }).yields([], []),
+  );
+  return smt.or([
+    smt.and([new Body(scope, clause.body, read).faults([...plain, ...folded]), ...hasGroups]),
+    ...fallbacks.map(({ over, value }) => only(over).faults([...plain, value])),
+  ]);
 }
 
 /** The values of expressions over the columns of a fact. */
@@ -134,13 +143,17 @@ export function columnFunction(
   names: readonly string[],
   values: readonly Expression[],
 ): ColumnFunction {
-  const args = names.map((name): Expression => ({ kind: 'variable', name }));
+  // A column may have the name of a parameter that a called function reads.
+  const args = names.map((_, index) => keyColumn(index));
+  const byName = new Map(names.map((name, index) => [name, at(args, index)]));
+  const renamed = values.map((value) => replaceVariables(value, byName));
   const literal: Literal = { kind: 'atom', atom: { relation, args, at: null } };
   const body = new Body(scope, [literal], () => () => smt.truth);
-  const valuation = (fact: Fact) => new Map(names.map((name, index) => [name, at(fact, index)]));
+  const valuation = (fact: Fact) =>
+    new Map(names.map((_, index) => [`#${index}`, at(fact, index)]));
   return {
-    of: (fact) => values.map((value) => body.term(value, valuation(fact))),
-    isUndefined: (fact) => smt.or(values.map((value) => body.isUndefined(value, valuation(fact)))),
+    of: (fact) => renamed.map((value) => body.term(value, valuation(fact))),
+    isUndefined: (fact) => smt.or(renamed.map((value) => body.isUndefined(value, valuation(fact)))),
   };
 }
 
@@ -156,6 +169,13 @@ type Valuation = ReadonlyMap<string, Term>;
 
 type AtomLiteral = Extract<Literal, { readonly atom: Atom }>;
 
+/** The values of parameters. A number of partitions stays symbolic, so a proof holds for any. */
+const constantsOf = memoized(({ parameters, roles }: Program): Valuation => {
+  const counts = roles.map(({ parts }) => (parts?.kind === 'parameter' ? parts.name : ''));
+  const fixed = parameters.filter(({ name }) => !counts.includes(name));
+  return new Map(fixed.map(({ name, value }) => [name, smt.integer(value)]));
+});
+
 class Body {
   readonly #scope: Scope;
   readonly #literals: readonly Literal[];
@@ -169,7 +189,7 @@ class Body {
     this.#scope = scope;
     this.#literals = literals;
     this.#read = read;
-    this.#encode = expressionEncoder(scope, literals);
+    this.#encode = memoized(expressionEncoder(scope, literals));
     for (const literal of literals) {
       if (literal.kind === 'bind') this.#bindings.set(literal.variable, literal.value);
     }
@@ -216,18 +236,10 @@ class Body {
   }
 
   term(value: Expression, valuation: Valuation): Term {
-    const { parameters, roles } = this.#scope.program;
-    // The number of partitions stays symbolic, so that a proof holds for any number.
-    const counts = new Set(
-      roles.map(({ parts }) => (parts?.kind === 'parameter' ? parts.name : '')),
-    );
-    const fixed = parameters
-      .filter(({ name }) => !counts.has(name))
-      .map(({ name, value: constant }) => [name, smt.integer(constant)] as const);
-    const pairs = [...fixed, ...valuation].map(
-      ([name, term]) => [smt.variable(name, term.sort), term] as const,
-    );
-    return substitute(this.#encode(value), substitution(pairs));
+    const known = value.kind === 'variable' ? valuation.get(value.name) : undefined;
+    if (known !== undefined) return known;
+    const constants = constantsOf(this.#scope.program);
+    return replace(this.#encode(value), (name) => valuation.get(name) ?? constants.get(name));
   }
 
   /** States that evaluating the expression divides by zero or leaves the range of integers. */
@@ -290,7 +302,7 @@ class Body {
     return smt.or([...unknown, smt.not(this.#matches(literal, valuation, () => smt.falsity))]);
   }
 
-  /** States that some fact matches the atom. An undefined argument matches any value. */
+  /** States that some fact matches the atom. An undefined argument or item matches anything. */
   #matches(literal: AtomLiteral, valuation: Valuation, isUndefined: (of: Expression) => Formula) {
     const { program, role } = this.#scope;
     const { relation, args } = literal.atom;
@@ -300,15 +312,16 @@ class Body {
       relation,
       delayMs: literal.kind === 'expired' ? constantIn(program, literal.delayMs) : 0,
     });
-    return some(sorts, (any) =>
-      facts(
-        args.map((arg, index) => {
-          const other = at(any, index);
-          if (arg.kind === 'wildcard') return other;
-          return smt.ite(isUndefined(arg), other, coerce(this.term(arg, valuation), other.sort));
-        }),
-      ),
-    );
+    const column = (arg: Expression, any: Term): Term => {
+      const { sort } = any;
+      if (arg.kind === 'wildcard') return any;
+      if (arg.kind !== 'tuple' || sort.kind !== 'datatype') {
+        return smt.ite(isUndefined(arg), any, coerce(this.term(arg, valuation), sort));
+      }
+      const items = arg.items.map((item, i) => column(item, smt.field(any, sort.name, `${i}`)));
+      return smt.tuple(sort, items);
+    };
+    return some(sorts, (any) => facts(args.map((arg, index) => column(arg, at(any, index)))));
   }
 }
 

@@ -50,16 +50,12 @@ export function combined(step: Step, witness: Combined): Accounted {
     const aggregates = new Aggregates(proof);
     const received =
       role === receiver ? combine(aggregates, witness, sortsOf(channel.columns), batch) : null;
-    const difference = {
-      image: onlyImageOf(step, role),
-      ...(role === sender ? { output: name } : {}),
-      ...(received !== null
-        ? {
-            orders: witness.orders,
-            batch: { channel: name, original: batch, plan: received.facts },
-          }
-        : {}),
+    const sending = role === sender && { output: name };
+    const receiving = received && {
+      orders: witness.orders,
+      batch: { channel: name, original: batch, plan: received.facts },
     };
+    const difference = { image: onlyImageOf(step, role), ...sending, ...receiving };
     const ticks = new Thinning(step, role, difference, aggregates);
     if (received !== null) {
       const goal = implies(received.overflowsIn(received.facts), or(ticks.original.faults()));
@@ -73,7 +69,7 @@ export function combined(step: Step, witness: Combined): Accounted {
   return { roles: [sender.name, receiver.name], channels: [name] };
 }
 
-/** Checks that the channel keeps its guarantees, its route, and the columns of groups and results. */
+/** Checks that the channel changes only by losing the columns outside the group and the result. */
 function checkChannel(step: Step, channel: Channel, witness: Combined): void {
   const { name, columns } = channel;
   const { operator, groups, of, results } = witness;
@@ -95,7 +91,7 @@ function checkChannel(step: Step, channel: Channel, witness: Combined): void {
   covered(demandedMessages(step, name).length === 0, `an invariant needs all of \`${name}\``);
 }
 
-/** Returns one fact for each group of `facts`, and a test for sums out of range among such facts. */
+/** Returns one fact for each group of `facts`, and a test for overflow among such facts. */
 function combine(aggregates: Aggregates, layout: Layout, sorts: readonly Sort[], facts: FactSet) {
   const { operator, groups, of, results } = layout;
   const columnsOf = <T>(fact: readonly T[], columns: readonly number[]): readonly T[] =>

@@ -155,9 +155,11 @@ export class Execution {
         derived(fact),
       ]);
     // Naming a flag keeps formulas small. Naming a larger relation would hide it from E-matching.
-    return tick.columns(name).length === 0
-      ? this.#proof.define(`${label} ${name}`, [], facts)
-      : facts;
+    if (tick.columns(name).length > 0) return facts;
+    const flag = facts([]);
+    return flag.kind === 'boolean'
+      ? () => flag
+      : this.#proof.define(`${label} ${name}`, [], () => flag);
   }
 
   #result({ clause, aggregation }: Extract<Derivation, { kind: 'aggregate' }>): FactSet {

@@ -3,12 +3,14 @@
  * the spelling of clauses.
  */
 
+import { groupBy } from '../base/collections.ts';
+import { canonicalJson } from '../base/digest.ts';
 import type { Channel, Program, Role } from '../ir/program.ts';
 import { baseRole, channelNamed, roleNamed } from '../ir/schema.ts';
 import { membersOf, partitionsOf } from '../ir/size.ts';
 import { sameTypes } from './compare.ts';
 import { equivalent } from './product.ts';
-import { demand } from './proof.ts';
+import { covered, demand } from './proof.ts';
 import { type Accounted, imagesOf, type Step } from './rewrite.ts';
 import { namesReadBy, sentBy } from './tick.ts';
 
@@ -16,6 +18,7 @@ import { namesReadBy, sentBy } from './tick.ts';
 export function checkFrame(step: Step, accounted: Accounted): void {
   const { before, after } = step;
   checkDefinitions(step);
+  checkDependencies(step);
   const images = new Set(before.roles.flatMap((role) => imagesOf(step, role)));
   for (const role of after.roles) {
     const isAdded = accounted.added?.includes(role.name) === true;
@@ -62,7 +65,22 @@ function checkDefinitions({ before, after, proof }: Step): void {
   for (const { name, body } of after.functions) {
     // A new function could shadow a built-in one.
     demand(declared.has(name), `the function \`${name}\` is new`);
+    covered(body !== null || !['as', 'less'].includes(name), `the encoding reserves \`${name}\``);
     if (body === null) proof.assume(`the external function \`${name}\` is pure and total`);
+  }
+}
+
+/** Later steps assume the declared dependencies, so a step must not add one to an old name. */
+function checkDependencies({ before, after }: Step): void {
+  const declarations = ({ channels, roles }: Program) => [
+    ...channels,
+    ...roles.flatMap(({ relations, statics }) => [...relations, ...statics]),
+  ];
+  const old = groupBy(declarations(before), ({ name }) => name);
+  for (const { name, dependencies } of declarations(after)) {
+    const known = old.get(name)?.flatMap((each) => each.dependencies.map(canonicalJson));
+    const isOld = dependencies.every((each) => known?.includes(canonicalJson(each)) ?? true);
+    demand(isOld, `\`${name}\` declares a new dependency`);
   }
 }
 

@@ -7,13 +7,13 @@
  * (docs/certificates.md#independent-processes).
  */
 
-import { at } from '../base/assert.ts';
+import { at, defined } from '../base/assert.ts';
 import type { Expression } from '../ir/expression.ts';
 import { type Keys, keyExpression } from '../ir/partition-key.ts';
 import type { Role } from '../ir/program.ts';
 import { channelNamed, inboundChannels } from '../ir/schema.ts';
 import { uninterpreted } from '../prove/encode/sorts.ts';
-import { and, boolean, equal, implies, not, variable } from '../smt/build.ts';
+import { and, boolean, equal, falsity, implies, not, variable } from '../smt/build.ts';
 import type { Term } from '../smt/formula.ts';
 import { intSort } from '../smt/sort.ts';
 import { columnFunction, isInRange, messageSorts } from './clause.ts';
@@ -33,6 +33,7 @@ import {
 import { hidesRepeats } from './delivery.ts';
 import { all, type Fact, type FactSet, mentions } from './logic.ts';
 import { demand } from './proof.ts';
+import { storesRepeats } from './redundancy.ts';
 import { type Accounted, cutOf, imagesOf, oldChannel, type Step, subjectOf } from './rewrite.ts';
 import {
   arbitraryTick,
@@ -85,13 +86,17 @@ export function partitionOf(key: Fact): Term {
   return uninterpreted('partition of', key, intSort);
 }
 
+/** A number that no key selects. */
+const NO_PARTITION: Term = variable('no partition', intSort);
+
 /** The partitioning key of a fact. */
 export type Key = (fact: Fact) => Fact;
 
 /** Returns the facts whose key selects a partition, or null if they have no key. */
 export function shareBy(key: Key | undefined): Share | null {
   if (key === undefined) return null;
-  return (partition) => (fact) => equal(partitionOf(key(fact)), partition);
+  return (partition) => (fact) =>
+    partition === NO_PARTITION ? falsity : equal(partitionOf(key(fact)), partition);
 }
 
 /**
@@ -108,7 +113,7 @@ export function keysOf(
   const found = new Map<string, Key>();
   const listed = (name: string) => (names: readonly string[]) =>
     (Object.hasOwn(keys, name) ? (keys[name] ?? []) : []).map((term) => keyExpression(term, names));
-  const add = (name: string, route: (names: readonly string[]) => readonly Expression[]) => {
+  const keyOf = (name: string, route: (names: readonly string[]) => readonly Expression[]) => {
     const columns = scope.columns(name);
     const names = columns.map((column) => column.name);
     const key = columnFunction(scope, name, names, route(names));
@@ -116,14 +121,16 @@ export function keysOf(
     const merged = any.filter((_, index) => at(columns, index).type.kind === 'lattice');
     const isMerged = key.of(any).some((term) => mentions(term, merged));
     demand(!isMerged, `the key of \`${name}\` uses a lattice column`);
-    found.set(name, key.of);
     return key;
   };
-  for (const name of inputs.filter((each) => isRead(role, each))) {
-    const channel = channelNamed(after, name);
-    demand(channel?.flags.ordered === false, `\`${name}\` is ordered, but has several receivers`);
+  for (const name of inputs) {
+    const channel = defined(channelNamed(after, name), 'an input is a channel');
     // A single partition has no routes, and any key will do.
-    const key = add(name, role.parts === null ? listed(name) : () => channel.route);
+    const key = keyOf(name, role.parts === null ? listed(name) : () => channel.route);
+    if (isRead(role, name)) {
+      demand(!channel.flags.ordered, `\`${name}\` is ordered, but has several receivers`);
+      found.set(name, key.of);
+    }
     proof.claim({
       lemma: 'routes',
       title: `the route of \`${name}\` is defined for every message`,
@@ -138,7 +145,7 @@ export function keysOf(
     });
   }
   for (const name of Object.keys(keys)) {
-    if (relationNamed(role, name) !== undefined) add(name, listed(name));
+    if (relationNamed(role, name) !== undefined) found.set(name, keyOf(name, listed(name)).of);
   }
   return found;
 }
@@ -150,7 +157,7 @@ export interface RelatedTicks extends Comparison {
 
 /** Returns an arbitrary tick of `role`, and the ticks in which each process holds its share. */
 export function relatedTicks(
-  { before, after, proof }: Step,
+  { before, after, proof, inferred }: Step,
   role: Role,
   processes: readonly Process[],
   label = '',
@@ -183,14 +190,14 @@ export function relatedTicks(
         if (process.isMoved !== true || process.share !== undefined) return own;
         const key = `${label}${source.kind} ${source.delayMs} ${source.relation}`;
         const hint = `${source.relation} at ${process.role.name}`;
-        const defined = named.get(key) ?? proof.define(hint, original.sorts(name), own);
-        named.set(key, defined);
-        return defined;
+        const set = named.get(key) ?? proof.define(hint, original.sorts(name), own);
+        named.set(key, set);
+        return set;
       });
       return tick;
     };
   });
-  return { proof, original, ticks };
+  return { proof, original, ticks, premises: inferred(original) };
 }
 
 /** Returns the process's name for a relation of the original, or undefined if it has none. */
@@ -277,11 +284,29 @@ export function product(step: Step, role: Role, processes: readonly Process[]): 
     const channel = oldChannel(step, name);
     const images = related.ticks.flatMap((tick) => derivationsOf(tick, 'send', name));
     sameMessages(related, name, images);
+    if (processes.some(({ share }) => share !== undefined)) senderExists(step, name, images);
     const senders = processes.filter((process) => sentBy([process.role]).includes(name));
     if (senders.length <= 1 && senders.every(({ share }) => share === undefined)) continue;
     demand(!channel.flags.ordered, `\`${name}\` is ordered, but has several senders`);
-    if (!hidesRepeats(step.before, channel)) oneSender(step, role, processes, name);
+    if (hidesRepeats(step.before, channel) || storesRepeats(step, channel)) continue;
+    oneSender(step, role, processes, name);
   }
+}
+
+/**
+ * Shows that a partition without facts derives only the messages that every partition derives.
+ * `sameMessages` finds a partition for each message, but there may be none with that number.
+ */
+function senderExists(step: Step, channel: string, images: readonly PerPartition<Derivation>[]) {
+  const holds = (message: Fact) => (image: PerPartition<Derivation>) =>
+    implies(mayDerive(image(NO_PARTITION), message), mayDerive(image(PARTITION), message));
+  step.proof.claim({
+    lemma: 'messages',
+    title: `no \`${channel}\` message needs a partition without facts`,
+    goal: all(messageSorts({ program: step.before }, channel), (message) =>
+      and(images.map(holds(message))),
+    ),
+  });
 }
 
 /**
@@ -290,8 +315,9 @@ export function product(step: Step, role: Role, processes: readonly Process[]): 
  */
 export function oneSender(step: Step, role: Role, processes: readonly Process[], channel: string) {
   const sorts = messageSorts({ program: step.before }, channel);
-  const [one, other] = ['', 'later '].map((label) =>
-    relatedTicks(step, role, processes, label).ticks.flatMap((tick, process) =>
+  const related = ['', 'later '].map((label) => relatedTicks(step, role, processes, label));
+  const [one, other] = related.map(({ ticks }) =>
+    ticks.flatMap((tick, process) =>
       derivationsOf(tick, 'send', channel)
         .filter((image) => !image(PARTITION).isEvent)
         .map((image) => ({ process, image })),
@@ -317,6 +343,7 @@ export function oneSender(step: Step, role: Role, processes: readonly Process[],
     lemma: 'one-sender',
     title: `two processes never send the same \`${channel}\` message`,
     goal,
+    premises: () => related.flatMap(({ premises = [] }) => premises),
     // The receiver may ignore duplicates.
     isSufficient: true,
   });

@@ -6,13 +6,13 @@
  */
 
 import { unusedName } from '../base/unused-name.ts';
-import { less } from '../prove/encode/sorts.ts';
+import { less, ORDER } from '../prove/encode/sorts.ts';
 import { and, distinct, equal, iff, implies, not, or } from '../smt/build.ts';
-import { type Formula, freeVariables, type Term, visit } from '../smt/formula.ts';
+import { type Formula, type Term, visit } from '../smt/formula.ts';
 import { type Hypothesis, type Obligation, obligation } from '../smt/obligation.ts';
 import type { Solver } from '../smt/solver.ts';
 import { type Sort, sortKey } from '../smt/sort.ts';
-import { all, arbitrary, type FactSet, MEMBERS, some } from './logic.ts';
+import { all, arbitrary, type FactSet, MEMBERS, skolemize, some } from './logic.ts';
 
 export interface StepCertificate {
   readonly status: 'certified' | 'uncertified' | 'refuted';
@@ -49,8 +49,13 @@ export function covered(condition: unknown, problem: string): asserts condition 
 export interface Premise {
   readonly text: string;
   readonly formula: Formula;
-  /** `known` follows from the program, `assumed` is declared in it, and `open` is neither. */
-  readonly standing: 'known' | 'assumed' | 'open';
+  /**
+   * `known` follows from the program's text, `inductive` from `induction`, and `assumed`
+   * is declared in the program. `open` is none of these.
+   */
+  readonly standing: 'known' | 'inductive' | 'assumed' | 'open';
+  /** The induction step. It is checked once, and only if a proof uses the premise. */
+  readonly induction?: () => readonly Claim[];
 }
 
 export interface Claim {
@@ -62,11 +67,19 @@ export interface Claim {
   /** The induction hypotheses and the description of the transition. */
   readonly given?: readonly Pick<Premise, 'text' | 'formula'>[];
   readonly premises?: () => readonly Premise[];
+  /** The conjuncts of the goal. They are checked one by one if the whole goal is not proved. */
+  readonly parts?: readonly Claim[];
   /**
    * True if a correct plan may violate the claim, because it is only a sufficient condition. A
    * counterexample then leaves the step uncertified and does not refute it.
    */
   readonly isSufficient?: boolean;
+}
+
+interface Checked {
+  readonly claim: Claim;
+  readonly check: Check;
+  readonly used: readonly Premise[];
 }
 
 export class Proof {
@@ -78,6 +91,15 @@ export class Proof {
   /** Adds an obligation. One whose goal is already `true` needs no solver and is not counted. */
   claim(claim: Claim): void {
     if (claim.goal.kind !== 'boolean' || !claim.goal.value) this.#claims.push(claim);
+  }
+
+  /** Adds claims with the same hypotheses as one obligation, which is faster than many. */
+  claimAll(
+    whole: Omit<Claim, 'goal' | 'parts'>,
+    parts: readonly Pick<Claim, 'title' | 'goal'>[],
+  ): void {
+    const goal = and(parts.map((part) => part.goal));
+    this.claim({ ...whole, goal, parts: parts.map((part) => ({ ...whole, ...part })) });
   }
 
   assume(text: string): void {
@@ -110,9 +132,24 @@ export class Proof {
 
   /** Has the solver check all obligations. `rule` labels them. */
   async discharge(rule: string, solver: Solver, signal?: AbortSignal): Promise<StepCertificate> {
-    const checked = await Promise.all(
-      this.#claims.map((claim) => this.#check(claim, rule, solver, signal)),
-    );
+    const checkAll = async (claims: readonly Claim[]): Promise<readonly Checked[]> => {
+      const each = claims.map(async (claim) => {
+        const whole = await this.#check(claim, rule, solver, signal);
+        const isDone = whole.check.verdict === 'proved' || signal?.aborted === true;
+        return isDone || claim.parts === undefined ? [whole] : checkAll(claim.parts);
+      });
+      return (await Promise.all(each)).flat();
+    };
+    const checked = [...(await checkAll(this.#claims))];
+    // An induction step may use further premises, so the list grows during the loop.
+    const started = new Set<Premise['induction']>();
+    for (const { used } of checked) {
+      for (const { induction } of used) {
+        if (induction === undefined || started.has(induction)) continue;
+        started.add(induction);
+        checked.push(...(await checkAll(induction())));
+      }
+    }
     const refuted: string[] = [];
     for (const { claim, check, used } of checked) {
       for (const { standing, text } of used) {
@@ -138,7 +175,8 @@ export class Proof {
     const attempt = async (premises: readonly Premise[]) => {
       const query = this.#obligation(claim, rule, premises);
       const withCore = premises.some(({ standing }) => standing !== 'known');
-      const options = { withCore, ...(signal === undefined ? {} : { signal }) };
+      const isQuick = claim.parts !== undefined;
+      const options = { withCore, isQuick, ...(signal === undefined ? {} : { signal }) };
       const { verdict, core } = await solver.checkValidity(query, options);
       const used = premises.filter((_, index) => core.includes(`${index}`));
       return { claim, check: { obligation: query, verdict }, used };
@@ -147,7 +185,7 @@ export class Proof {
     if (result.check.verdict === 'proved') return result;
     const available = claim.premises?.() ?? [];
     const premises: Premise[] = [];
-    for (const standing of ['known', 'assumed', 'open']) {
+    for (const standing of ['known', 'inductive', 'assumed', 'open']) {
       const added = available.filter((each) => each.standing === standing);
       premises.push(...added);
       if (added.length > 0) result = await attempt(premises);
@@ -157,7 +195,8 @@ export class Proof {
   }
 
   #obligation(claim: Claim, rule: string, premises: readonly Premise[]): Obligation {
-    const { lemma, title, goal, given = [] } = claim;
+    const { lemma, title, given = [] } = claim;
+    const goal = not(skolemize(not(claim.goal)));
     const stated = [...premises, ...given];
     const hypotheses = [
       ...stated,
@@ -178,16 +217,14 @@ export class Proof {
       pending.push(formula);
     };
     for (const formula of pending) {
-      for (const each of freeVariables(formula)) {
-        if (each.name.startsWith('"')) strings.set(each.name, each);
-      }
       visit(formula, (term) => {
+        if (term.kind === 'variable' && term.name.startsWith('"')) strings.set(term.name, term);
         if (term.kind !== 'compound' || term.operator.kind !== 'apply') return;
         const { name, parameters } = term.operator.function;
         const [sort] = parameters;
         const axiom = this.#axioms.get(name);
         if (axiom !== undefined) add(`the definition of ${name}`, axiom);
-        else if (name === 'less' && sort !== undefined) {
+        else if (name === ORDER && sort !== undefined) {
           add(`< is a total order on ${sortKey(sort)}`, () => totalOrder(sort));
         } else if (name === MEMBERS && sort !== undefined) {
           add(`${sortKey(sort)} has a member`, () => some([sort], arbitrary(MEMBERS)));

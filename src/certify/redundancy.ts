@@ -8,14 +8,14 @@ import { variablesOf } from '../ir/expression.ts';
 import type { Channel, Role } from '../ir/program.ts';
 import { baseRole, roleNamed } from '../ir/schema.ts';
 import { and, equal, equalAll, implies, or } from '../smt/build.ts';
-import { messageSorts } from './clause.ts';
+import { isAggregating, messageSorts } from './clause.ts';
 import { sameMessages } from './compare.ts';
 import { nothing } from './execution.ts';
 import { all, arbitrary, type FactSet, some, sortsOf } from './logic.ts';
 import { covered, demand } from './proof.ts';
 import { type Accounted, demandedMessages, oldChannel, onlyImageOf, type Step } from './rewrite.ts';
 import { type Absorbed, dominatedBy, plainFacts, Thinning } from './thinning.ts';
-import { type Derivation, hasLattice, namesReadBy, Tick, union } from './tick.ts';
+import { clausesOf, type Derivation, hasLattice, namesReadBy, Tick, union } from './tick.ts';
 import type { DerivedOnce, Orders, SentIfBest, SentOnce } from './witness.ts';
 
 /** The argument for a role that does not derive the facts of its record again. */
@@ -137,6 +137,31 @@ function ignoresRepeats(step: Step, { name, to, columns }: Channel, orders: Orde
     { now: derivedFrom(received, relation), next: derivedFrom(either(received, batch), relation) },
   ]);
   ticks.compare(new Map(absorbed));
+}
+
+/**
+ * Checks whether a channel stays within a member and is only stored. If so, it also shows that the
+ * receiver ignores a message that the plan sends more often than the original.
+ */
+export function storesRepeats(step: Step, channel: Channel): boolean {
+  const { before } = step;
+  const { name, to, columns } = channel;
+  const senders = before.roles.flatMap((role) => clausesOf(role, 'send', name));
+  const clauses = roleNamed(before, to)?.clauses ?? [];
+  const readers = clauses.filter((clause) => namesReadBy(clause).includes(name));
+  const persisted = clauses.filter(({ written }) => written === 'persist');
+  const isStored =
+    !hasLattice(columns) &&
+    senders.every(({ head }) => head.destination?.kind === 'me') &&
+    readers.length > 0 &&
+    readers.every(
+      (clause) =>
+        clause.body.length === 1 &&
+        !isAggregating(clause) &&
+        persisted.some(({ head }) => head.relation === clause.head.relation),
+    );
+  if (isStored) ignoresRepeats(step, channel, {});
+  return isStored;
 }
 
 /** Returns a role of the original that has clauses. */

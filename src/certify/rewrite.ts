@@ -4,7 +4,8 @@ import { type Atom, atomOf } from '../ir/clause.ts';
 import type { Channel, Program, Role } from '../ir/program.ts';
 import { baseRole, channelNamed, roleNamed } from '../ir/schema.ts';
 import { partitionsOf } from '../ir/size.ts';
-import { covered, demand, type Proof } from './proof.ts';
+import { covered, demand, type Premise, type Proof } from './proof.ts';
+import type { Tick } from './tick.ts';
 import type { Witness } from './witness.ts';
 
 export interface Step {
@@ -12,6 +13,8 @@ export interface Step {
   readonly after: Program;
   readonly witness: Witness;
   readonly proof: Proof;
+  /** Returns what the witness says about a tick of the original (`inferred.ts`). */
+  readonly inferred: (tick: Tick) => readonly Premise[];
 }
 
 /** The parts of a step that an argument has dealt with. `frame.ts` checks all the rest. */

@@ -6,6 +6,7 @@
 
 import { match } from 'ts-pattern';
 import { InvariantError } from '../base/assert.ts';
+import { memoized } from '../base/memoized.ts';
 import type { Program } from '../ir/program.ts';
 import { baseRole } from '../ir/schema.ts';
 import type { Solver } from '../smt/solver.ts';
@@ -13,6 +14,7 @@ import { combined } from './combining.ts';
 import { relay, tail } from './forwarding.ts';
 import { checkFrame } from './frame.ts';
 import { fusion } from './fusion.ts';
+import { inferredPremises } from './inferred.ts';
 import { lagging } from './lagging.ts';
 import { mapping } from './mapping.ts';
 import { partition, split } from './product.ts';
@@ -20,6 +22,7 @@ import { Mismatch, NotCovered, Proof, type StepCertificate } from './proof.ts';
 import { protocol } from './protocol/argument.ts';
 import { derivedOnce, sentIfBest, sentOnce } from './redundancy.ts';
 import type { Accounted, Step } from './rewrite.ts';
+import { settles } from './settling.ts';
 import { sharing } from './sharing.ts';
 import { tree } from './tree.ts';
 import type { Witness } from './witness.ts';
@@ -33,8 +36,10 @@ export async function certifyStep(
   signal?: AbortSignal,
 ): Promise<StepCertificate> {
   const proof = new Proof();
-  const step: Step = { before: withMemberIds(before), after: withMemberIds(after), witness, proof };
+  const [original, plan] = [withMemberIds(before), withMemberIds(after)];
   try {
+    const inferred = inferredPremises(original, witness);
+    const step: Step = { before: original, after: plan, witness, proof, inferred };
     checkFrame(step, argue(step));
     return await proof.discharge(witness.argument.kind, solver, signal);
   } catch (error) {
@@ -55,13 +60,18 @@ export async function certifyStep(
 }
 
 /** Gives each type of ids one name. The name of a component denotes the ids of its member. */
-function withMemberIds(program: Program): Program {
-  return JSON.parse(JSON.stringify(program), (_, value) =>
-    value?.kind === 'id' ? { ...value, role: baseRole(program, value.role) } : value,
-  );
-}
+const withMemberIds = memoized(
+  (program: Program): Program =>
+    JSON.parse(
+      JSON.stringify(program, (_, value) =>
+        value?.kind === 'id' ? { ...value, role: baseRole(program, value.role) } : value,
+      ),
+    ),
+);
 
 function argue(step: Step): Accounted {
+  // In these arguments one process ticks while the others rest.
+  if (['split', 'partition', 'protocol'].includes(step.witness.argument.kind)) settles(step);
   return match(step.witness.argument)
     .with({ kind: 'none' }, () => {
       throw new NotCovered('the certificate checker has no argument for this rule');

@@ -6,6 +6,7 @@
 import { defined } from '../base/assert.ts';
 import { sha256 } from '../base/digest.ts';
 import { reachable } from '../base/graph.ts';
+import { memoized } from '../base/memoized.ts';
 import { atomsOf, type Clause, type ClauseKind } from '../ir/clause.ts';
 import { eventRelations, isEventClause } from '../ir/events.ts';
 import { printClause } from '../ir/print/clause.ts';
@@ -43,7 +44,6 @@ export class Tick {
   readonly program: Program;
   readonly role: Role;
   readonly #contents: Contents;
-  #events: ReadonlySet<string> | null = null;
 
   constructor(program: Program, role: Role, contents: Contents) {
     this.program = program;
@@ -69,7 +69,7 @@ export class Tick {
     const table = this.role.statics.find(({ name }) => name === relation);
     if (table !== undefined) {
       // A table is named after its rows, so that equal tables of different roles are one set.
-      const rows = JSON.stringify(table.facts);
+      const rows = JSON.stringify([table.facts, table.columns.map(({ type }) => type)]);
       const owner = rows.includes('"me"') ? baseRole(this.program, this.role.name) : '';
       return arbitrary(`table ${sha256(`${rows}${owner}`).slice(0, 32)}`);
     }
@@ -98,8 +98,7 @@ export class Tick {
   }
 
   derivation(clause: Clause): Derivation {
-    this.#events ??= eventRelations(this.program, this.role);
-    const isEvent = isEventClause(clause, this.#events);
+    const isEvent = isEventClause(clause, eventsOf(this.program)(this.role));
     const read = (source: Source): FactSet => this.read(source);
     return isAggregating(clause)
       ? { clause, isEvent, kind: 'aggregate', aggregation: aggregationOf(this, clause, read) }
@@ -166,6 +165,12 @@ export class Tick {
       const formula = all(sorts, (fact) => iff(facts(fact), union(derivations)(fact)));
       return [{ text, formula, standing: 'known' }];
     }
+    const columns = this.columns(name);
+    if (hasLattice(columns)) {
+      const plain = [...columns.keys()].filter((index) => columns[index]?.type.kind !== 'lattice');
+      const formula = determines(facts, sorts, plain, [...sorts.keys()]);
+      return relationNamed(this.role, name) ? [{ text, formula, standing: 'known' }] : [];
+    }
     const [only, ...others] = derivations;
     const isCarried =
       clausesOf(this.role, 'next', name).length > 0 ||
@@ -173,7 +178,6 @@ export class Tick {
     if (only?.kind !== 'aggregate' || others.length > 0 || isCarried) return [];
     const { groupColumns, groups } = only.aggregation;
     if (only.clause.head.args.some((arg) => arg.kind === 'index')) return [];
-    if (hasLattice(this.columns(name))) return [];
     const formula = and([
       determines(facts, sorts, groupColumns, [...sorts.keys()]),
       all(sorts, (fact) => implies(facts(fact), groups(pick(fact, groupColumns)))),
@@ -251,8 +255,14 @@ export function namesReadBy(clause: Clause): readonly string[] {
 }
 
 export function isRead(role: Role, name: string): boolean {
-  return role.clauses.some((clause) => namesReadBy(clause).includes(name));
+  return namesReadIn(role).has(name);
 }
+
+const namesReadIn = memoized(({ clauses }: Role) => new Set(clauses.flatMap(namesReadBy)));
+
+const eventsOf = memoized((program: Program) =>
+  memoized((role: Role) => eventRelations(program, role)),
+);
 
 /** Checks whether the role declares the relation, and reads, derives or initializes it. */
 export function usesRelation(role: Role, name: string): boolean {

@@ -8,11 +8,14 @@ import { err, ok, type Result } from '../base/result.ts';
 import type { Expression } from '../ir/expression.ts';
 import type { Keys } from '../ir/partition-key.ts';
 
+/** The checker's own symbols have a space, a dot or a quote, so no witness can refer to them. */
+const symbol = z.string().regex(/^[^\s."]+$/);
+
 const name = z.string();
 
 const expression: z.ZodType<Expression> = z.lazy(() =>
   z.discriminatedUnion('kind', [
-    z.object({ kind: z.enum(['variable', 'parameter']), name }),
+    z.object({ kind: z.enum(['variable', 'parameter']), name: symbol }),
     z.object({ kind: z.enum(['wildcard', 'me']) }),
     z.object({ kind: z.literal('int'), value: z.int() }),
     z.object({ kind: z.literal('bool'), value: z.boolean() }),
@@ -30,7 +33,7 @@ const expression: z.ZodType<Expression> = z.lazy(() =>
       then: expression,
       otherwise: expression,
     }),
-    z.object({ kind: z.literal('call'), function: name, args: list(expression) }),
+    z.object({ kind: z.literal('call'), function: symbol, args: list(expression) }),
     z.object({ kind: z.enum(['tuple', 'set']), items: list(expression) }),
     z.object({ kind: z.literal('component'), of: expression, index: z.int().nonnegative() }),
     z.object({
@@ -345,6 +348,29 @@ export interface StreamNames
     | null;
 }
 
+/** A column of every fact of a role's relation, or of every message that the role receives. */
+export interface ColumnEquation {
+  readonly role: string;
+  readonly relation: string;
+  readonly column: number;
+  /**
+   * The column's value, over the variables `#0`, `#1` and so on. The function `key:put:0,1:2` gives
+   * column 2 of a `put` message from columns 0 and 1, if the channel declares that dependency.
+   */
+  readonly value: Expression;
+}
+
+/** What the rule may have inferred about the program before the step. */
+export interface Inferred {
+  readonly equations: readonly ColumnEquation[];
+  /** The functional dependencies within one tick of the subject. */
+  readonly dependencies: readonly {
+    readonly relation: string;
+    readonly from: readonly number[];
+    readonly to: number;
+  }[];
+}
+
 /** The witness of one step. */
 export interface Witness {
   /**
@@ -355,9 +381,22 @@ export interface Witness {
   /** The role before the step that a refinement rewrote, or null for a pass. */
   readonly subject: string | null;
   readonly argument: Argument;
+  readonly inferred?: Inferred;
 }
 
-const witness = z.object({ roles: z.record(name, list(name)), subject: name.nullable(), argument });
+const column = z.int().nonnegative();
+
+const inferred = z.object({
+  equations: list(z.object({ role: name, relation: name, column, value: expression })),
+  dependencies: list(z.object({ relation: name, from: columns, to: column })),
+});
+
+const witness = z.object({
+  roles: z.record(name, list(name)),
+  subject: name.nullable(),
+  argument,
+  inferred: inferred.exactOptional(),
+});
 
 /** Reads a witness from a plan document. The error names the first field that is wrong. */
 export function parseWitness(json: unknown): Result<Witness, string> {

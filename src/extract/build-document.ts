@@ -256,7 +256,7 @@ function traceOf(extracted: Extracted, saturated: Saturated): readonly Unchecked
       rule: application.rule.name,
       at: defined(before.roles[step.position], 'a step rewrites a component'),
       summary: summaryOf(application),
-      witness: refinementWitness(application, before.roles, after.roles, step.position),
+      witness: refinementWitness(application, before, after.roles, step.position),
       before: figures(before),
       after: figures(after),
       ir: printProgram(after.program),

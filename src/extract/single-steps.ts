@@ -39,7 +39,7 @@ export function* singleSteps(saturated: Saturated): Iterable<SingleStep> {
       const components = leaves.map((leaf, at) => placed(space, leaf, name, at === 0));
       const kept = [...introduced.relations.values()];
       const { program, roles } = lowerPlacement(base, { components, forwards, kept });
-      const witness = refinementWitness(application, [role], roles, 0);
+      const witness = refinementWitness(application, { program: base, roles: [role] }, roles, 0);
       yield { rule: name, before: base, after: program, witness };
     }
   }

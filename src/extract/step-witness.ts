@@ -2,6 +2,8 @@
 
 import { at } from '../base/assert.ts';
 import type { Witness } from '../certify/witness.ts';
+import type { Program } from '../ir/program.ts';
+import { inferredAbout } from '../rewrite/inferred.ts';
 import { roleNamed } from '../ir/schema.ts';
 import type { PassStep } from '../rewrite/normalize.ts';
 import type { Application } from '../rewrite/saturate.ts';
@@ -22,7 +24,7 @@ export function passWitness({ rule, match }: PassStep): Witness {
  */
 export function refinementWitness(
   { rule, match }: Application,
-  before: readonly string[],
+  { program, roles: before }: { readonly program: Program; readonly roles: readonly string[] },
   after: readonly string[],
   position: number,
 ): Witness {
@@ -32,9 +34,7 @@ export function refinementWitness(
     const renamed = at(after, index < position ? index : index + added);
     return renamed === name ? [] : [[name, [renamed]]];
   });
-  return {
-    subject: at(before, position),
-    roles: Object.fromEntries(roles),
-    argument: rule.witness(match),
-  };
+  const [subject, argument] = [at(before, position), rule.witness(match)];
+  const inferred = argument.kind === 'partition' ? inferredAbout(program, subject) : null;
+  return { subject, roles: Object.fromEntries(roles), argument, ...(inferred && { inferred }) };
 }

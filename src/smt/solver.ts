@@ -46,6 +46,8 @@ export interface CheckOptions {
 export interface ValidityOptions extends CheckOptions {
   /** Whether to report the hypotheses that the proof used. */
   readonly withCore?: boolean;
+  /** True to try only the fastest strategy. */
+  readonly isQuick?: boolean;
 }
 
 export interface Solver {
@@ -84,8 +86,8 @@ export function createSolver(options: SolverOptions = {}): Solver {
     checkMany: (obligations, checkOptions) =>
       Promise.all(obligations.map((obligation) => check(obligation, checkOptions))),
     checkTable: (table, { signal } = {}) => checkTable(table, { pool, cache, rlimit, signal }),
-    checkValidity: async (obligation, { signal, withCore = false } = {}) => {
-      for (const strategy of validityStrategies) {
+    checkValidity: async (obligation, { signal, withCore = false, isQuick = false } = {}) => {
+      for (const strategy of isQuick ? validityStrategies.slice(0, 1) : validityStrategies) {
         const job = validityJob(obligation, { strategy, withCore, rlimit });
         const reply = await solve(job, { pool, cache, rlimit, signal });
         if (reply.kind === 'stopped') break;

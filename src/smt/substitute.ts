@@ -61,7 +61,7 @@ function withoutBound(operator: Operator, replacements: Substitution): Substitut
 }
 
 /** Applies an operator to new arguments. */
-function rebuild(operator: Operator, args: readonly Term[], sort: Sort): Term {
+export function rebuild(operator: Operator, args: readonly Term[], sort: Sort): Term {
   const arg = (index: number): Term => defined(args[index], `${operator.kind} has its operands`);
   switch (operator.kind) {
     case 'apply':

@@ -12,10 +12,11 @@ export interface Validity {
 }
 
 /**
- * The strategies to try, in order. Null adds model-based instantiation to E-matching, and only it
- * can refute a goal. Pure E-matching sometimes finds a proof where that diverges.
+ * The strategies to try, in order. Pure E-matching is fastest, and soon gives up if it lacks a
+ * trigger. Null adds model-based instantiation, and only it can refute a goal. The last one
+ * sometimes finds a proof where that diverges.
  */
-export const validityStrategies: readonly (InstantiationStrategy | null)[] = [null, 'structured'];
+export const validityStrategies: readonly (InstantiationStrategy | null)[] = ['deep', null, 'structured'];
 
 interface JobOptions {
   readonly strategy: InstantiationStrategy | null;
@@ -28,7 +29,7 @@ export function validityJob({ statement }: Obligation, options: JobOptions): Job
   const script = lines([
     ...printOptions({ withCore, rlimit, instantiates: strategy }),
     // E-matching finds no trigger for a variable that occurs only in a nested quantifier.
-    `(set-option :smt.pull_nested_quantifiers ${strategy !== null})`,
+    `(set-option :smt.pull_nested_quantifiers ${strategy === 'structured'})`,
     // `push` selects Z3's incremental core, which starts faster than its tactics.
     '(push 1)',
     ...statement.preamble,

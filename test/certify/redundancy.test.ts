@@ -11,6 +11,7 @@ import { type SingleStep, singleSteps } from '../../src/extract/single-steps.ts'
 import { printProgram } from '../../src/ir/print/program.ts';
 import type { Rule } from '../../src/rewrite/rule.ts';
 import { createSolver } from '../../src/smt/solver.ts';
+import { loadProgram } from '../../src/syntax/load.ts';
 import { applyChanges, type Change } from '../rules/broken-plans/plan.ts';
 import { passMutants } from '../rules/mutants/passes/all.ts';
 import { serverAndStore } from '../rules/mutants/passes/mutant.ts';
@@ -58,11 +59,16 @@ function certify(
 
 async function statusesOf(name: string, text: string, without = ''): Promise<readonly string[]> {
   const steps = await stepsOf(name, text, without);
-  return Promise.all(steps.map(async (step) => (await certify(step)).status));
+  // Without its conditions, a rule may generate a text that is not a program.
+  const loads = ({ after }: SingleStep) =>
+    loadProgram({ name: 'plan.ir', text: printProgram(after) }).kind === 'ok';
+  return Promise.all(
+    steps.map(async (step) => (loads(step) ? (await certify(step)).status : 'no program')),
+  );
 }
 
-async function expectCertified(name: string, text: string): Promise<void> {
-  const steps = await stepsOf(name, text);
+async function expectCertified(name: string, text: string, without = ''): Promise<void> {
+  const steps = await stepsOf(name, text, without);
   expect(steps).not.toEqual([]);
   for (const step of steps) {
     expect(await certify(step)).toMatchObject({ status: 'certified', problems: [] });
@@ -114,7 +120,6 @@ describe('correct steps are certified', () => {
     );
   test.each([
     ['a copy of the disk', 'monotonic', stable],
-    ['a copy of a recursive relation that is not persisted', 'monotonic', viewed],
     [
       'a late message that clients count',
       'monotonic',
@@ -134,15 +139,6 @@ describe('correct steps are certified', () => {
       }),
     ],
     [
-      'a reader that merges sets',
-      'send-once',
-      serverAndStore({
-        ...resent,
-        store:
-          'relation every(s: set<int>)  every({x}) :- copy(x)  persist every  big@c(size(s)) :~ ask(c), every(s)',
-      }),
-    ],
-    [
       'a reader that sends the maximum of a batch',
       'push-aggregation',
       serverAndStore({ ...lines, store: 'big@c(max<x>) :~ copy(_, x), client(c)' }),
@@ -157,6 +153,57 @@ describe('correct steps are certified', () => {
       }),
     ],
   ])('%s (%s)', soak, (_, name, text) => expectCertified(name, text));
+
+  // The analyses of the rules reject these two, although the plans are correct.
+  test('a copy of a recursive relation that is not persisted', soak, () =>
+    expectCertified('monotonic', viewed, 'inputs-last'),
+  );
+
+  test('a reader that merges repeated messages into a set', soak, () => {
+    const text = serverAndStore({
+      ...resent,
+      store:
+        'relation every(s: set<int>)  every({x}) :- copy(x)  persist every  big@c(size(s)) :~ ask(c), every(s)',
+    });
+    return expectCertified('send-once', text, 'repeats-harmless');
+  });
+});
+
+describe('partitions that may send the same message', () => {
+  const program = (store: string): string =>
+    serverAndStore({
+      of: 'of server',
+      server: 'pair(y, x) :- put(_, y), x = y % 2  persist pair  copy@me(x) :~ pair(_, x)',
+      store,
+    })
+      .replace('seen(x) :- put(_, x)\n  persist seen', '')
+      .replace(/channel get.*/, '');
+  const partitioned = (store: string): Promise<StepCertificate> => {
+    const before = program(store);
+    const after = before.replace('role server', 'role server parts 2');
+    const routed = (text: string): string => text.replace(/channel put.*/, '$& by (x)');
+    // Clients cannot be redirected, so the requests come from another role.
+    const inner = (text: string): string =>
+      `${text.replace(/(channel put.*)client ->/, '$1front ->')}
+      role front { put@s(c, x) :~ request(c, x), server(s) }
+      channel request(c: client, x: int): client -> front`;
+    const argument: Argument = { kind: 'partition', keys: { pair: [0] } };
+    const witness = { subject: 'server', roles: {}, argument };
+    return certifyStep(load(inner(before)), load(inner(routed(after))), witness, solver);
+  };
+
+  test('are certified if their member only stores it', soak, async () => {
+    expect(await partitioned(`held(x) :- copy(x)  persist held  ${largest}`)).toMatchObject({
+      status: 'certified',
+    });
+  });
+
+  test('are not certified if the receiver answers each copy', soak, async () => {
+    expect(await partitioned('got@c(x) :~ copy(x), client(c)')).toMatchObject({
+      status: 'uncertified',
+      problems: [expect.stringContaining('never send the same `copy`')],
+    });
+  });
 });
 
 describe('the checker alone rejects', () => {

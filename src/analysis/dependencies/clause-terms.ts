@@ -4,6 +4,7 @@
  * the known equations of the relations that the clause reads.
  */
 
+import { baseRole, roleNamed } from '../../ir/schema.ts';
 import { assertNever } from '../../base/assert.ts';
 import { memoized } from '../../base/memoized.ts';
 import { builtins, isBuiltin } from '../../ir/builtins.ts';
@@ -73,9 +74,10 @@ export const equationKey: (equation: Equation) => string = memoized(
 /** The membership relation of a single-member role holds one constant id. */
 function membershipEquations(component: Component, relation: string): readonly Equation[] {
   if (namesOf(component).get(relation)?.kind !== 'members') return [];
-  const role = component.program.roles.find((each) => each.name === relation);
-  if (role?.size !== null) return [];
-  return [{ column: 0, term: apply(`member:${role.of ?? role.name}`, []) }];
+  const role = roleNamed(component.program, baseRole(component.program, relation));
+  // Neither clients nor a component declare a size, but both may have many members.
+  if (role?.size !== null || role.external) return [];
+  return [{ column: 0, term: apply(`member:${role.name}`, []) }];
 }
 
 function buildTerms(program: Program, clause: Clause, assumed: AssumedEquations): ClauseTerms {

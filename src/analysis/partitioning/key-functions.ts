@@ -201,12 +201,15 @@ const arithmetic = ['+', '-', '*', '/', '%'] as const;
 
 /**
  * Translates a term over columns back to an expression. Returns null if a symbol is not callable,
- * such as the uninterpreted function of a declared key.
+ * such as the uninterpreted function of a declared key. `isCallable` accepts further symbols.
  */
-export function expressionOf(term: Term): Expression | null {
+export function expressionOf(
+  term: Term,
+  isCallable: (symbol: string) => boolean = () => false,
+): Expression | null {
   if (term.kind === 'column') return keyColumn(term.index);
   if (term.kind === 'variable' || term.symbol.scope !== 'ever') return null;
-  const args = term.args.map(expressionOf);
+  const args = term.args.map((arg) => expressionOf(arg, isCallable));
   const known = args.filter((each) => each !== null);
   if (known.length < args.length) return null;
   const [left, right] = known;
@@ -217,6 +220,7 @@ export function expressionOf(term: Term): Expression | null {
   if (operator !== undefined && left !== undefined && right !== undefined) {
     return { kind: 'binary', operator, left, right };
   }
+  if (isCallable(name)) return { kind: 'call', function: name, args: known };
   if (name === 'tuple') return { kind: 'tuple', items: known };
   switch (name.slice(0, Math.max(0, colon))) {
     case 'call':

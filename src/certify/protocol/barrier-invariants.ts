@@ -8,14 +8,16 @@
  */
 
 import { at } from '../../base/assert.ts';
+import { memoized } from '../../base/memoized.ts';
 import * as smt from '../../smt/build.ts';
 import type { Formula, Term } from '../../smt/formula.ts';
 import { intSort, type Sort } from '../../smt/sort.ts';
 import { type CountedSet, subsetLemma } from '../execution.ts';
-import { all, type Fact, some } from '../logic.ts';
+import { all, type Fact, type FactSet, some } from '../logic.ts';
 import type { BarrierNames } from '../witness.ts';
 import { barrierVariable } from './barrier.ts';
 import {
+  type Bound,
   type Hints,
   isPartition,
   type Member,
@@ -24,7 +26,7 @@ import {
   sortsIn,
   type Transition,
 } from './member.ts';
-import { ONLY, type State } from './state.ts';
+import { ONLY, type State, variableFor } from './state.ts';
 
 const { and, equal, equalAll, iff, implies, not, or } = smt;
 
@@ -35,7 +37,9 @@ export function barrierHints(
   hasBatches: (state: State, partition: Term) => Formula,
 ): Hints {
   return {
+    bounds: (state) => bounds(member, names, state),
     invariants: (state) => invariants(member, names, state, hasBatches),
+    orders: [],
     lemmas: (transition) => lemmas(transition, names),
     unsettled: (state, side, partition) => {
       const { coordinator, process, payloads } = names;
@@ -56,6 +60,55 @@ export function barrierHints(
   };
 }
 
+function bounds(member: Member, names: BarrierNames, state: State): readonly Bound[] {
+  const { coordinator, process, channel, payloads, sums } = names;
+  const { inFlight, kept } = variableFor;
+  const { payload, shares: reported, behind } = barrierVariable;
+  const sizes = payloads.map((_, index) => state.sizes(payload(index))([]));
+  const shareSizes = (p: Term) => sums.map((_, index) => state.sizes(reported(index))([p]));
+  /** The variable holds at most the fact `only(p)` of each partition, whose number is in `column`. */
+  const one = (variable: string, column: number, only: (p: Term) => Fact): Bound => ({
+    variable,
+    sorts: only(ONLY).map(() => intSort),
+    holds: (fact) => and([isPartition(at(fact, column)), equalAll(fact, only(at(fact, column)))]),
+  });
+  return [
+    ...[channel.lock, channel.locked, channel.turn].map((name) =>
+      one(inFlight(name), 0, (p) => [p]),
+    ),
+    one(inFlight(channel.unlock), 0, (p) => [p, ...sizes]),
+    one(inFlight(channel.taken), 0, (p) => [p, ...shareSizes(p)]),
+    one(kept('moved', process.locking), 0, (p) => [p, p]),
+    one(kept('moved', process.unlocked), 0, (p) => [p, p, ...sizes]),
+    one(kept('staying', coordinator.lockedBy), 1, (p) => [ONLY, p]),
+    one(kept('staying', coordinator.takenBy), 1, (p) => [ONLY, p, ...shareSizes(p)]),
+    one(kept('staying', coordinator.unlocks), 0, () => [ONLY, ...sizes]),
+    ...payloads.flatMap(({ sent, received, now }, index) =>
+      [inFlight(sent), kept('moved', received)].map(
+        (variable): Bound => ({
+          variable,
+          sorts: [intSort, ...sortsIn(member, 'moved', now)],
+          holds: ([p = ONLY, ...fact]) =>
+            and([isPartition(p), state.holds(behind, p), state.holds(payload(index), ...fact)]),
+        }),
+      ),
+    ),
+    ...sums.flatMap(({ sent, received, shares }, index): readonly Bound[] => {
+      const sorts = [intSort, ...sortsIn(member, 'moved', shares)];
+      const isReported: FactSet = (share) =>
+        and([isPartition(at(share, 0)), state.holds(reported(index), ...share)]);
+      return [
+        { variable: inFlight(sent), sorts, holds: isReported },
+        {
+          variable: kept('staying', received),
+          sorts: [intSort, ...sorts],
+          holds: ([only = ONLY, ...share]) => and([equal(only, ONLY), isReported(share)]),
+        },
+      ];
+    }),
+  ];
+}
+
 function invariants(
   member: Member,
   names: BarrierNames,
@@ -70,24 +123,23 @@ function invariants(
     state.keeps('moved', p, relation, ...fact);
   const each = (body: (p: Term) => Formula) => all([intSort], (fact) => body(at(fact, 0)));
   const exists = (body: (p: Term) => Formula) =>
-    some([intSort], (fact) => and([isPartition(member, at(fact, 0)), body(at(fact, 0))]));
-  const integers = (of: readonly unknown[]): readonly Sort[] => of.map(() => intSort);
+    some([intSort], (fact) => and([isPartition(at(fact, 0)), body(at(fact, 0))]));
 
   const sizes = payloads.map((_, index) => state.sizes(variable.payload(index))([]));
   const shareSizes = (p: Term) => sums.map((_, index) => state.sizes(variable.shares(index))([p]));
   const isUnlocking = stays(coordinator.unlocks, ...sizes);
-  const phasesOf = (p: Term) => ({
+  const phasesOf = memoized((p: Term) => ({
     lock: state.inFlight(channel.lock, p),
     locking: keeps(p, process.locking, p),
     locked: state.inFlight(channel.locked, p),
     lockedBy: stays(coordinator.lockedBy, p),
-    unlocks: and([isUnlocking, isPartition(member, p)]),
+    unlocks: and([isUnlocking, isPartition(p)]),
     unlock: state.inFlight(channel.unlock, p, ...sizes),
     unlocked: keeps(p, process.unlocked, p, ...sizes),
     turn: state.inFlight(channel.turn, p),
     taken: state.inFlight(channel.taken, p, ...shareSizes(p)),
     takenBy: stays(coordinator.takenBy, p, ...shareSizes(p)),
-  });
+  }));
   const isIn = (p: Term, first: number, last: number): Formula =>
     or(Object.values(phasesOf(p)).slice(first, last + 1));
   const [LOCK, LOCKING, LOCKED, LOCKED_BY, UNLOCKS, UNLOCKED, TURN, TAKEN, TAKEN_BY] = [
@@ -113,34 +165,6 @@ function invariants(
       ]),
     ],
     [
-      'the unlock messages carry the sizes of the payloads',
-      all(integers(payloads), (n) =>
-        and([
-          implies(stays(coordinator.unlocks, ...n), equalAll(n, sizes)),
-          each((p) => implies(state.inFlight(channel.unlock, p, ...n), equalAll(n, sizes))),
-          each((p) =>
-            each((q) =>
-              implies(keeps(p, process.unlocked, q, ...n), and([equal(p, q), equalAll(n, sizes)])),
-            ),
-          ),
-        ]),
-      ),
-    ],
-    [
-      'a partition confirms with its own number and the sizes of its shares',
-      each((p) =>
-        and([
-          each((q) => implies(keeps(p, process.locking, q), equal(p, q))),
-          all(integers(sums), (m) =>
-            implies(
-              or([state.inFlight(channel.taken, p, ...m), stays(coordinator.takenBy, p, ...m)]),
-              equalAll(m, shareSizes(p)),
-            ),
-          ),
-        ]),
-      ),
-    ],
-    [
       'a partition is in at most one phase',
       each((p) =>
         and(
@@ -152,11 +176,11 @@ function invariants(
     ],
     [
       'every partition takes part in locking',
-      each((p) => iff(isIn(p, LOCK, LOCKED_BY), and([isPartition(member, p), busy, not(inRound)]))),
+      each((p) => iff(isIn(p, LOCK, LOCKED_BY), and([isPartition(p), busy, not(inRound)]))),
     ],
     [
       'every partition takes part in a round',
-      each((p) => iff(isIn(p, UNLOCKS, TAKEN_BY), and([isPartition(member, p), inRound]))),
+      each((p) => iff(isIn(p, UNLOCKS, TAKEN_BY), and([isPartition(p), inRound]))),
     ],
     [
       'the phase tells whether a partition is behind',
@@ -171,10 +195,7 @@ function invariants(
     [
       'a partition is free unless it is locked',
       each((p) =>
-        iff(
-          keeps(p, process.free),
-          and([isPartition(member, p), begun, not(isIn(p, LOCKING, TURN))]),
-        ),
+        iff(keeps(p, process.free), and([isPartition(p), begun, not(isIn(p, LOCKING, TURN))])),
       ),
     ],
     [
@@ -248,10 +269,7 @@ function invariants(
         all(sortsIn(member, 'moved', of), (fact) =>
           and([
             iff(state.holds(pendingInputs(of), p, ...fact), keeps(p, held, ...fact)),
-            implies(
-              keeps(p, held, ...fact),
-              and([isPartition(member, p), not(keeps(p, process.free))]),
-            ),
+            implies(keeps(p, held, ...fact), and([isPartition(p), not(keeps(p, process.free))])),
           ]),
         ),
       ),
@@ -293,7 +311,7 @@ function lemmas(transition: Transition, names: BarrierNames): readonly Formula[]
   }
   const partitions: CountedSet = {
     sorts: [intSort],
-    holds: (_, value) => isPartition(member, at(value, 0)),
+    holds: (_, value) => isPartition(at(value, 0)),
     size: () => member.partitions,
   };
   return [

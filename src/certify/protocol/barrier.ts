@@ -80,7 +80,7 @@ export function barrierSpecification(
       ]),
     closedForm: (side, relation, run) => {
       if (side !== 'staying' || relation !== each) return null;
-      return (fact) => and([isSeeded(run().tick, each), isPartition(member, at(fact, 0))]);
+      return (fact) => and([isSeeded(run().tick, each), isPartition(at(fact, 0))]);
     },
   };
 }
@@ -128,13 +128,13 @@ function coordinatorEffect(
   { coordinator, payloads, sums }: BarrierNames,
   isDrained: (state: State) => Formula,
 ): Effect {
-  const { before, hasInput, member, run } = transition;
+  const { before, hasInput, run } = transition;
   const { begun, inRound, behind, unreported } = barrierVariable;
   const isFirst = not(before.holds(begun));
   const [round, ends] = [transition.holds(coordinator.round), transition.holds(coordinator.ends)];
   const everyPartition = (name: string): readonly [string, FactSet] => [
     name,
-    (fact) => or([before.set(name)(fact), and([round, isPartition(member, at(fact, 0))])]),
+    (fact) => or([before.set(name)(fact), and([round, isPartition(at(fact, 0))])]),
   ];
   const none = (name: string): Formula => all([intSort], (fact) => not(before.set(name)(fact)));
   const broadcasts = payloads.map(({ kind, of, taken, size }, index): Effect => {
@@ -165,10 +165,7 @@ function coordinatorEffect(
         ends,
         iff(
           transition.holds(received, ...share),
-          and([
-            isPartition(member, at(share, 0)),
-            before.holds(barrierVariable.shares(index), ...share),
-          ]),
+          and([isPartition(at(share, 0)), before.holds(barrierVariable.shares(index), ...share)]),
         ),
       ),
     ),

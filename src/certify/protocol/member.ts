@@ -16,7 +16,7 @@ import { type Formula, sameTerm, type Term } from '../../smt/formula.ts';
 import { intSort, type Sort } from '../../smt/sort.ts';
 import { columnFunction, messageSorts, type Source } from '../clause.ts';
 import { PARTITION } from '../compare.ts';
-import { type CountedSet, Execution } from '../execution.ts';
+import { type CountedSet, Execution, nothing } from '../execution.ts';
 import { all, arbitrary, type Fact, type FactSet, some, sortsOf } from '../logic.ts';
 import { partitionOf } from '../product.ts';
 import { demand } from '../proof.ts';
@@ -61,7 +61,13 @@ export interface Specification {
 
 /** Untrusted help for the induction. Wrong hints can only make it fail. */
 export interface Hints {
+  /**
+   * Invariants that say which facts a variable can hold. The solver gets them as part of the
+   * variable, which spares it most instantiations.
+   */
+  readonly bounds: (state: State) => readonly Bound[];
   readonly invariants: (state: State) => readonly Statement[];
+  readonly orders: readonly SendOrder[];
   /** Instances of `subsetLemma`. */
   readonly lemmas: (transition: Transition) => readonly Formula[];
   /**
@@ -71,26 +77,66 @@ export interface Hints {
   readonly unsettled: (state: State, side: Side, partition: Term) => readonly Formula[];
 }
 
-export function isPartition({ partitions }: Member, number: Term): Formula {
-  return smt.and([smt.atMost(ONLY, number), smt.less(number, partitions)]);
+/** The order in which the messages of an ordered channel are sent, while both are in flight. */
+export interface SendOrder {
+  readonly channel: string;
+  readonly side: Side;
+  readonly senderOf: (message: Fact) => Term;
+  readonly precedes: (first: Fact, second: Fact) => Formula;
 }
 
-/** One tick of a process, from an arbitrary state. */
+/** States that every fact of a variable satisfies a condition. */
+export interface Bound {
+  readonly variable: string;
+  readonly sorts: readonly Sort[];
+  readonly holds: FactSet;
+}
+
+/** Returns an arbitrary state within the bounds. A bound must not depend on its own variable. */
+function boundedState(hints: readonly Hints[]): State {
+  const state: State = new State(
+    (name) => (fact) =>
+      smt.and([
+        arbitrary(`state ${name}`)(fact),
+        ...bounds.filter(({ variable }) => variable === name).map(({ holds }) => holds(fact)),
+      ]),
+    (name) => (group) => uninterpreted(`size of ${name}`, group, intSort),
+  );
+  const bounds: Bound[] = [];
+  bounds.push(...hints.flatMap((each) => each.bounds(state)));
+  return state;
+}
+
+/** States that a number is that of a partition. As a symbol, it is a trigger for E-matching. */
+export function isPartition(number: Term): Formula {
+  return arbitrary('is a partition')([number]);
+}
+
+/** One tick of a process, with any batch or, if it is idle, with none. */
 export class Transition {
   readonly member: Member;
   readonly side: Side;
   readonly partition: Term;
-  readonly before: State = State.arbitrary;
+  readonly before: State;
   readonly run: Execution;
   /** States that the batch is not empty. Only such a tick begins after the process has settled. */
   readonly hasInput: Formula;
+  readonly #label: string;
   readonly #counted = new Map<string, CountedSet>();
 
-  constructor(member: Member, side: Side, specifications: readonly Specification[]) {
+  constructor(
+    member: Member,
+    side: Side,
+    isIdle: boolean,
+    before: State,
+    specifications: readonly Specification[],
+  ) {
     const { proof, after } = member.step;
     const role = member.roles[side];
     this.member = member;
     this.side = side;
+    this.#label = isIdle ? `idle ${side}` : side;
+    this.before = before;
     this.partition = side === 'moved' ? PARTITION : ONLY;
     const override = ({ kind, relation, delayMs }: Source): FactSet | null => {
       if (relationNamed(role, relation) === undefined) return null;
@@ -101,14 +147,24 @@ export class Transition {
       return forms.find((form) => form != null) ?? null;
     };
     this.run = new Execution(proof, after, role, {
-      label: side,
+      label: this.#label,
       kept: (relation) => (fact) => this.before.keeps(side, this.partition, relation, ...fact),
-      input: (name) => arbitrary(`${side} received ${name}`),
+      input: (name) => {
+        const chosen = isIdle ? nothing : arbitrary(`${side} received ${name}`);
+        const channel = member.channels.find((each) => each.name === name);
+        if (channel === undefined) return chosen;
+        const receiver = receiverOf(member, channel);
+        return (message) =>
+          smt.and([
+            chosen(message),
+            before.inFlight(name, ...message),
+            smt.equal(receiver(message), this.partition),
+          ]);
+      },
       override,
     });
     const inputs = [...inboundChannels(after, role.name), ...role.timers];
-    const hasInput = () => smt.or(inputs.map(({ name }) => this.any(name)));
-    this.hasInput = proof.define(`${side} has input`, [], hasInput)([]);
+    this.hasInput = smt.or(inputs.map(({ name }) => this.any(name)));
   }
 
   /** States that a relation or channel holds a fact in this tick. */
@@ -152,7 +208,7 @@ export class Transition {
   /** Assigns a finite set to the groups of a variable for which `condition` holds. */
   assign(name: string, groups: readonly Sort[], condition: FactSet, value: CountedSet): Update {
     const sizeIn = (symbol: string) => (group: Fact) => uninterpreted(symbol, group, intSort);
-    const symbol = this.member.step.proof.declare(`${this.side} next size of ${name}`, (own) =>
+    const symbol = this.member.step.proof.declare(`${this.#label} next size of ${name}`, (own) =>
       all(groups, (group) => {
         const is = (size: Term): Formula => smt.equal(sizeIn(own)(group), size);
         return smt.ite(condition(group), is(value.size(group)), is(this.before.sizes(name)(group)));
@@ -202,65 +258,104 @@ export function proveProtocol(
       .flatMap((each) => each.unsettled(state, side, partition))
       .reduce((rest, reason, index) => smt.ite(reason, smt.integer(index + 1), rest), ONLY);
   const routing = routingFacts(member);
-  const hypotheses = [...routing, ...invariants(State.arbitrary)];
+  const state = boundedState(hints);
+  const hypotheses = [...routing, ...invariants(state)];
+  const bounds = (of: State): readonly Statement[] =>
+    hints
+      .flatMap((each) => each.bounds(of))
+      .map(({ variable, sorts, holds }) => ({
+        text: `\`${variable}\` stays within its bounds`,
+        formula: all(sorts, (fact) => smt.implies(of.set(variable)(fact), holds(fact))),
+      }));
   proof.claim({
     lemma: 'initial',
     title: 'the invariants of the protocol hold at the start and after a crash',
     goal: smt.and(invariants(State.initial).map(({ formula }) => formula)),
     given: routing,
   });
-  for (const side of ['staying', 'moved'] as const) {
-    const transition = new Transition(member, side, specifications);
-    const { partition, before, hasInput } = transition;
-    const repeating = specifications.flatMap((each) => each.repeating ?? []);
+  const repeating = specifications.flatMap((each) => each.repeating ?? []);
+  const tick = (side: Side, isIdle: boolean) => {
+    const transition = new Transition(member, side, isIdle, state, specifications);
     const effects = [
-      ...member.channels.map((channel) => network(transition, channel, repeating)),
+      ...member.channels.flatMap((channel) => {
+        if (repeating.includes(channel.name)) return [network(transition, channel, true)];
+        const order = hints
+          .flatMap((each) => each.orders)
+          .find((each) => each.channel === channel.name);
+        return [
+          network(transition, channel, false),
+          ...(order === undefined ? [] : [fifo(transition, channel, order)]),
+        ];
+      }),
       ...specifications.map((each) => each.effect(transition)),
     ];
     const kept = transition
       .carried()
       .map((name) => transition.local(variableFor.kept(side, name), transition.run.next(name)));
-    const after = before.with([{ sets: kept }, ...effects]);
     const given = [
       ...hypotheses,
-      { text: 'the process exists', formula: isPartition(member, partition) },
+      { text: 'the process exists', formula: isPartition(transition.partition) },
       ...effects.flatMap((each) => each.established ?? []),
       ...hints
         .flatMap((each) => each.lemmas(transition))
         .map((formula) => ({ text: 'a subset of the same size is the whole set', formula })),
     ];
-    const tick = `a tick of \`${member.roles[side].name}\``;
-    const claim = (lemma: string, title: string, goal: Formula): void => {
-      if (given.some(({ formula }) => sameTerm(formula, goal))) return;
-      proof.claim({ lemma, title, goal, given });
-    };
-    for (const { text, formula } of effects.flatMap((each) => each.requirements)) {
-      claim('protocol', `in ${tick}, ${text}`, formula);
-    }
-    for (const { text, formula } of invariants(after)) {
-      claim('invariant', `${tick} preserves that ${text}`, formula);
-    }
-    const isUnchanged = smt.and(
-      transition.carried().map((name) =>
-        all(transition.sorts(name), (fact) =>
-          smt.iff(before.keeps(side, partition, name, ...fact), after.keeps(side, partition, name, ...fact)),
-        ),
-      ),
-    );
-    const [left, next] = [ticksLeft(before, side, partition), ticksLeft(after, side, partition)];
+    return { transition, effects, given, after: state.with([{ sets: kept }, ...effects]) };
+  };
+  for (const side of ['staying', 'moved'] as const) {
+    const { name } = member.roles[side];
+    const { effects, given, after } = tick(side, false);
+    const claim = (lemma: string, whole: string, prefix: string, parts: readonly Statement[]) =>
+      proof.claimAll(
+        { lemma, title: `a tick of \`${name}\` ${whole}`, given },
+        parts
+          .filter((part) => !given.some(({ formula }) => sameTerm(formula, part.formula)))
+          .map(({ text, formula }) => ({
+            title: `${prefix} a tick of \`${name}\`, ${text}`,
+            goal: formula,
+          })),
+      );
+    const requirements = effects.flatMap((each) => each.requirements);
+    claim('protocol', 'meets the specification of the protocol', 'in', requirements);
     claim(
-      'progress',
-      `the protocol of \`${member.roles[side].name}\` settles without input`,
-      smt.or([hasInput, smt.ite(isUnchanged, smt.atMost(left, ONLY), smt.less(next, left))]),
+      'invariant',
+      'keeps its messages and buffers within their bounds',
+      'after',
+      bounds(after),
     );
+    claim('invariant', 'preserves the invariants of the protocol', 'after', invariants(after));
+
+    const idle = tick(side, true);
+    const { partition } = idle.transition;
+    const isUnchanged = idle.transition
+      .carried()
+      .map((relation) =>
+        all(idle.transition.sorts(relation), (fact) =>
+          smt.iff(
+            state.keeps(side, partition, relation, ...fact),
+            idle.after.keeps(side, partition, relation, ...fact),
+          ),
+        ),
+      );
+    const [left, next] = [
+      ticksLeft(state, side, partition),
+      ticksLeft(idle.after, side, partition),
+    ];
+    proof.claim({
+      lemma: 'progress',
+      title: `the protocol of \`${name}\` settles without input`,
+      goal: smt.ite(smt.and(isUnchanged), smt.atMost(left, ONLY), smt.less(next, left)),
+      given: idle.given,
+    });
   }
-  const state = State.arbitrary;
   const isQuiescent = smt.and([
     ...member.channels.map(({ name, columns }) =>
       all(sortsOf(columns), (message) => smt.not(state.inFlight(name, ...message))),
     ),
     smt.atMost(ticksLeft(state, 'staying', ONLY), ONLY),
-    all([intSort], ([number = ONLY]) => smt.or([smt.not(isPartition(member, number)), smt.atMost(ticksLeft(state, 'moved', number), ONLY)])),
+    all([intSort], ([number = ONLY]) =>
+      smt.or([smt.not(isPartition(number)), smt.atMost(ticksLeft(state, 'moved', number), ONLY)]),
+    ),
   ]);
   for (const { name, isFinished } of specifications) {
     proof.claim({
@@ -281,42 +376,40 @@ function receiverOf({ step, roles }: Member, channel: Channel): (message: Fact) 
   return (message) => partitionOf(route.of(message));
 }
 
-/** A key selects a partition, and an integer that is a partition's number selects that one. */
+/** Partitions are numbered from 0, and a key that is such a number selects that partition. */
 function routingFacts(member: Member): readonly Statement[] {
-  const number = all([intSort], (key) =>
-    smt.implies(isPartition(member, at(key, 0)), smt.equal(partitionOf(key), at(key, 0))),
+  const numbers = all([intSort], ([number = ONLY]) =>
+    smt.iff(
+      isPartition(number),
+      smt.and([smt.atMost(ONLY, number), smt.less(number, member.partitions)]),
+    ),
+  );
+  const routes = all([intSort], (key) =>
+    smt.implies(isPartition(at(key, 0)), smt.equal(partitionOf(key), at(key, 0))),
   );
   return [
-    { text: 'there is a partition', formula: smt.less(ONLY, member.partitions) },
-    { text: 'a partition is addressed by its number', formula: number },
+    { text: 'partitions are numbered from 0', formula: smt.and([isPartition(ONLY), numbers]) },
+    { text: 'a partition is addressed by its number', formula: routes },
   ];
 }
 
 /** Returns what a tick does to the messages of one internal channel. */
-function network(transition: Transition, channel: Channel, repeating: readonly string[]): Effect {
-  const { member, side, partition, before, run } = transition;
+function network(transition: Transition, channel: Channel, isRepeating: boolean): Effect {
+  const { side, before, run } = transition;
   const { name, flags } = channel;
   demand(!flags.lossy && !flags.duplicating, `the protocol's channel \`${name}\` is not reliable`);
-  const sorts = sortsOf(channel.columns);
-  const receiver = receiverOf(member, channel);
-  const isReceiver = channel.to === member.roles[side].name;
-  const received: FactSet = isReceiver ? run.facts(name) : () => smt.falsity;
-  const inFlight = before.set(variableFor.inFlight(name));
   const { derived, sent, remembers } = sends(transition, name);
-  const isRepeating = repeating.includes(name);
   // If equal messages may be in flight, a copy may remain after one has arrived.
-  const hasCopy = isRepeating ? arbitrary(`a copy of ${name} remains`) : () => smt.falsity;
+  const hasCopy = isRepeating ? arbitrary(`a copy of ${name} remains`) : nothing;
+  const received = receivedOn(transition, channel);
   const remains: FactSet = (message) =>
-    smt.and([inFlight(message), smt.or([smt.not(received(message)), hasCopy(message)])]);
-  const arrives = all(sorts, (message) =>
-    smt.implies(
-      received(message),
-      smt.and([inFlight(message), smt.equal(receiver(message), partition)]),
-    ),
+    smt.and([
+      before.inFlight(name, ...message),
+      smt.or([smt.not(received(message)), hasCopy(message)]),
+    ]);
+  const isNew = all(sortsOf(channel.columns), (message) =>
+    smt.not(smt.and([sent(message), remains(message)])),
   );
-  const isFifo = flags.ordered && !isRepeating;
-  const order = fifo(transition, channel, { received, remains, sent, receiver });
-  const isNew = all(sorts, (message) => smt.not(smt.and([sent(message), remains(message)])));
   const isInternal = all(messageSorts(run.tick, name), (message) =>
     smt.implies(derived(message), smt.equal(at(message, 0), run.tick.me)),
   );
@@ -324,19 +417,18 @@ function network(transition: Transition, channel: Channel, repeating: readonly s
     sets: [
       [variableFor.inFlight(name), (message) => smt.or([remains(message), sent(message)])],
       transition.local(variableFor.remembers(side, name), () => remembers),
-      ...(isFifo ? (order.sets ?? []) : []),
-    ],
-    established: [
-      { text: `only \`${name}\` messages in flight arrive`, formula: arrives },
-      ...(isFifo ? (order.established ?? []) : []),
     ],
     requirements: [
-      {
-        text: `\`${name}\` stays within the member${isRepeating ? '' : ', and is never in flight twice'}`,
-        formula: smt.and([isInternal, isRepeating ? smt.truth : isNew]),
-      },
+      { text: `\`${name}\` stays within the member`, formula: isInternal },
+      ...(isRepeating
+        ? []
+        : [{ text: `no \`${name}\` message is in flight twice`, formula: isNew }]),
     ],
   };
+}
+
+function receivedOn({ member, side, run }: Transition, { name, to }: Channel): FactSet {
+  return to === member.roles[side].name ? run.facts(name) : nothing;
 }
 
 /**
@@ -369,48 +461,42 @@ function sends({ run, before, side, partition }: Transition, channel: string) {
   };
 }
 
-interface Traffic {
-  readonly received: FactSet;
-  readonly remains: FactSet;
-  readonly sent: FactSet;
-  readonly receiver: (message: Fact) => Term;
-}
-
-/** On an ordered channel, a message arrives no earlier than those that its sender sent before. */
-function fifo(
-  transition: Transition,
-  channel: Channel,
-  traffic: Traffic,
-): Omit<Effect, 'requirements'> {
-  const { side, partition, before } = transition;
-  const { received, remains, sent, receiver } = traffic;
-  const { name } = channel;
+/**
+ * Requires that messages are sent in the claimed order, and so lets them arrive in that order. The
+ * channel must have no equal messages in flight.
+ */
+function fifo(transition: Transition, channel: Channel, order: SendOrder): Effect {
+  const { member, side, partition, before } = transition;
+  const { name, flags } = channel;
+  demand(flags.ordered, `the protocol's channel \`${name}\` is not ordered`);
   const sorts = sortsOf(channel.columns);
-  const precedes = before.set(variableFor.precedes(name));
-  const senders = (['staying', 'moved'] as const).map((each): readonly [string, FactSet] => [
-    variableFor.sender(each, name),
-    (fact) => {
-      const isOwn = each === side ? smt.equal(at(fact, sorts.length), partition) : smt.falsity;
-      const old = before.set(variableFor.sender(each, name))(fact);
-      return smt.ite(sent(fact.slice(0, -1)), isOwn, old);
-    },
-  ]);
-  const next: FactSet = (pair) => {
-    const [first, second] = [pair.slice(0, sorts.length), pair.slice(sorts.length)];
-    const isOwn = before.holds(variableFor.sender(side, name), ...first, partition);
-    return smt.and([smt.not(sent(first)), smt.ite(sent(second), isOwn, precedes(pair))]);
-  };
-  const inOrder = all(sorts, (first) =>
-    all(sorts, (second) =>
-      smt.implies(
-        smt.and([precedes([...first, ...second]), received(second)]),
-        smt.not(smt.and([remains(first), smt.equal(receiver(first), receiver(second))])),
-      ),
+  const { sent } = sends(transition, name);
+  const [received, receiver] = [receivedOn(transition, channel), receiverOf(member, channel)];
+  const pairs = (claim: (first: Fact, second: Fact) => Formula): Formula =>
+    all(sorts, (first) =>
+      all(sorts, (second) => smt.implies(order.precedes(first, second), claim(first, second))),
+    );
+  const remains: FactSet = (message) =>
+    smt.and([before.inFlight(name, ...message), smt.not(received(message))]);
+  const isOwn: FactSet = (message) =>
+    smt.and([smt.boolean(side === order.side), smt.equal(order.senderOf(message), partition)]);
+  const arrivesInOrder = pairs((first, second) =>
+    smt.not(
+      smt.and([received(second), remains(first), smt.equal(receiver(first), receiver(second))]),
     ),
   );
+  const isSentInOrder = smt.and([
+    all(sorts, (message) => smt.implies(sent(message), isOwn(message))),
+    pairs((first, second) =>
+      smt.and([
+        smt.equal(order.senderOf(first), order.senderOf(second)),
+        smt.not(smt.and([sent(first), smt.or([remains(second), sent(second)])])),
+      ]),
+    ),
+  ]);
   return {
-    sets: [...senders, [variableFor.precedes(name), next]],
-    established: [{ text: `\`${name}\` arrives in order`, formula: inOrder }],
+    established: [{ text: `\`${name}\` arrives in order`, formula: arrivesInOrder }],
+    requirements: [{ text: `\`${name}\` is sent in order`, formula: isSentInOrder }],
   };
 }
 

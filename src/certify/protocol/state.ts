@@ -3,12 +3,11 @@
  * processes, the messages between them, and the variables of the specification.
  */
 
-import { uninterpreted } from '../../prove/encode/sorts.ts';
 import { integer } from '../../smt/build.ts';
 import type { Formula, Term } from '../../smt/formula.ts';
-import { intSort, type Sort } from '../../smt/sort.ts';
+import type { Sort } from '../../smt/sort.ts';
 import { type CountedSet, nothing } from '../execution.ts';
-import { arbitrary, type Fact, type FactSet } from '../logic.ts';
+import type { Fact, FactSet } from '../logic.ts';
 
 /** The two components of a cut. Only the moved one can have several partitions. */
 export type Side = 'staying' | 'moved';
@@ -31,10 +30,6 @@ export const variableFor = {
   inFlight: (channel: string): string => `${channel} in flight`,
   /** The partitions whose clauses without an event derived a message in their last tick. */
   remembers: (side: Side, channel: string): string => `${side} remembers ${channel}`,
-  /** A message in flight, followed by the number of the process that sent it. */
-  sender: (side: Side, channel: string): string => `${side} sent ${channel}`,
-  /** Two messages that one process sent, the first in an earlier tick. */
-  precedes: (channel: string): string => `${channel} precedes`,
 };
 
 export class State {
@@ -52,11 +47,6 @@ export class State {
   static readonly initial: State = new State(
     () => nothing,
     () => () => integer(0),
-  );
-
-  static readonly arbitrary: State = new State(
-    arbitrary,
-    (name) => (group) => uninterpreted(`size of ${name}`, group, intSort),
   );
 
   with(updates: readonly Update[]): State {

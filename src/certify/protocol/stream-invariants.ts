@@ -3,20 +3,54 @@
  * clauses, so an error here cannot certify a wrong plan.
  */
 
+import { at } from '../../base/assert.ts';
 import * as smt from '../../smt/build.ts';
 import type { Formula, Term } from '../../smt/formula.ts';
-import { intSort } from '../../smt/sort.ts';
+import { intSort, type Sort } from '../../smt/sort.ts';
 import { subsetLemma } from '../execution.ts';
-import { all, type Fact, some } from '../logic.ts';
+import { all, type Fact, type FactSet, some } from '../logic.ts';
 import { isInOnePlace } from './barrier-invariants.ts';
-import { type Hints, isPartition, type Member, type Statement, sortsIn } from './member.ts';
-import { ONLY, type Side, type State, variableFor } from './state.ts';
+import {
+  type Bound,
+  type Hints,
+  isPartition,
+  type Member,
+  type Statement,
+  sortsIn,
+} from './member.ts';
+import { ONLY, type State, variableFor } from './state.ts';
 import { forBatches, type Stream, streamVariable } from './stream.ts';
 
 const { and, equal, equalAll, implies, less, or } = smt;
 
 export function streamHints(member: Member, stream: Stream): Hints {
+  const { keySorts, acknowledgements } = stream;
+  const keyOf = (message: Fact): Fact => message.slice(0, keySorts.length);
+  const precedes = (first: Fact, second: Fact): Formula =>
+    and([
+      equalAll(keyOf(first), keyOf(second)),
+      less(at(first, keySorts.length), at(second, keySorts.length)),
+    ]);
   return {
+    orders: [
+      {
+        channel: stream.batch,
+        side: stream.sender,
+        senderOf: (header) => stream.ownerOf(keyOf(header)),
+        precedes,
+      },
+      ...(acknowledgements === null
+        ? []
+        : [
+            {
+              channel: acknowledgements.taken,
+              side: stream.receiver,
+              senderOf: () => ONLY,
+              precedes,
+            },
+          ]),
+    ],
+    bounds: (state) => bounds(member, stream, state),
     invariants: (state) => invariants(member, stream, state),
     lemmas: (transition) =>
       (transition.side === stream.receiver ? stream.crossings : []).map(
@@ -40,6 +74,63 @@ export function hasOpenBatches(stream: Stream, state: State, partition: Term): F
   );
 }
 
+function bounds(member: Member, stream: Stream, state: State): readonly Bound[] {
+  const { crossings, keySorts, receiver, acknowledgements } = stream;
+  const batchSorts = [...keySorts, intSort];
+  /** Bounds a channel and the relation that buffers it, by what follows a queued batch in a fact. */
+  const ofQueued = (
+    channel: string,
+    buffer: string,
+    sorts: readonly Sort[],
+    holds: (batch: Fact, rest: Fact) => Formula,
+  ): readonly Bound[] => {
+    const isOfQueued: FactSet = (fact) => {
+      const batch = fact.slice(0, batchSorts.length);
+      return and([
+        state.holds(streamVariable.queued, ...batch),
+        holds(batch, fact.slice(batchSorts.length)),
+      ]);
+    };
+    return [
+      {
+        variable: variableFor.inFlight(channel),
+        sorts: [...batchSorts, ...sorts],
+        holds: isOfQueued,
+      },
+      {
+        variable: variableFor.kept(receiver, buffer),
+        sorts: [intSort, ...batchSorts, ...sorts],
+        holds: ([only = ONLY, ...fact]) => and([equal(only, ONLY), isOfQueued(fact)]),
+      },
+    ];
+  };
+  return [
+    ...ofQueued(
+      stream.batch,
+      stream.size,
+      crossings.map(() => intSort),
+      (batch, sizes) =>
+        equalAll(
+          sizes,
+          crossings.map((_, index) => state.sizes(streamVariable.content(index))(batch)),
+        ),
+    ),
+    ...crossings.flatMap(({ sent, received, applied }, index) =>
+      ofQueued(sent, received, sortsIn(member, receiver, applied), (batch, fact) =>
+        state.holds(streamVariable.content(index), ...batch, ...fact),
+      ),
+    ),
+    ...(acknowledgements === null ? [] : [acknowledgements.open]).map(
+      (open): Bound => ({
+        variable: variableFor.kept('moved', open),
+        sorts: [intSort, ...batchSorts],
+        holds: ([partition = ONLY, ...batch]) =>
+          and([equal(partition, stream.ownerOf(batch.slice(0, -1))), isPartition(partition)]),
+      }),
+    ),
+  ];
+}
+
 function invariants(member: Member, stream: Stream, state: State): readonly Statement[] {
   const { crossings, keySorts, sender, receiver, acknowledgements, ownerOf } = stream;
   const batchSorts = [...keySorts, intSort];
@@ -51,25 +142,6 @@ function invariants(member: Member, stream: Stream, state: State): readonly Stat
   const isStored = (batch: Fact): Formula =>
     state.keeps(receiver, ONLY, stream.size, ...header(batch));
   const valueSorts = (applied: string) => sortsIn(member, receiver, applied);
-  const inOrder = (
-    channel: string,
-    side: Side,
-    from: (key: Fact) => Term,
-    message: (batch: Fact) => Fact,
-  ) =>
-    forBatches(stream, (key, one, other) => {
-      const [first, second] = [message([...key, one]), message([...key, other])];
-      return implies(
-        state.inFlight(channel, ...first),
-        and([
-          state.holds(variableFor.sender(side, channel), ...first, from(key)),
-          implies(
-            and([state.inFlight(channel, ...second), less(one, other)]),
-            state.holds(variableFor.precedes(channel), ...first, ...second),
-          ),
-        ]),
-      );
-    });
   const lacksFacts = (batch: Fact): Formula =>
     or(
       crossings.map(({ sent, applied }) =>
@@ -78,22 +150,6 @@ function invariants(member: Member, stream: Stream, state: State): readonly Stat
     );
 
   const statements: (readonly [string, Formula])[] = [
-    [
-      'a header carries the sizes of its batch',
-      all(batchSorts, (batch) =>
-        all(
-          crossings.map(() => intSort),
-          (n) =>
-            implies(
-              or([
-                state.inFlight(stream.batch, ...batch, ...n),
-                state.keeps(receiver, ONLY, stream.size, ...batch, ...n),
-              ]),
-              equalAll(n, sizes(batch)),
-            ),
-        ),
-      ),
-    ],
     [
       'the header of a queued batch is in flight or has arrived',
       all(batchSorts, (batch) => isInOnePlace(isQueued(batch), isInFlight(batch), isStored(batch))),
@@ -109,10 +165,6 @@ function invariants(member: Member, stream: Stream, state: State): readonly Stat
       forBatches(stream, (key, one, other) =>
         implies(and([isStored([...key, one]), isInFlight([...key, other])]), less(one, other)),
       ),
-    ],
-    [
-      'headers are sent in the order of their numbers',
-      inOrder(stream.batch, sender, ownerOf, header),
     ],
     ...crossings.map(({ sent, received, applied }, index): readonly [string, Formula] => [
       `each fact of a queued batch is in flight on \`${sent}\` or has arrived`,
@@ -170,15 +222,6 @@ function invariants(member: Member, stream: Stream, state: State): readonly Stat
       state.keeps(sender, ownerOf(batch.slice(0, -1)), open, ...batch);
     statements.push(
       [
-        'a partition has only batches of its own keys',
-        all([intSort, ...batchSorts], ([partition = ONLY, ...batch]) =>
-          implies(
-            state.keeps(sender, partition, open, ...batch),
-            and([equal(partition, ownerOf(batch.slice(0, -1))), isPartition(member, partition)]),
-          ),
-        ),
-      ],
-      [
         'an open batch is queued, or its acknowledgement is in flight',
         all(batchSorts, (batch) =>
           and([
@@ -194,15 +237,6 @@ function invariants(member: Member, stream: Stream, state: State): readonly Stat
             and([state.inFlight(taken, ...key, one), isQueued([...key, other])]),
             less(one, other),
           ),
-        ),
-      ],
-      [
-        'acknowledgements are sent in the order of their numbers',
-        inOrder(
-          taken,
-          receiver,
-          () => ONLY,
-          (batch) => batch,
         ),
       ],
     );

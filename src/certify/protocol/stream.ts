@@ -77,7 +77,9 @@ export function streamSpecification(
     isFinished: (state) =>
       and([
         hasNone(state, stream, streamVariable.queued),
-        stream.acknowledgements === null ? smt.truth : hasNone(state, stream, streamVariable.awaited),
+        stream.acknowledgements === null
+          ? smt.truth
+          : hasNone(state, stream, streamVariable.awaited),
       ]),
     repeating: [stream.wakeUp],
   };

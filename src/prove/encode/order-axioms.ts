@@ -4,7 +4,7 @@ import * as smt from '../../smt/build.ts';
 import { type Formula, type Term, termKey, visit } from '../../smt/formula.ts';
 import type { Hypothesis } from '../../smt/obligation.ts';
 import { sortKey } from '../../smt/sort.ts';
-import { less } from './sorts.ts';
+import { less, ORDER } from './sorts.ts';
 
 /**
  * Instantiates asymmetry, totality and transitivity of `<` for the terms that the formulas compare.
@@ -43,6 +43,6 @@ export function isOrder(term: Term): boolean {
   return (
     term.kind === 'compound' &&
     term.operator.kind === 'apply' &&
-    term.operator.function.name === 'less'
+    term.operator.function.name === ORDER
   );
 }

@@ -38,7 +38,7 @@ export function sortOf(type: Type): Sort {
  * where a lattice column is used as a value of its element type.
  */
 export function coerce(of: Term, sort: Sort): Term {
-  return sameSort(of.sort, sort) ? of : uninterpreted('as', [of], sort);
+  return sameSort(of.sort, sort) ? of : uninterpreted('as a value of', [of], sort);
 }
 
 /** Returns the sort of an operator's operands, or null for a comparison, which accepts any sort. */
@@ -59,7 +59,10 @@ export function uninterpreted(name: string, args: readonly Term[], result: Sort)
   );
 }
 
+/** The name of the order on values that are not integers. No function of a program can have it. */
+export const ORDER = 'is less than';
+
 /** Compares non-integers with an uninterpreted predicate. `orderAxioms` makes it a total order. */
 export function less(left: Term, right: Term): Formula {
-  return uninterpreted('less', [left, right], boolSort);
+  return uninterpreted(ORDER, [left, right], boolSort);
 }
