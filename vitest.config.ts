@@ -19,6 +19,16 @@ const compiledSources: Plugin = {
   },
 };
 
+/**
+ * Each test file has a short-lived process, in which eager JIT compilation and parallel garbage
+ * collection cost more CPU time than they save. The last flag does not exist after Node 20.
+ */
+const shortRunFlags = [
+  '--min-semi-space-size=16',
+  '--single-threaded-gc',
+  ...(process.versions.node.startsWith('20.') ? ['--interrupt-budget=800000'] : []),
+];
+
 const config: ViteUserConfigFnObject = defineConfig(({ mode }) => {
   const tier = mode === 'integration' || mode === 'soak' ? mode : 'default';
   const files = filesOf(tier);
@@ -26,6 +36,7 @@ const config: ViteUserConfigFnObject = defineConfig(({ mode }) => {
   const mocking = testFilesMatching(/\bvi\.mock\(/);
   const shared = {
     pool: 'forks',
+    execArgv: tier === 'default' ? shortRunFlags : [],
     tags: [{ name: 'integration' }, { name: 'soak' }],
     tagsFilter: mode === 'all' ? [] : [tagFilters[tier]],
     // These limits only stop tests that hang. Speed is measured in bench/.

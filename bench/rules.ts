@@ -12,7 +12,7 @@
 import { parseArgs } from 'node:util';
 import { defaultRules } from '../rules/index.ts';
 import type { Program } from '../src/ir/program.ts';
-import { type ConditionalRule, type Rule, type Site } from '../src/rewrite/rule.ts';
+import type { ConditionalRule, Rule, Site } from '../src/rewrite/rule.ts';
 import { saturate, searchLimits } from '../src/rewrite/saturate.ts';
 import type { Obligation } from '../src/smt/obligation.ts';
 import { createSolver } from '../src/smt/solver.ts';

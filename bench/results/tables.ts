@@ -8,10 +8,14 @@ import { fileURLToPath } from 'node:url';
 import { throughputModel } from '../../cost-models/index.ts';
 import { planProofs } from '../../src/api/plan-proofs.ts';
 import { ruleProofs } from '../../src/api/rule-proofs.ts';
+import { withSolver } from '../../src/api/with-solver.ts';
 import { defined } from '../../src/base/assert.ts';
 import { memoized } from '../../src/base/memoized.ts';
 import { type PlanDocument, rules, verify, writePlan } from '../../src/index.ts';
 import { defaultScope, type Scope } from '../../src/verify/model/scope.ts';
+import { type CheckedEdit, checkEdits } from '../../test/certify/support/edits.ts';
+import { harmfulMutants } from '../../test/certify/support/mutants.ts';
+import { steppingRules } from '../../test/certify/support/steps.ts';
 import { compareWithPublished } from '../cost-model/comparison.ts';
 import { fitCosts } from '../cost-model/fit.ts';
 import { readLoads } from '../cost-model/published.ts';
@@ -135,6 +139,46 @@ async function coverage(): Promise<string> {
   ]);
 }
 
+type Verdicts = readonly (readonly [title: string, statuses: readonly Status[]])[];
+
+const statuses = ['refuted', 'uncertified', 'certified'] as const;
+
+type Status = (typeof statuses)[number];
+
+function verdictTable(first: string, rows: Verdicts): Promise<string> {
+  const header = [first, 'Checked', 'Refuted', 'Uncertified', 'Certified'];
+  return table(header, rows, ([title, found]) => [
+    title,
+    found.length,
+    ...statuses.map((status) => found.filter((each) => each === status).length),
+  ]);
+}
+
+function mutants(): Promise<string> {
+  return withSolver(async (solver) => {
+    const found = { condition: [] as Status[], plan: [] as Status[] };
+    for (const { kind, rule, check } of harmfulMutants) {
+      if (steppingRules.some(({ name }) => name === rule)) found[kind].push(await check(solver));
+    }
+    return verdictTable('Harmful mutants', [
+      ['A rule without one side condition', found.condition],
+      ['A plan with an injected bug', found.plan],
+    ]);
+  });
+}
+
+function edits(): Promise<string> {
+  return withSolver(async (solver) => {
+    const found: CheckedEdit[] = [];
+    for (const rule of steppingRules) found.push(...(await checkEdits(rule, solver, 20)));
+    const wrong = found.filter(({ difference }) => difference !== null);
+    return verdictTable('Edits', [
+      ['All', found.map(({ status }) => status)],
+      ['Certified, but `verify` finds a difference', wrong.map(({ status }) => status)],
+    ]);
+  });
+}
+
 function published(): Promise<string> {
   const loads = readLoads(root);
   const { regions } = fitCosts(loads);
@@ -238,6 +282,8 @@ export const sections: readonly Section[] = [
     plans,
     certificates,
     coverage,
+    mutants,
+    edits,
     published,
     experts,
     verification,

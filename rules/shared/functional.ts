@@ -137,7 +137,9 @@ export const repeatsHarmless: Condition = {
     for (const clause of move.component.clauses) {
       if (clause.kind !== 'send') continue;
       const channel = move.program.channels.find((each) => each.name === clause.head.relation);
-      if (channel === undefined || channel.flags.duplicating) continue;
+      if (channel === undefined) continue;
+      // Clients of a `bag` count the duplicates that the program sends, whatever the network does.
+      if (channel.flags.duplicating && !channel.flags.bag) continue;
       const absorbed = duplicateInsensitive(wholeProgram(base, channel, move), channel);
       if (absorbed.kind === 'holds') continue;
       const others = sendersOf(base, move.component.role, channel.name).filter(

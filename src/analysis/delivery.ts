@@ -142,24 +142,40 @@ function absorbedByClause(
   }
   const kept = (derivations(component).get(head) ?? []).map(persistenceOf);
   if (kept.some((keeping) => keeping?.kind === 'exact')) {
-    // The member may restart between two copies. A volatile relation then treats the second copy as
-    // a new fact, which the original program never receives again. So the copy is harmless only if
-    // the relation's own readers absorb it.
-    if (traversal.window === 'same-incarnation' || isDurable(component, head)) return HOLDS;
-    const again = absorbedByReaders(component, head, traversal);
-    if (again.kind !== 'fails') return again;
-    const text = `\`${head}\` is not \`durable\`, so after a restart it treats a duplicate as a new fact`;
-    return fails(reason('forgets', clause.id, [head], text));
+    return absorbedAfterRestart(component, clause, traversal);
   }
   const collections = garbageCollections(component).filter((each) => each.relation === head);
   if (collections.length === 0) return absorbedByReaders(component, head, traversal);
-  return conjunction(
+  const deletions = conjunction(
     collections.map((each) => {
       if (each.finding.kind !== 'fails') return each.finding;
       const text = `\`${head}\` deletes the fact, and then treats a duplicate as a new fact`;
       return fails(reason('forgets', each.clause.id, [head], text));
     }),
   );
+  if (deletions.kind === 'fails') return deletions;
+  return conjunction([deletions, absorbedAfterRestart(component, clause, traversal)]);
+}
+
+/**
+ * Checks that a stored fact may arrive again after a restart. The original never receives it again,
+ * so the copy is harmless only if the relation's own readers absorb it. A disk does not help by
+ * itself, because a crash may lose the flush of a fact that a reader has seen.
+ */
+function absorbedAfterRestart(component: Component, clause: Clause, traversal: Traversal): Finding {
+  if (traversal.window === 'same-incarnation') return HOLDS;
+  const head = clause.head.relation;
+  const isFlushed = isDurable(component, head);
+  // Whatever a reader of `stable` has seen survives the crash.
+  const waitsForDisk = (reader: Clause): boolean =>
+    persistenceOf(reader)?.kind === 'exact' ||
+    readsOf(component, reader).every((read) => read.relation !== head || read.mode === 'stable');
+  if (isFlushed && (readersOf(component).get(head) ?? []).every(waitsForDisk)) return HOLDS;
+  const again = absorbedByReaders(component, head, traversal);
+  if (again.kind !== 'fails') return again;
+  const cause = isFlushed ? 'is read before it is `stable`' : 'is not `durable`';
+  const text = `\`${head}\` ${cause}, so after a restart it treats a duplicate as a new fact`;
+  return fails(reason('forgets', clause.id, [head], text));
 }
 
 /**

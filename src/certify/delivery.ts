@@ -36,7 +36,12 @@ export function hidesRepeats(program: Program, { flags, to }: Channel): boolean 
 }
 
 /** Shows that the original's channel can do whatever the channel and the detour do together. */
-export function simulatesDetour(proof: Proof, program: Program, channel: Channel, detour: Detour) {
+export function simulatesDetour(
+  proof: Proof,
+  program: Program,
+  channel: Channel,
+  detour: Detour,
+): void {
   demand(!channel.flags.ordered, `\`${channel.name}\` is ordered, but its messages may overtake`);
   const { add, and, atMost, boolean, equal, implies, integer, less, or, subtract, variable } = smt;
   const [zero, one] = [integer(0), integer(1)];

@@ -15,7 +15,7 @@ import * as smt from '../smt/build.ts';
 import type { Formula, Term } from '../smt/formula.ts';
 import { intSort, type Sort } from '../smt/sort.ts';
 import { type Aggregation, headSorts, type Source } from './clause.ts';
-import { all, arbitrary, type Fact, type FactSet, some } from './logic.ts';
+import { all, arbitrary, type Fact, type FactSet, hasSorts, some } from './logic.ts';
 import { demand, type Proof } from './proof.ts';
 import {
   clausesOf,
@@ -82,7 +82,11 @@ export class Execution {
 
   /** Returns the facts of a relation, channel or timer in this tick. */
   facts(name: string): FactSet {
-    return this.tick.facts(name);
+    const [facts, sorts] = [this.tick.facts(name), this.tick.sorts(name)];
+    return (fact) => {
+      demand(hasSorts(fact, sorts), `\`${name}\` does not have the expected columns`);
+      return facts(fact);
+    };
   }
 
   /** Returns the facts that this tick keeps for the next one. */

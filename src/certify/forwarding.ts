@@ -69,7 +69,7 @@ export function relay(step: Step): Accounted {
   }
   demand(originals.size === forwards.length, 'the relay does not send on every new channel');
   proof.claim({ lemma: 'faults', title: 'the relay never faults', goal: not(or(front.faults())) });
-  product(step, role, [{ role: moved, originals, isMoved: true }]);
+  product(step, role, [{ role: moved, originals, isNamed: true }]);
   return { roles: [role.name], channels: forwards.map(({ name }) => name) };
 }
 

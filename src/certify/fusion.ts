@@ -10,7 +10,7 @@ import { eventRelations, isEventClause } from '../ir/events.ts';
 import type { Channel, Program, Role } from '../ir/program.ts';
 import { channelNamed, inboundChannels, roleNamed, visibleIn } from '../ir/schema.ts';
 import { partitionsOf } from '../ir/size.ts';
-import { equivalent } from './product.ts';
+import { product } from './product.ts';
 import { covered, demand } from './proof.ts';
 import { type Accounted, oldChannel, onlyImageOf, type Step } from './rewrite.ts';
 import { clausesOf, namesReadBy, sentBy } from './tick.ts';
@@ -52,7 +52,7 @@ export function fusion(step: Step, firstName: string, secondName: string): Accou
       .filter((channel) => !local.includes(channel))
       .map((channel) => (channel.to === first.name ? { ...channel, to: both.name } : channel)),
   };
-  equivalent({ ...step, before: program }, both, image);
+  product({ ...step, before: program }, both, [{ role: image, isNamed: true }]);
   return { roles: [first.name, second.name], channels: local.map(({ name }) => name) };
 }
 

@@ -14,7 +14,7 @@ import type { Column } from '../ir/type.ts';
 import { sortOf, uninterpreted } from '../prove/encode/sorts.ts';
 import { and, exists, not, or, variable } from '../smt/build.ts';
 import type { Compound, Formula, Operator, Term, Variable } from '../smt/formula.ts';
-import { boolSort, type Sort, sortKey } from '../smt/sort.ts';
+import { boolSort, type Sort, sameSort, sortKey } from '../smt/sort.ts';
 import { rebuild } from '../smt/substitute.ts';
 
 /** The column values of a fact. For a message, the destination comes first. */
@@ -52,6 +52,10 @@ export function arbitrary(name: string): FactSet {
 
 export function sortsOf(columns: readonly Column[]): readonly Sort[] {
   return columns.map(({ type }) => sortOf(type));
+}
+
+export function hasSorts(fact: Fact, sorts: readonly Sort[]): boolean {
+  return fact.length === sorts.length && fact.every(({ sort }, i) => sameSort(sort, at(sorts, i)));
 }
 
 /** Checks whether one of the variables is free in the term. */
@@ -201,15 +205,15 @@ function is(term: Term, kind: Operator['kind']): term is Compound & { readonly i
 }
 
 /** Replaces free variables, by name. No quantifier of the term may bind a variable of their values. */
-export function replace(term: Term, valueOf: (name: string) => Term | undefined): Term {
-  if (term.kind !== 'compound') return (term.kind === 'variable' && valueOf(term.name)) || term;
+export function replace(term: Term, valueFor: (name: string) => Term | undefined): Term {
+  if (term.kind !== 'compound') return (term.kind === 'variable' && valueFor(term.name)) || term;
   const free = freeNames(term);
-  if (![...free].some(valueOf)) return term;
+  if (![...free].some(valueFor)) return term;
   const { operator, args, sort } = term;
   const inner =
     'variables' in operator
-      ? (name: string) => (free.has(name) ? valueOf(name) : undefined)
-      : valueOf;
+      ? (name: string) => (free.has(name) ? valueFor(name) : undefined)
+      : valueFor;
   const replaced = args.map((arg) => replace(arg, inner));
   // The substitution may have made an inner quantifier simpler.
   return operator.kind === 'exists'

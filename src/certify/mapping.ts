@@ -131,11 +131,19 @@ function receiverOf({ after }: Step, { to }: Channel): Tick {
 function compareRole(step: Step, role: Role, old: Channel, images: readonly Image[]): void {
   const kept = onlyImageOf(step, role);
   demand(kept.name === role.name, `\`${role.name}\` was renamed`);
+  const batches = new Map<string, FactSet>();
   const supplies = (name: string, original: Tick): FactSet | null => {
     const image = images.find(({ channel }) => channel.name === name);
     if (image === undefined || role.name !== old.to) return null;
     const batch = original.facts(old.name);
-    if (keepsColumns(old, image)) return (fact) => and([batch(fact), image.accepts(fact)]);
+    if (keepsColumns(old, image)) {
+      const accepted: FactSet = (fact) => and([batch(fact), image.accepts(fact)]);
+      const named =
+        batches.get(name) ??
+        step.proof.define(`${name} in the plan`, sortsOf(old.columns), accepted);
+      batches.set(name, named);
+      return named;
+    }
     return (fact) =>
       some(sortsOf(old.columns), (whole) =>
         and([batch(whole), equalAll(image.keep(whole), fact), image.accepts(fact)]),

@@ -14,7 +14,7 @@ import type { Role } from '../ir/program.ts';
 import { channelNamed, inboundChannels } from '../ir/schema.ts';
 import { uninterpreted } from '../prove/encode/sorts.ts';
 import { and, boolean, equal, falsity, implies, not, variable } from '../smt/build.ts';
-import type { Term } from '../smt/formula.ts';
+import type { Formula, Term } from '../smt/formula.ts';
 import { intSort } from '../smt/sort.ts';
 import { columnFunction, isInRange, messageSorts } from './clause.ts';
 import {
@@ -53,7 +53,7 @@ export interface Process {
   /** The facts of a relation or channel that each partition holds. Null if it has no key. */
   readonly share?: (name: string) => Share | null;
   /** True to give the solver the simulation relation as hypotheses, instead of substituting it. */
-  readonly isMoved?: boolean;
+  readonly isNamed?: boolean;
   /** Returns the facts of a name that is not a share of the original's, and otherwise null. */
   readonly supplies?: (name: string, original: Tick) => FactSet | null;
 }
@@ -66,7 +66,7 @@ export function equivalent(step: Step, role: Role, image: Role): void {
 /** The argument for a cut whose components share no input and no relation. */
 export function split(step: Step): Accounted {
   const { role, staying, moved } = cutOf(step);
-  product(step, role, [{ role: staying }, { role: moved, isMoved: true }]);
+  product(step, role, [{ role: staying }, { role: moved, isNamed: true }]);
   return { roles: [role.name], channels: [] };
 }
 
@@ -87,7 +87,7 @@ export function partitionOf(key: Fact): Term {
 }
 
 /** A number that no key selects. */
-const NO_PARTITION: Term = variable('no partition', intSort);
+export const NO_PARTITION: Term = variable('no partition', intSort);
 
 /** The partitioning key of a fact. */
 export type Key = (fact: Fact) => Fact;
@@ -187,7 +187,7 @@ export function relatedTicks(
         demand(share !== null, `\`${name}\` has no partitioning key`);
         const facts = original.read({ ...source, relation: name });
         const own = (fact: Fact) => and([facts(fact), share(partition)(fact)]);
-        if (process.isMoved !== true || process.share !== undefined) return own;
+        if (process.isNamed !== true || process.share !== undefined) return own;
         const key = `${label}${source.kind} ${source.delayMs} ${source.relation}`;
         const hint = `${source.relation} at ${process.role.name}`;
         const set = named.get(key) ?? proof.define(hint, original.sorts(name), own);
@@ -297,7 +297,11 @@ export function product(step: Step, role: Role, processes: readonly Process[]): 
  * Shows that a partition without facts derives only the messages that every partition derives.
  * `sameMessages` finds a partition for each message, but there may be none with that number.
  */
-function senderExists(step: Step, channel: string, images: readonly PerPartition<Derivation>[]) {
+export function senderExists(
+  step: Step,
+  channel: string,
+  images: readonly PerPartition<Derivation>[],
+): void {
   const holds = (message: Fact) => (image: PerPartition<Derivation>) =>
     implies(mayDerive(image(NO_PARTITION), message), mayDerive(image(PARTITION), message));
   step.proof.claim({
@@ -313,7 +317,7 @@ function senderExists(step: Step, channel: string, images: readonly PerPartition
  * Shows that a message which is sent when it becomes derivable can be derived by only one process,
  * in whichever ticks. Otherwise a second process would send it again.
  */
-export function oneSender(step: Step, role: Role, processes: readonly Process[], channel: string) {
+function oneSender(step: Step, role: Role, processes: readonly Process[], channel: string) {
   const sorts = messageSorts({ program: step.before }, channel);
   const related = ['', 'later '].map((label) => relatedTicks(step, role, processes, label));
   const [one, other] = related.map(({ ticks }) =>
@@ -350,7 +354,7 @@ export function oneSender(step: Step, role: Role, processes: readonly Process[],
 }
 
 /** States a necessary condition for deriving the fact. */
-export function mayDerive(derivation: Derivation, fact: Fact) {
+export function mayDerive(derivation: Derivation, fact: Fact): Formula {
   if (derivation.kind === 'plain') return derivation.facts(fact);
   const { groups, groupColumns } = derivation.aggregation;
   return groups(groupColumns.map((column) => at(fact, column)));

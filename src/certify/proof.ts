@@ -82,6 +82,10 @@ interface Checked {
   readonly used: readonly Premise[];
 }
 
+function refutes({ claim, check }: Checked): boolean {
+  return check.verdict === 'refuted' && claim.isSufficient !== true;
+}
+
 export class Proof {
   readonly #claims: Claim[] = [];
   readonly #assumptions = new Set<string>();
@@ -96,7 +100,7 @@ export class Proof {
   /** Adds claims with the same hypotheses as one obligation, which is faster than many. */
   claimAll(
     whole: Omit<Claim, 'goal' | 'parts'>,
-    parts: readonly Pick<Claim, 'title' | 'goal'>[],
+    parts: readonly Pick<Claim, 'title' | 'goal' | 'given'>[],
   ): void {
     const goal = and(parts.map((part) => part.goal));
     this.claim({ ...whole, goal, parts: parts.map((part) => ({ ...whole, ...part })) });
@@ -132,13 +136,19 @@ export class Proof {
 
   /** Has the solver check all obligations. `rule` labels them. */
   async discharge(rule: string, solver: Solver, signal?: AbortSignal): Promise<StepCertificate> {
+    const check = (claim: Claim) => this.#check(claim, rule, solver, signal);
     const checkAll = async (claims: readonly Claim[]): Promise<readonly Checked[]> => {
-      const each = claims.map(async (claim) => {
-        const whole = await this.#check(claim, rule, solver, signal);
-        const isDone = whole.check.verdict === 'proved' || signal?.aborted === true;
-        return isDone || claim.parts === undefined ? [whole] : checkAll(claim.parts);
-      });
-      return (await Promise.all(each)).flat();
+      const wholes = await Promise.all(claims.map(check));
+      const isDone = (each: Checked): boolean =>
+        each.check.verdict === 'proved' || each.claim.parts === undefined;
+      const done = wholes.filter(isDone);
+      for (const part of wholes.flatMap((each) => (isDone(each) ? [] : (each.claim.parts ?? [])))) {
+        // A false claim often exhausts the solver's budget, and one refutation is enough.
+        if (done.some(refutes) || signal?.aborted === true)
+          return [...new Set([...done, ...wholes])];
+        done.push(await check(part));
+      }
+      return done;
     };
     const checked = [...(await checkAll(this.#claims))];
     // An induction step may use further premises, so the list grows during the loop.
@@ -150,6 +160,11 @@ export class Proof {
         checked.push(...(await checkAll(induction())));
       }
     }
+    return this.#certificateOf(checked);
+  }
+
+  /** Derives the status of the step from the verdicts and the premises that they used. */
+  #certificateOf(checked: readonly Checked[]): StepCertificate {
     const refuted: string[] = [];
     for (const { claim, check, used } of checked) {
       for (const { standing, text } of used) {

@@ -28,7 +28,7 @@ export function sharing(step: Step, { role: name, removed, kept }: Sharing): Acc
     `one of \`${kept}\` and \`${removed}\` is derived from the other`,
   );
 
-  const processes = [{ role: image }];
+  const processes = [{ role: image, isNamed: true }];
   const separate = relatedTicks(step, role, processes);
   const original = new Tick(step.before, role, (source) =>
     separate.original.read(source.relation === removed ? { ...source, relation: kept } : source),

@@ -14,7 +14,7 @@ import { combined } from './combining.ts';
 import { relay, tail } from './forwarding.ts';
 import { checkFrame } from './frame.ts';
 import { fusion } from './fusion.ts';
-import { inferredPremises } from './inferred.ts';
+import { InferredPremises } from './inferred.ts';
 import { lagging } from './lagging.ts';
 import { mapping } from './mapping.ts';
 import { partition, split } from './product.ts';
@@ -38,7 +38,8 @@ export async function certifyStep(
   const proof = new Proof();
   const [original, plan] = [withMemberIds(before), withMemberIds(after)];
   try {
-    const inferred = inferredPremises(original, witness);
+    const premises = witness.inferred && new InferredPremises(original, witness.inferred);
+    const inferred: Step['inferred'] = (tick) => premises?.about(tick) ?? [];
     const step: Step = { before: original, after: plan, witness, proof, inferred };
     checkFrame(step, argue(step));
     return await proof.discharge(witness.argument.kind, solver, signal);

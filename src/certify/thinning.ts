@@ -129,7 +129,10 @@ export class Thinning {
    * Shows that the plan keeps the relations, sends the messages and adds no fault. It may fault if
    * `faultsSoon` holds, which must mean that the original can fault right after this tick.
    */
-  compare(absorbed: ReadonlyMap<string, Absorbed> = new Map(), faultsSoon = falsity): void {
+  compare(
+    absorbed: ReadonlyMap<string, Absorbed> = new Map(),
+    faultsSoon: Formula = falsity,
+  ): void {
     const { original, plan, comparison } = this;
     for (const { name } of original.role.relations) {
       if (this.unfolded.has(name)) continue;

@@ -10,7 +10,7 @@ import { memoized } from '../base/memoized.ts';
 import { atomsOf, type Clause, type ClauseKind } from '../ir/clause.ts';
 import { eventRelations, isEventClause } from '../ir/events.ts';
 import { printClause } from '../ir/print/clause.ts';
-import type { Program, Relation, Role } from '../ir/program.ts';
+import type { Dependency, Program, Relation, Role } from '../ir/program.ts';
 import { baseRole, visibleIn } from '../ir/schema.ts';
 import type { Column } from '../ir/type.ts';
 import { and, equalAll, iff, implies, or, variable } from '../smt/build.ts';
@@ -24,7 +24,7 @@ import {
   isAggregating,
   type Source,
 } from './clause.ts';
-import { all, arbitrary, type Fact, type FactSet, MEMBERS, sortsOf } from './logic.ts';
+import { all, arbitrary, type FactSet, MEMBERS, sortsOf } from './logic.ts';
 import { covered, type Premise } from './proof.ts';
 
 /** What one clause contributes to a tick. */
@@ -149,7 +149,7 @@ export class Tick {
         listed.map((column) => visible.columns.findIndex((each) => each.name === column));
       const declared = visible.dependencies.map(
         ({ from, to }): Premise => ({
-          text: `\`${name}\` satisfies its declared dependency (${from.join(', ')}) -> (${to.join(', ')})`,
+          text: declaredText(name, { from, to }),
           formula: determines(facts, sorts, indices(from), indices(to)),
           standing: 'assumed',
         }),
@@ -215,6 +215,11 @@ export function union(derivations: readonly Derivation[]): FactSet {
     );
 }
 
+/** Describes a declared dependency as an assumption. */
+export function declaredText(name: string, { from, to }: Dependency): string {
+  return `\`${name}\` satisfies its declared dependency (${from.join(', ')}) -> (${to.join(', ')})`;
+}
+
 /** States a functional dependency between columns. */
 export function determines(
   facts: FactSet,
@@ -240,6 +245,10 @@ export function clausesOf(role: Role, kind: ClauseKind, name: string): readonly 
 
 export function relationNamed(role: Role, name: string): Relation | undefined {
   return role.relations.find((relation) => relation.name === name);
+}
+
+export function hasDelays({ clauses }: Role): boolean {
+  return clauses.some(({ body }) => body.some(({ kind }) => kind === 'expired'));
 }
 
 export function hasLattice(columns: readonly Column[]): boolean {
@@ -278,9 +287,4 @@ export function usesRelation(role: Role, name: string): boolean {
 export function sentBy(roles: readonly Role[]): readonly string[] {
   const sends = roles.flatMap(({ clauses }) => clauses.filter(({ kind }) => kind === 'send'));
   return [...new Set(sends.map(({ head }) => head.relation))];
-}
-
-/** Returns the columns of a fact that are not merged by a lattice. */
-export function identifying(columns: readonly Column[], fact: Fact): Fact {
-  return fact.filter((_, index) => columns[index]?.type.kind !== 'lattice');
 }

@@ -82,13 +82,12 @@ const barrier: z.ZodType<BarrierNames> = z.object({
     'lockedBy',
     'lockedCount',
     'round',
-    'unlocks',
     'takenBy',
     'takenCount',
     'ends',
   ),
   process: names('free', 'locking', 'unlocked', 'takes', 'opens', 'started'),
-  channel: names('lock', 'locked', 'unlock', 'turn', 'taken'),
+  channel: names('lock', 'locked', 'settled', 'unlock', 'turn', 'taken'),
   payloads: list(
     transfer.extend({
       kind: z.enum(['input', 'seed', 'disk']),
@@ -115,7 +114,7 @@ const stream: z.ZodType<StreamNames> = names(
   'taking',
 ).extend({
   crossings: list(transfer.extend({ delta: name, applied: name })),
-  acknowledgements: names('open', 'closed', 'waits', 'taken')
+  acknowledgements: names('open', 'closed', 'waits', 'done', 'taken')
     .extend({ held: list(names('of', 'copy')) })
     .nullable(),
 });
@@ -315,13 +314,12 @@ export interface BarrierNames {
     | 'lockedBy'
     | 'lockedCount'
     | 'round'
-    | 'unlocks'
     | 'takenBy'
     | 'takenCount'
     | 'ends'
   >;
   readonly process: Names<'free' | 'locking' | 'unlocked' | 'takes' | 'opens' | 'started'>;
-  readonly channel: Names<'lock' | 'locked' | 'unlock' | 'turn' | 'taken'>;
+  readonly channel: Names<'lock' | 'locked' | 'settled' | 'unlock' | 'turn' | 'taken'>;
   /** What a round broadcasts. The coordinator applies `taken`, and a partition applies `now`. */
   readonly payloads: readonly (Transfer &
     Names<'taken' | 'now' | 'held'> & { readonly kind: 'input' | 'seed' | 'disk' })[];
@@ -344,7 +342,7 @@ export interface StreamNames
   readonly crossings: readonly (Transfer & Names<'delta' | 'applied'>)[];
   /** Null if the staying component sends the batches. `held` buffers the moved one's outputs. */
   readonly acknowledgements:
-    | (Names<'open' | 'closed' | 'waits' | 'taken'> & { readonly held: readonly Copy[] })
+    | (Names<'open' | 'closed' | 'waits' | 'done' | 'taken'> & { readonly held: readonly Copy[] })
     | null;
 }
 
@@ -360,15 +358,16 @@ export interface ColumnEquation {
   readonly value: Expression;
 }
 
+/** A functional dependency among the facts that a role holds in one tick. */
+export interface TickDependency extends Names<'role' | 'relation'> {
+  readonly from: readonly number[];
+  readonly to: number;
+}
+
 /** What the rule may have inferred about the program before the step. */
 export interface Inferred {
   readonly equations: readonly ColumnEquation[];
-  /** The functional dependencies within one tick of the subject. */
-  readonly dependencies: readonly {
-    readonly relation: string;
-    readonly from: readonly number[];
-    readonly to: number;
-  }[];
+  readonly dependencies: readonly TickDependency[];
 }
 
 /** The witness of one step. */
@@ -388,7 +387,7 @@ const column = z.int().nonnegative();
 
 const inferred = z.object({
   equations: list(z.object({ role: name, relation: name, column, value: expression })),
-  dependencies: list(z.object({ relation: name, from: columns, to: column })),
+  dependencies: list(z.object({ role: name, relation: name, from: columns, to: column })),
 });
 
 const witness = z.object({

@@ -3,8 +3,8 @@
 import { at } from '../base/assert.ts';
 import type { Witness } from '../certify/witness.ts';
 import type { Program } from '../ir/program.ts';
-import { inferredAbout } from '../rewrite/inferred.ts';
 import { roleNamed } from '../ir/schema.ts';
+import { inferredAbout } from '../rewrite/inferred.ts';
 import type { PassStep } from '../rewrite/normalize.ts';
 import type { Application } from '../rewrite/saturate.ts';
 
@@ -35,6 +35,7 @@ export function refinementWitness(
     return renamed === name ? [] : [[name, [renamed]]];
   });
   const [subject, argument] = [at(before, position), rule.witness(match)];
-  const inferred = argument.kind === 'partition' ? inferredAbout(program, subject) : null;
+  const isKeyed = 'keys' in argument && Object.keys(argument.keys).length > 0;
+  const inferred = isKeyed ? inferredAbout(program, subject) : null;
   return { subject, roles: Object.fromEntries(roles), argument, ...(inferred && { inferred }) };
 }

@@ -40,15 +40,7 @@ function evaluateConstant(
     }
     case 'unary': {
       const operand = evaluateConstant(expression.operand, parameters);
-      if (operand.kind === 'err') return operand;
-      if (expression.operator === '!') {
-        return typeof operand.value === 'boolean'
-          ? ok(!operand.value)
-          : err('it applies `!` to an integer');
-      }
-      return typeof operand.value === 'number'
-        ? ok(0 - operand.value)
-        : err('it applies `-` to a boolean');
+      return operand.kind === 'err' ? operand : negate(expression.operator, operand.value);
     }
     case 'binary': {
       const left = evaluateConstant(expression.left, parameters);
@@ -83,6 +75,13 @@ function evaluateConstant(
     default:
       return assertNever(expression);
   }
+}
+
+function negate(operator: '!' | '-', operand: Constant): Result<Constant, ConstantError> {
+  if (operator === '!') {
+    return typeof operand === 'boolean' ? ok(!operand) : err('it applies `!` to an integer');
+  }
+  return typeof operand === 'number' ? ok(0 - operand) : err('it applies `-` to a boolean');
 }
 
 function combine(

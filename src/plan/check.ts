@@ -24,7 +24,7 @@ export function structureProblems(base: Program, plan: Program): readonly string
     ...changedDeclarations(base, plan),
     ...changedChannels(base, plan),
     ...missingRoles(base, plan),
-    ...partitioningProblems(plan),
+    ...partitioningProblems(base, plan),
   ];
 }
 
@@ -183,12 +183,12 @@ function readNames(role: Role): ReadonlySet<string> {
 }
 
 /**
- * A partitioned component must have no timers or initial facts, and a route on every inbound
- * channel.
+ * A component that the plan partitions must have no timers or initial facts, and a route on every
+ * inbound channel. The program's own partitions may have both.
  */
-function partitioningProblems(plan: Program): readonly string[] {
+function partitioningProblems(base: Program, plan: Program): readonly string[] {
   return plan.roles.flatMap((role) => {
-    if (partitionsOf(plan, role.name) <= 1) return [];
+    if (partitionsOf(plan, role.name) <= 1 || partitionsOf(base, role.name) > 1) return [];
     const unrouted = plan.channels.filter(
       (channel) => channel.to === role.name && channel.route.length === 0,
     );

@@ -10,7 +10,7 @@ import { printCounterexample } from '../prove/encode/counterexample.ts';
 import type { Obligation } from '../smt/obligation.ts';
 import type { Solver } from '../smt/solver.ts';
 import { describeVerdict, type Verdict, verdictWord } from '../smt/verdict.ts';
-import { type ConditionalRule } from './rule.ts';
+import type { ConditionalRule } from './rule.ts';
 
 export interface Decided<R, M> {
   readonly rule: R;

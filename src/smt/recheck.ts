@@ -58,12 +58,19 @@ export interface NativeSolver {
   readonly command: string;
   /** Arguments that make the solver read a script from standard input. */
   readonly arguments: readonly string[];
+  /** The same, for the queries of certificates, which are outside the decidable fragments. */
+  readonly certificateArguments: readonly string[];
 }
 
 export const nativeSolvers: readonly NativeSolver[] = [
-  { command: 'z3', arguments: ['-in', '-smt2'] },
-  // Without model-based instantiation, cvc5 gives up on decidable quantified queries.
-  { command: 'cvc5', arguments: ['--incremental', '--mbqi', '--lang', 'smt2', '-'] },
+  { command: 'z3', arguments: ['-in', '-smt2'], certificateArguments: ['-in', '-smt2'] },
+  {
+    command: 'cvc5',
+    // Without model-based instantiation, cvc5 gives up on decidable quantified queries.
+    arguments: ['--incremental', '--mbqi', '--lang', 'smt2', '-'],
+    // Its conflict-based instantiation diverges on the invariants of protocols.
+    certificateArguments: ['--incremental', '--enum-inst', '--no-cbqi', '--lang', 'smt2', '-'],
+  },
 ];
 
 /**

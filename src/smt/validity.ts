@@ -16,7 +16,11 @@ export interface Validity {
  * trigger. Null adds model-based instantiation, and only it can refute a goal. The last one
  * sometimes finds a proof where that diverges.
  */
-export const validityStrategies: readonly (InstantiationStrategy | null)[] = ['deep', null, 'structured'];
+export const validityStrategies: readonly (InstantiationStrategy | null)[] = [
+  'deep',
+  null,
+  'structured',
+];
 
 interface JobOptions {
   readonly strategy: InstantiationStrategy | null;

@@ -2,6 +2,7 @@
 
 import { expect, test } from 'vitest';
 import {
+  type DuplicateWindow,
   deliveries,
   duplicateInsensitive,
   headDeterminesFact,
@@ -14,11 +15,11 @@ const channels = `channel v(x: int): client -> node
   channel out(x: int): node -> client
   channel counted(x: int): node -> client reliable bag`;
 
-function insensitive(program: Program, name: string): readonly string[] {
+function insensitive(program: Program, name: string, window?: DuplicateWindow): readonly string[] {
   const channel = program.channels.find((each) => each.name === name);
   return channel === undefined
     ? ['no such channel']
-    : summarize(duplicateInsensitive(program, channel));
+    : summarize(duplicateInsensitive(program, channel, window));
 }
 
 function check(members: string): readonly string[] {
@@ -32,12 +33,14 @@ test('a counter is sensitive to duplicates', () => {
   ]);
 });
 
-test('a persisted relation absorbs duplicates if it is durable', () => {
-  const kept = (relation: string): string =>
-    `${relation}\nr(x) :- v(x)\npersist r\nrelation n(k: int)\nn(count<x>) :- r(x)`;
-  expect(check(`${kept('durable relation r(x: int)')}\nout@c(k) :~ n(k), client(c)`)).toEqual([
-    'holds',
-  ]);
+test('a persisted relation absorbs duplicates if it is read from disk', () => {
+  const kept = (relation: string, read = 'r(x)'): string =>
+    `${relation}\nr(x) :- v(x)\npersist r\nrelation n(k: int)\nn(count<x>) :- ${read}`;
+  const onDisk = (read: string): readonly string[] =>
+    check(`${kept('durable relation r(x: int)', read)}\nout@c(k) :~ n(k), client(c)`);
+  expect(onDisk('stable r(x)')).toEqual(['holds']);
+  // A crash may lose the flush of a fact that has already been counted.
+  expect(onDisk('r(x)')).toEqual(['forgets: r']);
   // A restart loses the fact and the duplicate is counted again. The original counts it once.
   expect(check(`${kept('relation r(x: int)')}\nout@c(k) :~ n(k), client(c)`)).toEqual([
     'forgets: r',
@@ -54,7 +57,9 @@ test('a duplicate of a deleted fact is observable', () => {
 });
 
 test('a duplicate of a deleted fact is absorbed if the deletion is unobservable', () => {
-  expect(insensitive(protocol('voting'), 'vote')).toEqual(['holds']);
+  expect(insensitive(protocol('voting'), 'vote', 'same-incarnation')).toEqual(['holds']);
+  // After a restart the duplicate is a new fact, and the tally counts it.
+  expect(insensitive(protocol('voting'), 'vote')).toEqual(['forgets: votes']);
 });
 
 test('a duplicate input produces a duplicate output, which a bag channel exposes', () => {

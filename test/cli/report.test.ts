@@ -30,7 +30,7 @@ const context = {
 };
 const verbose = { ...context, verbose: true };
 
-const verifyView = { file: 'p.json', original: 'p', verbose: false };
+const verifyView = { input: 'p.json', original: 'p', isProgram: false, verbose: false };
 
 const summary = `sample.ir: 2.50x predicted throughput on 10 machines (was 6)
 
@@ -239,6 +239,7 @@ test('the verify report states what was inferred instead of explored', () => {
     composed: 0,
     near: null as ExhaustiveReport['near'],
     invariants: [],
+    channels: ['ask'],
     scope: defaultScope,
   };
   const result = {
@@ -247,6 +248,7 @@ test('the verify report states what was inferred instead of explored', () => {
     exhaustive,
     random: null,
     invariants: [],
+    notCovered: [],
     counterexample: null,
   } as const;
   const text = (
@@ -288,6 +290,7 @@ test('the verify report states what was inferred instead of explored', () => {
 test('a counterexample is drawn as a diagram if that fits, and listed otherwise', () => {
   const found = {
     kind: 'violated',
+    culprit: 'plan',
     claim: 'The plan says no.',
     history: ['client:0 receives no()'],
     events: ['0.1 ms leader -> client:0: no()'],
@@ -299,6 +302,7 @@ test('a counterexample is drawn as a diagram if that fits, and listed otherwise'
     exhaustive: null,
     random: null,
     invariants: [],
+    notCovered: [],
     counterexample: found,
   } as const;
   const text = (columns: number) =>
@@ -341,6 +345,7 @@ test('long role names do not widen the table of roles', () => {
 test('a long counterexample keeps its end on one screen, and --verbose shows all of it', () => {
   const counterexample = {
     kind: 'violated',
+    culprit: 'plan',
     claim: 'The plan says no.',
     history: numbered('answer', 50),
     events: numbered('event', 200),
@@ -353,6 +358,7 @@ test('a long counterexample keeps its end on one screen, and --verbose shows all
     exhaustive: null,
     random: null,
     invariants: [],
+    notCovered: [],
     counterexample,
   } as const;
   const text = verifyReport(result, verifyView, stream(100));

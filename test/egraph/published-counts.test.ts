@@ -8,6 +8,7 @@ import { expect, test } from 'vitest';
 import { EGraph } from '../../src/egraph/egraph.ts';
 import { saturate } from '../../src/egraph/saturate.ts';
 import { backoffScheduler, simpleScheduler } from '../../src/egraph/scheduler.ts';
+import { soak } from '../support/tiers.ts';
 import { integerGraph, integerRules, integerTerms } from './support/integer-language.ts';
 import { mathGraph, mathRules, sumGraph, sumRules } from './support/math-language.ts';
 import { rule } from './support/read.ts';
@@ -76,7 +77,7 @@ test.each([
   expect(egraph.nodeCount).toBe(3 ** leaves - 2 ** (leaves + 1) + 1 + leaves);
 });
 
-test('a cyclic join of four relations has the published number of rows', () => {
+test('a cyclic join of four relations has the published number of rows', soak, () => {
   const egraph = new EGraph<number>({ explanations: false });
   const numbers = Array.from({ length: 1001 }, (_, value) => egraph.add('number', [], value));
   const zero = egraph.add('number', [], 0);

@@ -7,6 +7,7 @@ import type { NodeInput, NodeState, Outgoing } from '../../src/exec/node-state.t
 import { memberCount } from '../../src/exec/topology.ts';
 import { compareFacts, keyOfFact } from '../../src/exec/value.ts';
 import { loadProgram } from '../../src/syntax/load.ts';
+import { soakUnless } from '../support/tiers.ts';
 import { codeOf } from './role-runner.ts';
 import { type NaiveInput, NaiveNode } from './support/naive-node.ts';
 import { type RandomInput, type RandomRole, randomRole } from './support/random-role.ts';
@@ -120,16 +121,19 @@ function inputOf(
   }
 }
 
-test.each([
-  { handling: 'in place' as const, seed: 20261122 },
-  { handling: 'saved and loaded' as const, seed: 20261123 },
-  { handling: 'both' as const, seed: 20261124 },
-])('compiled ticks agree with the reference: $handling', ({ handling, seed }) => {
-  accepted = 0;
-  const property = fc.property(randomRole, (role) => compare(role, handling));
-  fc.assert(property, { seed, numRuns: 60 });
-  expect(accepted).toBeGreaterThan(45);
-});
+for (const [handling, seed] of [
+  ['in place', 20261122],
+  ['saved and loaded', 20261123],
+  ['both', 20261124],
+] as const) {
+  const tier = soakUnless(handling !== 'saved and loaded');
+  test(`compiled ticks agree with the reference: ${handling}`, tier, () => {
+    accepted = 0;
+    const property = fc.property(randomRole, (role) => compare(role, handling));
+    fc.assert(property, { seed, numRuns: 60 });
+    expect(accepted).toBeGreaterThan(45);
+  });
+}
 
 // Statements share dirty-bit guards in groups. The statements of one aggregate must work wherever a
 // group boundary falls.

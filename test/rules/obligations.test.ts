@@ -14,10 +14,10 @@ import { questionsOf } from '../../src/prove/answer-questions.ts';
 import { checkDeclaredDependencies, provenanceOf } from '../../src/prove/declared-dependencies.ts';
 import { lawsOf } from '../../src/prove/lattice-laws.ts';
 import { obligationsFor } from '../../src/prove/questions.ts';
-import { type Obligation } from '../../src/smt/obligation.ts';
+import type { Obligation } from '../../src/smt/obligation.ts';
 import {
   nativeSolvers,
-  type ObligationResult,
+  type QueryResult,
   readRecheck,
   recheckInput,
 } from '../../src/smt/recheck.ts';
@@ -81,7 +81,11 @@ test(
   integration,
   async () => {
     const all = await programObligations();
-    await expectAgreement([...new Map(all.map((each) => [each.id, each])).values()]);
+    const distinct = [...new Map(all.map((each) => [each.id, each])).values()];
+    const answered = distinct.map(async (obligation) => {
+      return { obligation, verdict: await solver.check(obligation) };
+    });
+    expectAgreement(await Promise.all(answered), 'arguments');
   },
 );
 
@@ -92,9 +96,8 @@ test(
     const signal = new AbortController().signal;
     const { answered } = await ruleProofs(rules, rules, { programs: 0, signal });
     expect(answered.length).toBeGreaterThan(20);
-    await expectAgreement([
-      ...new Map(answered.map(({ obligation }) => [obligation.id, obligation])).values(),
-    ]);
+    const distinct = new Map(answered.map((each) => [each.obligation.id, each]));
+    expectAgreement([...distinct.values()], 'certificateArguments');
   },
 );
 
@@ -114,7 +117,7 @@ test.each([
     const scripts = proofs.kind === 'ok' ? [...proofs.value.scripts.values()] : [];
     expect(scripts.length).toBeGreaterThan(0);
     const expected = scripts.map((script) => /^; expect: (.*)$/m.exec(script)?.[1]);
-    for (const { command, arguments: args } of nativeSolvers) {
+    for (const { command, certificateArguments: args } of nativeSolvers) {
       const { stdout } = spawnSync(command, args, {
         input: scripts.join('(reset)\n'),
         encoding: 'utf8',
@@ -124,13 +127,11 @@ test.each([
   },
 );
 
-async function expectAgreement(all: readonly Obligation[]): Promise<void> {
-  const verdicts = await solver.checkMany(all);
-  const answered = all.flatMap((obligation, index): ObligationResult[] => {
-    const verdict = verdicts[index];
-    return verdict === undefined ? [] : [{ obligation, verdict }];
-  });
-  for (const { command, arguments: args } of nativeSolvers) {
+function expectAgreement(
+  answered: readonly QueryResult[],
+  mode: 'arguments' | 'certificateArguments',
+): void {
+  for (const { command, [mode]: args } of nativeSolvers) {
     const { stdout, error } = spawnSync(command, args, {
       input: recheckInput(answered),
       encoding: 'utf8',
@@ -140,7 +141,7 @@ async function expectAgreement(all: readonly Obligation[]): Promise<void> {
     const outcome = readRecheck(answered, stdout);
     expect(outcome).toEqual({
       kind: 'checked',
-      count: verdicts.filter(({ kind }) => kind === 'proved' || kind === 'refuted').length,
+      count: answered.filter(({ verdict }) => ['proved', 'refuted'].includes(verdict.kind)).length,
       disagreements: [],
     });
   }

@@ -1,6 +1,6 @@
 /**
- * Plan mutants for the passes and the simpler refinement rules: the refinement checker accepts each
- * generated plan and rejects every mutant of it.
+ * Plan mutants that come with their own programs: the refinement checker accepts each generated
+ * plan and rejects every mutant of it.
  */
 import { afterAll, expect, test } from 'vitest';
 import { rules } from '../../rules/index.ts';
@@ -10,6 +10,7 @@ import { soak } from '../support/tiers.ts';
 import { checkPlan, commandSet } from '../verify/support.ts';
 import { passPlanMutants } from './broken-plans/passes.ts';
 import { applyChanges, planBy } from './broken-plans/plan.ts';
+import { protocolPlanMutants } from './broken-plans/protocols.ts';
 import { refinementPlanMutants } from './broken-plans/refinements.ts';
 
 const solver = createSolver({ workersMax: 1 });
@@ -17,7 +18,7 @@ afterAll(() => solver.dispose());
 
 const faultless = { retries: 0, losses: 0, duplicates: 0, crashes: 0 };
 
-test.each([...refinementPlanMutants, ...passPlanMutants])(
+test.each([...refinementPlanMutants, ...passPlanMutants, ...protocolPlanMutants])(
   '$rule: the plan refines the original, and its mutants do not',
   soak,
   async (mutants) => {

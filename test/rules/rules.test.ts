@@ -137,6 +137,7 @@ const expectedReasons: Readonly<Record<string, Readonly<Record<string, string>>>
   },
   'decouple/state-machine': {
     'nothing-on-disk': '`total` is on disk',
+    'never-ahead': '`sum` could be sent although a crash has lost `seen`',
     'may-be-lost': '`sum` is reliable, but a crash could lose its messages',
   },
   'decouple/asymmetric': {
@@ -188,7 +189,7 @@ const expectedReasons: Readonly<Record<string, Readonly<Record<string, string>>>
     'messages-carry-key':
       'two partitions may each send the same `done`, because it does not carry the key',
     'may-be-lost': '`held` is reliable, but a crash could lose its messages',
-    'restored-alike': 'a barrier round may write `cell` to the disk of a partition',
+    'restored-alike': 'a partition may write `cell` to its disk during a barrier round',
   },
   'partition/sealing': {
     'sums-add-up': 'two partitions may count the same value of `size`',
@@ -202,6 +203,7 @@ const slowToCheck = [
   'decouple/asymmetric',
   'decouple/asymmetric-partitioned',
   'partition/partial',
+  'partition/sealing',
 ];
 
 for (const rule of refinements) {

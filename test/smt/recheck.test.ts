@@ -47,7 +47,7 @@ test('the file of an obligation states its title and expected result', async () 
   expect(smtFileName(obligation)).toMatch(/^[0-9a-f]{64}\.smt2$/);
   expect(smtFile({ obligation, verdict })).toBe(`\
 ; one partition
-; test, example, instance
+; test, example
 ; ${obligation.id}
 ; expect: unsat
 (set-logic ALL)

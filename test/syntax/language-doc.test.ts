@@ -37,7 +37,7 @@ test('every section about a construct has an example', () => {
   expect(examples.length).toBeGreaterThan(40);
   const sections = [...page.matchAll(/^## (.*)$/gm)].map((match) => match[1] ?? '');
   const without = sections.filter((name) => !examples.some(({ section }) => section === name));
-  expect(without).toEqual(['Grammar', 'Semantics', 'Layout', 'Diagnostics']);
+  expect(without).toEqual(['Grammar', 'Semantics', 'Limits', 'Layout', 'Diagnostics']);
 });
 
 test.each(examples)('the example gives the documented result: $section $code', ({ code, text }) => {

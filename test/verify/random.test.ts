@@ -90,7 +90,7 @@ for (const [name, from, to, seed, kind] of bugs) {
   });
 }
 
-test('Paxos itself passes, and its histories are linearizable', () => {
+test('Paxos itself passes, and its histories are linearizable', soak, () => {
   const { finding, report } = testRandomly(load(paxos), load(paxos), { ...options, seeds: 18 });
   expect(finding).toBe(null);
   expect(report).toMatchObject({ seeds: 18, commands: 720, answered: 720, linearizable: 18 });

@@ -141,7 +141,7 @@ const examples: Examples = {
  *
  *     moves    derives `alarm`, and sends the `alarm` facts of a tick as one numbered batch;
  *              holds `told` back until all batches so far are acknowledged
- *     stays    applies one complete batch per tick, in order, and acknowledges it;
+ *     stays    applies one complete batch per tick, in order; acknowledges it once settled;
  *              raised(x) :- alarm(x)
  *
  * Soundness: a tick of the moved component and the tick that applies its batch together form one
@@ -155,7 +155,8 @@ const examples: Examples = {
  *
  * - `redirectable`: clients would keep sending a moved channel to the old address.
  * - `may-be-held-back`: held messages are released together, which reorders an `ordered` channel
- *   and merges copies on a `bag` channel. A crash loses them.
+ *   and merges copies on a `bag` channel. A crash loses them. A buffer cannot hold a default or an
+ *   index.
  * - `nothing-on-disk`: after a crash, the disk of the moved component could reflect a tick whose
  *   batch was never applied.
  * - `existence`: `told@c(x) :~ seen(c, x)` over a persistent `seen` fires without an input, so a

@@ -2,7 +2,7 @@
 
 import type { Examples } from '../../../src/rewrite/rule.ts';
 
-const program = ({ total = '', sum = '' }): string => `
+const program = ({ total = '', sum = '', more = '' }): string => `
 role client external
 role server {
   relation accepted(x: int)
@@ -13,6 +13,7 @@ role server {
   total(n + x) :+ total(n), accepted(x)
   total(n) :+ total(n), !accepted(_)
   sum@c(n) :~ ask(c), total(n)
+  ${more}
 }
 channel put(c: client, x: int): client -> server
 channel ask(c: client): client -> server
@@ -25,5 +26,12 @@ export const examples: Examples = {
   rejects: [
     { program: program({ total: 'durable' }), role: 'server', condition: 'nothing-on-disk' },
     { program: program({ sum: 'reliable' }), role: 'server', condition: 'may-be-lost' },
+    {
+      program: program({
+        more: 'durable relation seen(x: int)  seen(x) :- put(_, x)  persist seen  sum@c(n) :~ total(n), client(c)',
+      }),
+      role: 'server',
+      condition: 'never-ahead',
+    },
   ],
 };

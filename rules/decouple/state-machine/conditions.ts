@@ -1,7 +1,9 @@
-/** The side condition that is specific to `decouple/state-machine`. */
+/** The side conditions that are specific to `decouple/state-machine`. */
 
 import { referencesOf } from '../../../src/analysis/component.ts';
-import { eventRelations } from '../../../src/analysis/events.ts';
+import { eventClause, eventRelations } from '../../../src/analysis/events.ts';
+import type { Clause } from '../../../src/ir/clause.ts';
+import { channelNamed } from '../../../src/ir/schema.ts';
 import { no, yes } from '../../../src/prove/condition-result.ts';
 import type { Condition } from '../../../src/rewrite/rule.ts';
 import { sidesOf } from '../../shared/batching/conditions.ts';
@@ -25,5 +27,30 @@ export const batchesRequireInput: Condition = {
       );
     }
     return yes();
+  },
+};
+
+/**
+ * The moved component settles a batch even if the staying one has crashed in that batch's tick.
+ * An output of those later ticks implies that the original went on too. It would then have flushed
+ * its disk, and sent the reliable messages of the later ticks.
+ */
+export const neverAhead: Condition = {
+  name: 'never-ahead',
+  holds: (match) => {
+    const { component, moved, rest } = sidesOf(match);
+    const isLate = (clause: Clause): boolean =>
+      clause.kind === 'send' && !eventClause(component, clause);
+    const late = moved.find(isLate);
+    if (late === undefined) return yes();
+    const { program, role } = match.stay;
+    const lost =
+      role.relations.find(({ durable }) => durable)?.name ??
+      rest
+        .filter(isLate)
+        .map(({ head }) => head.relation)
+        .find((name) => channelNamed(program, name)?.flags.lossy !== true);
+    if (lost === undefined) return yes();
+    return no(`\`${late.head.relation}\` could be sent although a crash has lost \`${lost}\``);
   },
 };

@@ -17,8 +17,18 @@ import { eventRelations } from '../../../src/analysis/events.ts';
 import { groupBy } from '../../../src/base/collections.ts';
 import { reachable } from '../../../src/base/graph.ts';
 import type { StreamNames as StreamWitness } from '../../../src/certify/witness.ts';
-import { holds, lacks, next, persistWhile, variables } from '../../../src/ir/build.ts';
+import {
+  binary,
+  holds,
+  is,
+  lacks,
+  next,
+  persistWhile,
+  sendToSelf,
+  variables,
+} from '../../../src/ir/build.ts';
 import type { Clause } from '../../../src/ir/clause.ts';
+import { variable } from '../../../src/ir/expression.ts';
 import type { Channel, Relation } from '../../../src/ir/program.ts';
 import { renameRelations } from '../../../src/ir/rename.ts';
 import {
@@ -162,7 +172,7 @@ function buildFollower({ role, inputs, moved }: FollowerSpec, fresh: Fresh): Fol
   const stream: Stream = { role, key: [], crossings };
   const names = streamNames(stream, fresh);
   const senders = [...senderClauses(names), ...lastBatchClauses(names)];
-  const receivers = receiverClauses(stream, names);
+  const receivers = [...receiverClauses(stream, names), wakeUpClause(names)];
   const reads = new Map(crossings.map((each) => [each.delta, each.relation.name]));
   const none = new Map<string, string>();
   return {
@@ -176,6 +186,12 @@ function buildFollower({ role, inputs, moved }: FollowerSpec, fresh: Fresh): Fol
       ...moved.map((each) => renameRelations(each, { reads, disk: none, heads: none })),
     ],
   };
+}
+
+/** Wakes the receiver up if a further batch is complete. */
+function wakeUpClause({ wakeUp, taking, complete }: StreamNames): Clause {
+  const [b, c] = [variable('b'), variable('c')];
+  return sendToSelf(wakeUp, [], [holds(taking, [b]), holds(complete, [c]), is(binary(b, '!=', c))]);
 }
 
 /** Keeps the number of the last batch. Without acknowledgements, the numbering never restarts. */

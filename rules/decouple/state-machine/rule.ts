@@ -5,7 +5,7 @@ import { mayBeLost, nothingOnDisk } from '../../shared/batching/conditions.ts';
 import { ownsState, stayIndependent } from '../../shared/conditions.ts';
 import { protocolWitness } from '../../shared/cut.ts';
 import { examples } from './cases.ts';
-import { batchesRequireInput } from './conditions.ts';
+import { batchesRequireInput, neverAhead } from './conditions.ts';
 import { stateMachineCuts } from './match.ts';
 
 /**
@@ -34,6 +34,8 @@ import { stateMachineCuts } from './match.ts';
  * - `nothing-on-disk`: after a crash, the disk of the moved component could lack a tick whose
  *   outputs clients have seen.
  * - `may-be-lost`: a crash loses the batches in flight, and with them their outputs.
+ * - `never-ahead`: with `one(c) :+ put(c)` and `ok@c() :~ one(c)`, the moved component could send
+ *   `ok` although a crash has lost the flush of the staying component's tick with `put`.
  * - `existence`: `flag() :+ in(_)` holds for the one tick after an input. The moved component
  *   settles between batches, so it would not see `flag` at that point.
  */
@@ -43,7 +45,7 @@ export const decoupleStateMachine: RefinementRule = refinement({
   theorem:
     'a tick of the staying component and the tick that applies its batch together form a tick of the original, because batches contain every message that the moved component reads and are applied atomically, one at a time and in order, and a component without input is idle (technical report, A.4)',
   choose: stateMachineCuts,
-  where: [stayIndependent, ownsState, batchesRequireInput, nothingOnDisk, mayBeLost],
+  where: [stayIndependent, ownsState, batchesRequireInput, nothingOnDisk, mayBeLost, neverAhead],
   witness: protocolWitness,
   // Conditions without a rejected example: the matcher also moves every clause that reads or
   // derives the moved state and every persistent relation that the moved clauses read, so

@@ -13,7 +13,7 @@ import { substitute, substitution } from '../../../src/smt/substitute.ts';
 import type { LocatedClause } from '../../shared/channel/channel-use.ts';
 import { changedChannel } from '../../shared/channel/channel-use.ts';
 import { bodyHolds, encodeInRole, withoutWildcards } from '../../shared/channel/encoding.ts';
-import { type SemiJoin } from './match.ts';
+import type { SemiJoin } from './match.ts';
 
 /** A reader uses a message only if the message joins a row of the table. */
 export const readersJoin: PassCondition<SemiJoin> = {

@@ -7,7 +7,7 @@ import { printType } from '../../../src/ir/type.ts';
 import { no, yes } from '../../../src/prove/condition-result.ts';
 import type { PassCondition, PassMatch } from '../../../src/rewrite/rule.ts';
 import { unwatchedRelation } from '../../shared/channel/conditions.ts';
-import { type Sharing } from './match.ts';
+import type { Sharing } from './match.ts';
 
 interface Duplicates {
   readonly role: Role;

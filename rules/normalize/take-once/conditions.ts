@@ -4,7 +4,7 @@ import { hasLattice } from '../../../src/analysis/clause-shape.ts';
 import { componentOfRole } from '../../../src/analysis/component.ts';
 import { repetitionUnobservable } from '../../../src/analysis/delivery.ts';
 import { defined } from '../../../src/base/assert.ts';
-import { type Clause } from '../../../src/ir/clause.ts';
+import type { Clause } from '../../../src/ir/clause.ts';
 import type { Role } from '../../../src/ir/program.ts';
 import { roleNamed } from '../../../src/ir/schema.ts';
 import { no, yes } from '../../../src/prove/condition-result.ts';

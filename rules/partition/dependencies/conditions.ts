@@ -6,7 +6,7 @@
 import { equationsOf, inferDependencies } from '../../../src/analysis/dependencies/inference.ts';
 import { expressionOf } from '../../../src/analysis/partitioning/key-functions.ts';
 import { readsOf } from '../../../src/ir/clause.ts';
-import { type Expression } from '../../../src/ir/expression.ts';
+import type { Expression } from '../../../src/ir/expression.ts';
 import { undefinedCase } from '../../../src/ir/partial-operations.ts';
 import { keyExpression } from '../../../src/ir/partition-key.ts';
 import { printExpression } from '../../../src/ir/print/expression.ts';

@@ -98,10 +98,11 @@ const examples: Examples = {
  *
  * The channels without a key are the replicated inputs. The coordinator keeps the member's address
  * and processes them in barrier rounds. It locks all partitions, which then buffer their keyed
- * inputs. When all have confirmed, it applies the replicated inputs and broadcasts them. Each
- * partition applies them in a tick of their own and then unlocks. The first tick after every start
- * is also a round, which distributes the initial and recovered facts. If the coordinator crashes
- * during a round, the whole member crashes, and the next incarnation begins with such a round.
+ * inputs. When all have confirmed, it applies the replicated inputs and broadcasts them. When it
+ * has settled, each partition replays its ticks, with a copy of its disk, and then unlocks. The
+ * first tick after every start is also a round, which distributes the initial and recovered facts.
+ * If the coordinator crashes during a round, the whole member crashes, and the next incarnation
+ * begins with such a round.
  *
  * Soundness: a round is equivalent to one tick of the original, because a client that has seen it
  * on one partition cannot reach a partition that has not applied it. Without the lock, a client
@@ -117,7 +118,7 @@ const examples: Examples = {
  * - `may-be-lost`: after a crash during a round, some partitions have sent their outputs of the
  *   round and others never will.
  * - `restored-alike`: after a crash, the coordinator's disk could reflect a round that a
- *   partition's disk does not.
+ *   partition's disk does not, or lack the write of a delay that expired before the round.
  */
 export const partitionPartial: RefinementRule = refinement({
   name: 'partition/partial',

@@ -1,5 +1,6 @@
 /** The refinement rule `partition/sealing`. */
 
+import { readsOf } from '../../../src/analysis/component.ts';
 import { presentAtoms } from '../../../src/ir/clause.ts';
 import { no, yes } from '../../../src/prove/condition-result.ts';
 import {
@@ -54,9 +55,16 @@ const sumsAddUp: Condition = {
       if (fold === 'count' && !(isShown && key.length > 0)) {
         return no(`two partitions may count the same value of \`${relation.name}\``);
       }
-      if (trigger === null || !isTransient(component, trigger.relation)) {
+      const isInitial = match.site.role.initial.some((fact) => fact.relation === relation.name);
+      if (isInitial || trigger === null || !isTransient(component, trigger.relation)) {
         return no(`\`${relation.name}\` may hold between barrier rounds`);
       }
+    }
+    const timed = split.sumSends
+      .flatMap((clause) => readsOf(component, clause))
+      .find(({ source, mode }) => source === 'timer' || mode === 'expired');
+    if (timed !== undefined) {
+      return no(`the snapshot of a round does not record when \`${timed.relation}\` fires`);
     }
     const unsealed = split.sumSends.find(
       (clause) =>
@@ -113,15 +121,16 @@ const examples: Examples = {
  *     coordinator   broadcasts `asks` in a barrier round; adds up the shares; sends `total`
  *
  * Soundness: the request is a replicated input, as in `partition/partial`. All partitions are
- * locked during its round, so their shares belong to one tick of the original, and the sum is the
- * seal of that tick. Only sending clauses may read the sum. If each partition sealed its own share,
- * a new Paxos leader would mistake part of an acceptor's log for all of it and reassign an occupied
- * slot (docs/theory.md#partitioning).
+ * locked during its round, and number its ticks alike. The shares with one number so belong to one
+ * tick of the original, and their sum is the seal of that tick. Only sending clauses may read the
+ * sum. If each partition sealed its own share, a new Paxos leader would mistake part of an
+ * acceptor's log for all of it and reassign an occupied slot (docs/theory.md#partitioning).
  *
  * The conditions are those of `partition/partial`. One more excludes these counterexamples:
  *
  * - `sums-add-up`: `count<n>` counts a value twice if two partitions hold it. An aggregate that no
- *   replicated input triggers has no round in which to collect the shares.
+ *   replicated input triggers has no round in which to collect the shares. A clause that reads a
+ *   sum runs after the round, so it cannot read a timer or a delay of that round.
  */
 export const partitionSealing: RefinementRule = refinement({
   name: 'partition/sealing',

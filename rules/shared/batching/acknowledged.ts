@@ -107,7 +107,8 @@ export function buildAckStream(spec: AckStreamSpec, fresh: Fresh): AckStream {
     ...senderClauses(names),
     ...pendingBatchClauses(names),
   ];
-  const receivers = [...receiverClauses(stream, names), ackClause(names)];
+  const receivers = [...receiverClauses(stream, names), ...ackClauses(names)];
+  const { open, closed, waits, done, taken } = names;
   return {
     relations: [
       ...streamRelations(stream, names),
@@ -122,16 +123,25 @@ export function buildAckStream(spec: AckStreamSpec, fresh: Fresh): AckStream {
     witness: {
       ...streamWitness(stream, names),
       acknowledgements: {
-        ...{ open: names.open, closed: names.closed, waits: names.waits, taken: names.taken },
+        ...{ open, closed, waits, done, taken },
         held: held.map(({ channel, relation: { name } }) => ({ of: channel, copy: name })),
       },
     },
   };
 }
 
-function ackClause({ key, taking, taken }: AckNames): Clause {
+/**
+ * Acknowledges a batch when the next message arrives. The receiver has settled by then, so no crash
+ * can undo a batch whose outputs have been released.
+ */
+function ackClauses({ key, taking, arrives, wakeUp, done, taken }: AckNames): readonly Clause[] {
   const batch = variables([...key, 'b']);
-  return sendToSelf(taken, batch, [holds(taking, batch)]);
+  return [
+    sendToSelf(wakeUp, [], [holds(taking, batch)]),
+    next(done, batch, [holds(taking, batch)]),
+    persistWhile(done, batch, lacks(arrives, [])),
+    sendToSelf(taken, batch, [holds(done, batch), holds(arrives, [])]),
+  ];
 }
 
 const [b, c] = [variable('b'), variable('c')];
@@ -147,6 +157,8 @@ export interface AckNames extends StreamNames {
   readonly alive: string;
   /** The batch that the outputs of this tick must wait for. */
   readonly waits: string;
+  /** At the receiver: the batch that is applied and not yet acknowledged. */
+  readonly done: string;
   /** The acknowledgement channel. */
   readonly taken: string;
 }
@@ -159,19 +171,20 @@ function ackNames(stream: Stream, fresh: Fresh): AckNames {
     closed: nameWith('Closed'),
     alive: nameWith('Alive'),
     waits: nameWith('Waits'),
+    done: nameWith('Done'),
     taken: nameWith('Taken'),
   };
 }
 
 function ackRelations(
   { key, crossings }: Stream,
-  { open, closed, alive, waits }: AckNames,
+  { open, closed, alive, waits, done }: AckNames,
 ): readonly Relation[] {
   return [
     ...crossings.map(({ delta: name, relation: { columns } }) =>
       relation(name, [...key, ...columns]),
     ),
-    ...[open, closed, alive, waits].map((name) => relation(name, [...key, BATCH])),
+    ...[open, closed, alive, waits, done].map((name) => relation(name, [...key, BATCH])),
   ];
 }
 

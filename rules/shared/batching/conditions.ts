@@ -10,7 +10,7 @@ import {
   referencesOf,
 } from '../../../src/analysis/component.ts';
 import { eventClause, eventRelations } from '../../../src/analysis/events.ts';
-import type { Clause } from '../../../src/ir/clause.ts';
+import type { Clause, HeadArgument } from '../../../src/ir/clause.ts';
 import type { Channel } from '../../../src/ir/program.ts';
 import { no, yes } from '../../../src/prove/condition-result.ts';
 import type { ComponentView } from '../../../src/rewrite/component-view.ts';
@@ -86,12 +86,18 @@ export const mayBeLost: Condition = {
 
 /**
  * The outputs of the moved component tolerate being held back. Held messages are released together,
- * so they lose their order, and equal messages merge. A crash loses them.
+ * so they lose their order, and equal messages merge. A crash loses them. A default or an index
+ * cannot be computed for a buffer, whose facts also have the number of a batch.
  */
 export const mayBeHeldBack: Condition = {
   name: 'may-be-held-back',
   holds: (match) => {
-    const sent = sentBy(match, sidesOf(match).moved);
+    const { moved } = sidesOf(match);
+    const needsGroups = (arg: HeadArgument): boolean =>
+      arg.kind === 'index' || (arg.kind === 'aggregate' && arg.fallback !== null);
+    const ranked = moved.find(({ kind, head }) => kind === 'send' && head.args.some(needsGroups));
+    if (ranked !== undefined) return no(`\`${ranked.id}\` sends a default or an index`);
+    const sent = sentBy(match, moved);
     const ordered = sent.find((channel) => channel.flags.ordered);
     if (ordered !== undefined) return no(`\`${ordered.name}\` is declared \`ordered\``);
     const bag = sent.find((channel) => channel.flags.bag);

@@ -13,7 +13,6 @@ import {
   binary,
   count,
   holds,
-  is,
   lacks,
   minAggregate,
   now,
@@ -23,7 +22,7 @@ import {
   wildcardsFor,
 } from '../../../src/ir/build.ts';
 import type { Clause } from '../../../src/ir/clause.ts';
-import { type Expression, int, variable, WILDCARD } from '../../../src/ir/expression.ts';
+import { int, variable, WILDCARD } from '../../../src/ir/expression.ts';
 import type { Channel, Relation } from '../../../src/ir/program.ts';
 import { type Column, INT } from '../../../src/ir/type.ts';
 import type { Fresh } from '../../../src/rewrite/rule.ts';
@@ -73,7 +72,7 @@ export interface StreamNames {
   readonly last: string;
   /**
    * Channels: the batch header with its fact counts (`batch`), and the receiver's message to itself
-   * that another batch is complete (`wakeUp`).
+   * (`wakeUp`), which arrives when it has settled.
    */
   readonly batch: string;
   readonly wakeUp: string;
@@ -87,9 +86,8 @@ export interface StreamNames {
   readonly complete: string;
   readonly arrives: string;
   readonly taking: string;
-  /** Variable names for the key of a stream, and for the key of a second stream. */
+  /** Variable names for the key of a stream. */
   readonly key: readonly string[];
-  readonly other: readonly string[];
 }
 
 /** Returns a generator of fresh names that start with the name of the first crossing. */
@@ -120,7 +118,6 @@ export function streamNames(stream: Stream, fresh: Fresh): StreamNames {
     arrives: nameWith('Arrives'),
     taking: nameWith('Taking'),
     key: stream.key.map((_, at) => `k${at + 1}`),
-    other: stream.key.map((_, at) => `j${at + 1}`),
   };
 }
 
@@ -173,7 +170,7 @@ function sizeColumn(at: number): Column {
   return { name: `n${at + 1}`, type: INT };
 }
 
-const [b, c] = [variable('b'), variable('c')];
+const b = variable('b');
 
 /**
  * Generates the sender. It sends the facts of a tick and a header with their counts, under the
@@ -214,13 +211,12 @@ export function senderClauses(names: StreamNames): readonly Clause[] {
  * Generates the receiver. It applies one complete batch per tick, in order within each stream.
  *
  * A batch is applied only in a tick with an arrival, never in the settling ticks after it, because
- * a node must settle between two inputs. If another batch is complete, the receiver sends itself a
- * wake-up message.
+ * a node must settle between two inputs. The caller adds a clause that sends `wakeUp`, at least
+ * when another batch is complete.
  */
 export function receiverClauses({ crossings }: Stream, names: StreamNames): readonly Clause[] {
   const { batch, wakeUp, size, first, complete, arrives, taking } = names;
   const k = variables(names.key);
-  const j = variables(names.other);
   const sizes = names.crossings.map((_, at) => variable(`n${at + 1}`));
   const sized = [...k, b, ...sizes];
   const over = crossings.length > 1 ? atom(size, [...k, b, ...wildcardsFor(sizes)]) : null;
@@ -258,18 +254,7 @@ export function receiverClauses({ crossings }: Stream, names: StreamNames): read
       [minAggregate([...k, b])],
       [holds(arrives, []), holds(first, [...k, b]), holds(complete, [...k, b])],
     ),
-    sendToSelf(
-      wakeUp,
-      [],
-      [holds(taking, [...k, b]), holds(complete, [...j, c]), is(differ([...k, b], [...j, c]))],
-    ),
   ];
-}
-
-function differ(left: readonly Expression[], right: readonly Expression[]): Expression {
-  return left
-    .map((each, at) => binary(each, '!=', right[at] ?? each))
-    .reduce((one, other) => binary(one, '||', other));
 }
 
 /** Returns the names that the certificate checker needs, for a stream without acknowledgements. */

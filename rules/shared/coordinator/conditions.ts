@@ -169,7 +169,8 @@ function readsOne(clause: Clause, channels: readonly Channel[]): boolean {
 /**
  * The processes of a member write their disks independently, so after a crash the coordinator's
  * disk may reflect a round that a partition's disk does not. Whatever a round changes on a
- * partition's disk must therefore be derivable again from the coordinator's disk.
+ * partition's disk must therefore be derivable again from the coordinator's disk. A delay must not
+ * write to that disk either: it may expire on a locked partition, whose flush no round waits for.
  */
 export const restoredAlike: Condition = {
   name: 'restored-alike',
@@ -190,7 +191,7 @@ export const restoredAlike: Condition = {
       const { relation } = clause.head;
       if (!onlyPersists(clause)) {
         if (requiresInput(clause, inputDriven)) continue;
-        return no(`a barrier round may write \`${relation}\` to the disk of a partition`);
+        return no(`a partition may write \`${relation}\` to its disk during a barrier round`);
       }
       const guards = clause.body.filter((literal) => atomOf(literal)?.relation !== relation);
       if (guards.some(({ kind }) => kind !== 'negated' && kind !== 'condition')) {
@@ -209,19 +210,12 @@ export const restoredAlike: Condition = {
   },
 };
 
-/** Checks whether the clause reads an expired delay or one of the input-driven names. */
+/** Checks whether the clause reads one of the input-driven names. */
 function requiresInput({ body }: Clause, inputDriven: ReadonlySet<string>): boolean {
-  return body.some(
-    (literal) =>
-      literal.kind === 'expired' ||
-      (literal.kind === 'atom' && inputDriven.has(literal.atom.relation)),
-  );
+  return body.some((literal) => literal.kind === 'atom' && inputDriven.has(literal.atom.relation));
 }
 
-/**
- * Returns the keyed inputs and the relations that hold only in ticks with such an input or an
- * expired delay.
- */
+/** Returns the keyed inputs and the relations that hold only in ticks with such an input. */
 function inputDrivenNames(
   site: ComponentView,
   { inputs, partitioned }: Split,

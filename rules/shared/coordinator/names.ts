@@ -94,9 +94,9 @@ export interface Names {
 
 /**
  * Suffixes of the coordinator's control relations; they appear in plans. A round is requested
- * (`wants`), starts (`locks`), applies its inputs once all partitions are locked (`grants`),
- * releases the partitions (`unlocks`) and finishes (`ends`). `round` also holds in the first tick,
- * which is a round without a lock. `each` enumerates the partitions.
+ * (`wants`), starts (`locks`), applies its inputs once all partitions are locked (`grants`) and
+ * finishes (`ends`). `round` also holds in the first tick, which is a round without a lock. `each`
+ * enumerates the partitions.
  */
 const coordinatorNames = [
   'begun',
@@ -109,7 +109,6 @@ const coordinatorNames = [
   'lockedCount',
   'grants',
   'round',
-  'unlocks',
   'takenBy',
   'finished',
   'takenCount',
@@ -119,12 +118,13 @@ const coordinatorNames = [
 type CoordinatorName = (typeof coordinatorNames)[number];
 
 /**
- * Suffixes of a partition's control relations. A partition is unlocked (`free`), is about to
- * confirm a lock (`locking`), has the round's header (`unlocked`), applies the round (`takes`), and
- * admits its buffered inputs (`opens`).
+ * Suffixes of a partition's control relations. A partition was unlocked (`free`), passes keyed
+ * inputs on in this tick (`admits`), is about to confirm a lock (`locking`), has the round's header
+ * (`unlocked`), applies the round (`takes`), and admits its buffered inputs (`opens`).
  */
 const processNames = [
   'free',
+  'admits',
   'locking',
   'unlocked',
   'arrives',
@@ -136,10 +136,10 @@ const processNames = [
 type ProcessName = (typeof processNames)[number];
 
 /**
- * Suffixes of the protocol's channels, in the order of a round. `turn` is a partition's message to
- * itself that the round has settled, and `taken` acknowledges the round.
+ * Suffixes of the protocol's channels, in the order of a round. The coordinator sends itself
+ * `settled`, and a partition `turn`, to learn that the round has settled. `taken` acknowledges it.
  */
-const channelNames = ['lock', 'locked', 'unlock', 'turn', 'taken'] as const;
+const channelNames = ['lock', 'locked', 'settled', 'unlock', 'turn', 'taken'] as const;
 
 type ChannelName = (typeof channelNames)[number];
 
@@ -265,12 +265,11 @@ export function relationsOf(names: Names, { view }: NamingContext): readonly Rel
     payloads.find((each) => each.kind === 'input' && each.of === name)?.columns ??
     relationNamed(view, name).columns;
   const flags = [c.begun, c.starting, c.wants, c.busy, c.locks, c.grants, c.round, c.ends];
-  const processFlags = [p.free, p.arrives, p.takes, p.opens, p.started];
+  const processFlags = [p.free, p.admits, p.arrives, p.takes, p.opens, p.started];
   return [
     ...[...flags, ...processFlags].map((name) => relation(name, [])),
     ...[c.each, c.lockedBy, c.finished, p.locking].map((name) => relation(name, [PARTITION])),
     ...[c.lockedCount, c.takenCount].map((name) => relation(name, one)),
-    relation(c.unlocks, sizes(payloads)),
     relation(c.takenBy, [PARTITION, ...sizes(sums)]),
     relation(p.unlocked, [PARTITION, ...sizes(payloads)]),
     ...payloads.flatMap(({ columns, taken, size, received, receivedCount, now, held }) => [
@@ -338,6 +337,7 @@ export function channelsOf(role: string, names: Names): readonly Channel[] {
   return [
     channel(c.lock, []),
     channel(c.locked, []),
+    { ...channel(c.settled, []), columns: sizes(payloads) },
     channel(c.unlock, sizes(payloads)),
     channel(c.turn, []),
     channel(c.taken, sizes(sums)),

@@ -3,15 +3,19 @@
  *
  * Replicated inputs wait at the coordinator for a round, which has three steps:
  *
- * 1. The coordinator locks all partitions. Each confirms, and buffers its keyed inputs.
- * 2. The coordinator applies the replicated inputs and broadcasts them with their counts.
- * 3. Each partition applies them in a tick of their own, admits its buffer, and acknowledges.
+ * 1. The coordinator locks all partitions. Each buffers its keyed inputs, and confirms.
+ * 2. The coordinator applies the replicated inputs and broadcasts them. When it has settled, it
+ *    broadcasts their counts.
+ * 3. Each partition applies them in a tick of their own. When it has settled, it admits its buffer,
+ *    sends its shares of the sums, and acknowledges.
  *
  * The buffered inputs come in a later tick, because one of them may have been sent by a client that
  * has already seen the round. Rounds need no numbers, since each ends before the next begins. The
  * coordinator also runs the replicated clauses, owns their disk, and sends the outputs that depend
- * only on them. It settles before a partition starts the round, so each partition only replays the
- * coordinator's ticks.
+ * only on them. Each partition replays the coordinator's ticks, with a copy of its disk.
+ *
+ * A process knows that it has settled, and that its writes are on disk, when it takes its next
+ * batch. It sends itself a message where no other one is due.
  */
 
 import { unusedName } from '../../../src/base/unused-name.ts';
@@ -125,7 +129,7 @@ function coordinatorProtocol(names: Names): readonly Clause[] {
     next(c.begun, [], [holds(c.begun, [])], `${c.begun}Stays`),
     now(c.each, [int(0)], [holds(c.locks, [])], `${c.each}1`),
     now(c.each, [int(0)], [holds(c.round, [])], `${c.each}2`),
-    now(c.each, [int(0)], [holds(c.unlocks, wildcardsFor(n))], `${c.each}3`),
+    now(c.each, [int(0)], [holds(channel.settled, wildcardsFor(n))], `${c.each}3`),
     now(
       c.each,
       [binary(p, '+', int(1))],
@@ -145,9 +149,9 @@ function coordinatorProtocol(names: Names): readonly Clause[] {
     now(c.round, [], [holds(c.grants, [])], `${c.round}1`),
     now(c.round, [], [holds(c.starting, [])], `${c.round}2`),
     ...payloads.flatMap((each) => broadcastClauses(each, names)),
-    // Unlock one tick later, so that the message leaves only after the round's writes are on disk.
-    next(c.unlocks, n, counted),
-    toEach(channel.unlock, [p, ...n], [holds(c.unlocks, n), holds(c.each, [p])]),
+    // A crash must not undo a tick of the coordinator that a partition has replayed.
+    sendToSelf(channel.settled, n, counted),
+    toEach(channel.unlock, [p, ...n], [holds(channel.settled, n), holds(c.each, [p])]),
     now(c.takenBy, [p, ...m], [holds(channel.taken, [p, ...m])]),
     persistWhile(c.takenBy, [p, ...m], lacks(c.ends, [])),
     ...sums.flatMap((each) => combineShares(each, names)),
@@ -307,10 +311,11 @@ function partitionProtocol(names: Names): readonly Clause[] {
   );
   return [
     // A partition starts locked, because it has no replicated state yet.
-    next(own.free, [], [holds(own.opens, [])]),
-    persistWhile(own.free, [], lacks(channel.lock, [WILDCARD])),
+    now(own.admits, [], [holds(own.opens, [])], `${own.admits}1`),
+    // The tick of the lock admits nothing, so a crash cannot undo an input from before the round.
+    now(own.admits, [], [holds(own.free, []), lacks(channel.lock, [WILDCARD])], `${own.admits}2`),
+    next(own.free, [], [holds(own.admits, [])]),
     next(own.locking, [p], [holds(channel.lock, [p])]),
-    // Confirm one tick later, so that the message leaves only after earlier writes are on disk.
     toCoordinator(channel.locked, [p], [holds(own.locking, [p])]),
     ...gates.flatMap((gate) => gateClauses(gate, names)),
     now(own.unlocked, [p, ...n], [holds(channel.unlock, [p, ...n])]),
@@ -356,15 +361,14 @@ function toCoordinator(
 
 function gateClauses(
   { channel, variables: columns, now: taken, held }: Gate,
-  { process: { free, opens } }: Names,
+  { process: { admits, opens } }: Names,
 ): readonly Clause[] {
   const x = variables(columns);
   const arrived = holds(channel.name, x);
   return [
-    now(taken, x, [arrived, holds(free, [])], `${taken}1`),
-    now(taken, x, [arrived, holds(opens, [])], `${taken}2`),
-    now(taken, x, [holds(held, x), holds(opens, [])], `${taken}3`),
-    next(held, x, [arrived, lacks(free, []), lacks(opens, [])]),
+    now(taken, x, [arrived, holds(admits, [])], `${taken}1`),
+    now(taken, x, [holds(held, x), holds(opens, [])], `${taken}2`),
+    next(held, x, [arrived, lacks(admits, [])]),
     persistWhile(held, x, lacks(opens, [])),
   ];
 }
@@ -497,6 +501,7 @@ function profilingClauses(names: Names, copies: readonly Clause[]): readonly Cla
     ...each,
     ...sent(channel.lock, [], cause),
     ...replies(channel.locked, 0),
+    sendToSelf(channel.settled, zeros(payloads.length), [cause]),
     ...sent(channel.unlock, zeros(payloads.length), cause),
     one(channel.turn, channel.turn, [], cause),
     ...replies(channel.taken, sums.length),

@@ -4,7 +4,6 @@
  * the known equations of the relations that the clause reads.
  */
 
-import { baseRole, roleNamed } from '../../ir/schema.ts';
 import { assertNever } from '../../base/assert.ts';
 import { memoized } from '../../base/memoized.ts';
 import { builtins, isBuiltin } from '../../ir/builtins.ts';
@@ -12,6 +11,7 @@ import { type Atom, atomOf, type Clause, type HeadArgument, widthOf } from '../.
 import type { Expression } from '../../ir/expression.ts';
 import { type KeyTerm, keyColumn } from '../../ir/partition-key.ts';
 import type { Dependency, Program } from '../../ir/program.ts';
+import { baseRole, roleNamed } from '../../ir/schema.ts';
 import { type Component, namesOf } from '../component.ts';
 import { columnEquations } from './column-equations.ts';
 import { apply, Congruence, type Equation, type Term, termKey, withColumns } from './congruence.ts';

@@ -4,20 +4,17 @@
  *
  * - The original's clauses, as the components have them, compute their shares of the original's
  *   tick, provided that the protocol gives them the right inputs.
- * - The generated clauses give them the right inputs at the right time (`member.ts`).
+ * - The generated clauses give them the right inputs at the right time (`induction.ts`).
  */
 
-import { at } from '../../base/assert.ts';
 import type { Clause } from '../../ir/clause.ts';
 import { partitionsOf } from '../../ir/size.ts';
 import * as smt from '../../smt/build.ts';
-import type { Formula } from '../../smt/formula.ts';
 import { intSort } from '../../smt/sort.ts';
 import { messageSorts } from '../clause.ts';
 import {
   derivationsOf,
   everything,
-  noNewFaults,
   PARTITION,
   sameMessages,
   sameRelation,
@@ -25,16 +22,26 @@ import {
 } from '../compare.ts';
 import { buffered, hidesRepeats, simulatesDetour } from '../delivery.ts';
 import { all } from '../logic.ts';
-import { mayDerive } from '../product.ts';
+import { mayDerive, senderExists } from '../product.ts';
 import { covered, demand } from '../proof.ts';
 import { type Accounted, addedChannels, oldChannel, type Step } from '../rewrite.ts';
-import { hasLattice, isRead, namesReadBy, sentBy, usesRelation } from '../tick.ts';
+import {
+  hasDelays,
+  hasLattice,
+  isRead,
+  namesReadBy,
+  relationNamed,
+  sentBy,
+  usesRelation,
+} from '../tick.ts';
 import type { ProtocolWitness } from '../witness.ts';
 import { barrierSpecification } from './barrier.ts';
 import { barrierHints } from './barrier-invariants.ts';
 import { deltasAgree, outputsAreHeldBack } from './batches.ts';
+import { faultsAgree } from './faults.ts';
+import { proveProtocol } from './induction.ts';
 import { Layout, type Ticks } from './layout.ts';
-import { type Member, proveProtocol } from './member.ts';
+import type { Member } from './member.ts';
 import { isSilentInRounds, recovers } from './recovery.ts';
 import { replicasAgree, waitsForFirstRound } from './replicas.ts';
 import type { Side } from './state.ts';
@@ -58,7 +65,7 @@ export function protocol(step: Step, witness: ProtocolWitness): Accounted {
     if (!member.channels.some((each) => each.name === name))
       messagesAgree(layout, ticks, name, sealed);
   }
-  faultsAgree(layout, ticks, sealed);
+  faultsAgree(layout, member, ticks, sealed);
   if (barrier !== null) {
     replicasAgree(barrier, ticks);
     waitsForFirstRound(layout, barrier, member);
@@ -83,34 +90,41 @@ function memberOf(layout: Layout): Member {
   const acknowledgements = stream?.acknowledgements ?? null;
   const upstream = acknowledgements === null ? [] : (stream?.crossings ?? []);
   const copies = [...(barrier?.copies ?? []), ...(barrier?.diskCopies ?? [])];
-  const compared: Readonly<Record<Side, readonly string[]>> = {
-    staying: [
-      ...layout
-        .relationsAt('staying')
-        .filter((name) => !upstream.some(({ applied }) => applied === name)),
-      ...sumRelations(barrier, 'staying'),
-    ],
+  const held = acknowledgements?.held ?? [];
+  for (const { of } of held) demand(sentBy([cut.role]).includes(of), `\`${of}\` is never sent`);
+  /** The generated relations whose contents follow from a tick of the original. */
+  const determined: Readonly<Record<Side, readonly string[]>> = {
+    staying: sumRelations(barrier, 'staying'),
     moved: [
-      ...layout.relationsAt('moved'),
-      ...[...copies, ...(acknowledgements?.held ?? [])].map(({ copy }) => copy),
+      ...[...copies, ...held].map(({ copy }) => copy),
       ...upstream.map(({ delta }) => delta),
       ...sumRelations(barrier, 'moved'),
     ],
   };
-  const channels = addedChannels(step, [cut.staying, cut.moved]);
+  const own = { staying: layout.relationsAt('staying'), moved: layout.relationsAt('moved') };
   for (const side of ['staying', 'moved'] as const) {
     const role = cut[side];
-    const own = layout.relationsAt(side).filter((name) => compared[side].includes(name));
+    for (const name of determined[side]) {
+      demand(
+        relationNamed(role, name) && !own[side].includes(name),
+        `\`${name}\` is not generated`,
+      );
+    }
     for (const { name, durable, columns } of role.relations) {
-      if (own.includes(name) || !usesRelation(role, name)) continue;
+      if (own[side].includes(name) || !usesRelation(role, name)) continue;
       const isInitial = role.initial.some(({ relation }) => relation === name);
-      demand(!durable && !isInitial, `the generated \`${name}\` is durable or has initial facts`);
+      covered(!durable && !isInitial, `the generated \`${name}\` is durable or has initial facts`);
       const isCopy = side === 'moved' && copies.some(({ copy }) => copy === name);
       covered(isCopy || !hasLattice(columns), `the generated \`${name}\` has a lattice column`);
     }
   }
-  for (const { name, columns } of channels) {
+  const channels = addedChannels(step, [cut.staying, cut.moved]);
+  for (const { name, columns, route } of channels) {
     covered(!hasLattice(columns), `the generated \`${name}\` has a lattice column`);
+    covered(
+      route.every(({ kind }) => kind === 'variable'),
+      `the route of \`${name}\` may be undefined`,
+    );
   }
   const { parts } = cut.moved;
   return {
@@ -121,17 +135,16 @@ function memberOf(layout: Layout): Member {
       parts?.kind === 'parameter'
         ? smt.variable(parts.name, intSort)
         : smt.integer(partitionsOf(step.after, cut.moved.name)),
-    isControl: (side, relation) => !compared[side].includes(relation),
+    isControl: (side, relation) => ![...own[side], ...determined[side]].includes(relation),
   };
 }
 
 /** Shows that each relation of the original is at the staying process or divided among the moved. */
 function relationsAgree(layout: Layout, ticks: Ticks): void {
   const { cut, barrier, stream } = layout;
-  const special = [...(barrier?.sums ?? []), ...(stream?.acknowledgements ? stream.crossings : [])];
   const [staying, moved] = [layout.relationsAt('staying'), layout.relationsAt('moved')];
   for (const { name, durable } of cut.role.relations) {
-    if (!usesRelation(cut.role, name) || special.some(({ of }) => of === name)) continue;
+    if (!usesRelation(cut.role, name) || layout.isAssembled(name)) continue;
     const [stays, moves] = [staying.includes(name), moved.includes(name)];
     covered(!(stays && moves), `both components have \`${name}\``);
     demand(stays || moves || !durable, `\`${name}\` is no longer written to disk`);
@@ -142,9 +155,11 @@ function relationsAgree(layout: Layout, ticks: Ticks): void {
     // After a crash, the disk could reflect a tick that the original has not taken, or lack one.
     demand(!durable || stream === null, `\`${name}\` is on the disk of a process that runs apart`);
   }
-  const expires = cut.moved.clauses.some(({ body }) => body.some(({ kind }) => kind === 'expired'));
   const isOnTime = barrier === null && stream?.acknowledgements != null;
-  covered(isOnTime || !expires, `a delay of \`${cut.moved.name}\` may expire while it is behind`);
+  covered(
+    isOnTime || !hasDelays(cut.moved),
+    `a delay of \`${cut.moved.name}\` may expire while it is behind`,
+  );
   sameTimers(ticks.original, [ticks.staying, ticks.moved(PARTITION)], false);
   demand(cut.moved.timers.length === 0 || layout.keys === null, 'a timer has no key');
 }
@@ -165,8 +180,10 @@ function messagesAgree(
   );
   const moved = derivationsOf(ticks.moved, 'send', name);
   const direct = originals.filter((each) => !isSealed(each));
-  if (stream?.acknowledgements == null) sameMessages(ticks, name, [...staying, ...moved], direct);
-  else {
+  if (stream?.acknowledgements == null) {
+    sameMessages(ticks, name, [...staying, ...moved], direct);
+    if (barrier !== null) senderExists(step, name, moved);
+  } else {
     const isLate = ({ clause }: { readonly clause: Clause }): boolean =>
       namesReadBy(clause).some(
         (each) => layout.isMoved(each) && !stream.crossings.some(({ of }) => of === each),
@@ -227,45 +244,10 @@ function messagesAgree(
   });
 }
 
-/** The counters of a protocol grow by one per tick, so no run reaches this bound. */
-const COUNTER_MAX = 2 ** 52;
-
-function faultsAgree({ barrier, stream }: Layout, ticks: Ticks, sealed: readonly Clause[]): void {
-  const counters = [
-    barrier?.coordinator.each,
-    stream?.last,
-    ...Object.values(barrier?.counters ?? {}).map(({ number }) => number),
-  ];
-  for (const tick of [ticks.staying, ticks.moved(PARTITION)]) {
-    const { role } = tick;
-    const isSmall = (name: string): Formula =>
-      all(tick.sorts(name), (fact) => {
-        const value = at(fact, fact.length - 1);
-        const bounds = [
-          smt.atMost(smt.integer(0), value),
-          smt.less(value, smt.integer(COUNTER_MAX)),
-        ];
-        return smt.implies(tick.facts(name)(fact), smt.and(bounds));
-      });
-    const given = counters
-      .filter(
-        (name) =>
-          name !== undefined &&
-          usesRelation(role, name) &&
-          !usesRelation(ticks.original.role, name),
-      )
-      .map((name = '') => ({
-        text: `the counter \`${name}\` is below 2^52`,
-        formula: isSmall(name),
-      }));
-    const clauses = role.clauses.filter((clause) => !sealed.includes(clause));
-    noNewFaults({ ...ticks, given }, role.name, tick.faults(clauses));
-  }
-}
-
 function proveGeneratedClauses(layout: Layout, member: Member): void {
   const { barrier } = layout;
   const stream = layout.stream === null ? null : streamOf(member, layout.stream);
+  demand(layout.keys !== null || !stream?.keySorts.length, 'the batches have a key');
   const specifications = [];
   const hints = [];
   if (barrier !== null) {

@@ -4,7 +4,7 @@
  *
  * During a round, each partition is in exactly one phase, which is a message in flight or a fact:
  *
- *     lock -> locking -> locked -> lockedBy -> unlocks -> unlock -> unlocked -> turn -> taken -> takenBy
+ *     lock -> locking -> locked -> lockedBy -> settled -> unlock -> unlocked -> turn -> taken -> takenBy
  */
 
 import { at } from '../../base/assert.ts';
@@ -16,13 +16,14 @@ import { type CountedSet, subsetLemma } from '../execution.ts';
 import { all, type Fact, type FactSet, some } from '../logic.ts';
 import type { BarrierNames } from '../witness.ts';
 import { barrierVariable } from './barrier.ts';
+import type { Bound, Hints } from './induction.ts';
 import {
-  type Bound,
-  type Hints,
+  credit,
   isPartition,
   type Member,
   pendingInputs,
   type Statement,
+  settling,
   sortsIn,
   type Transition,
 } from './member.ts';
@@ -37,27 +38,33 @@ export function barrierHints(
   hasBatches: (state: State, partition: Term) => Formula,
 ): Hints {
   return {
+    name: 'the barrier',
     bounds: (state) => bounds(member, names, state),
     invariants: (state) => invariants(member, names, state, hasBatches),
     orders: [],
     lemmas: (transition) => lemmas(transition, names),
     unsettled: (state, side, partition) => {
-      const { coordinator, process, payloads } = names;
+      const { coordinator, process } = names;
       if (side === 'moved') {
         const isLocking = state.keeps(side, partition, process.locking, partition);
         return [and([isLocking, not(hasBatches(state, partition))])];
       }
-      const any = (relation: string): Formula =>
-        some(sortsIn(member, side, relation), (fact) => state.keeps(side, ONLY, relation, ...fact));
-      const isWanted = or(
-        payloads.filter(({ kind }) => kind === 'input').map(({ held }) => any(held)),
-      );
+      const isWanted = hasHeldInput(member, names, state);
       return [
-        or([any(coordinator.unlocks), and([isWanted, not(any(coordinator.busy))])]),
+        and([isWanted, not(state.keeps(side, ONLY, coordinator.busy))]),
         not(state.holds(barrierVariable.begun)),
       ];
     },
   };
+}
+
+function hasHeldInput(member: Member, { payloads }: BarrierNames, state: State): Formula {
+  const buffers = payloads.filter(({ kind }) => kind === 'input').map(({ held }) => held);
+  return or(
+    buffers.map((held) =>
+      some(sortsIn(member, 'staying', held), (fact) => state.keeps('staying', ONLY, held, ...fact)),
+    ),
+  );
 }
 
 function bounds(member: Member, names: BarrierNames, state: State): readonly Bound[] {
@@ -82,7 +89,11 @@ function bounds(member: Member, names: BarrierNames, state: State): readonly Bou
     one(kept('moved', process.unlocked), 0, (p) => [p, p, ...sizes]),
     one(kept('staying', coordinator.lockedBy), 1, (p) => [ONLY, p]),
     one(kept('staying', coordinator.takenBy), 1, (p) => [ONLY, p, ...shareSizes(p)]),
-    one(kept('staying', coordinator.unlocks), 0, () => [ONLY, ...sizes]),
+    {
+      variable: inFlight(channel.settled),
+      sorts: sizes.map(() => intSort),
+      holds: (fact) => equalAll(fact, sizes),
+    },
     ...payloads.flatMap(({ sent, received, now }, index) =>
       [inFlight(sent), kept('moved', received)].map(
         (variable): Bound => ({
@@ -127,13 +138,13 @@ function invariants(
 
   const sizes = payloads.map((_, index) => state.sizes(variable.payload(index))([]));
   const shareSizes = (p: Term) => sums.map((_, index) => state.sizes(variable.shares(index))([p]));
-  const isUnlocking = stays(coordinator.unlocks, ...sizes);
+  const isUnlocking = state.inFlight(channel.settled, ...sizes);
   const phasesOf = memoized((p: Term) => ({
     lock: state.inFlight(channel.lock, p),
     locking: keeps(p, process.locking, p),
     locked: state.inFlight(channel.locked, p),
     lockedBy: stays(coordinator.lockedBy, p),
-    unlocks: and([isUnlocking, isPartition(p)]),
+    settled: and([isUnlocking, isPartition(p)]),
     unlock: state.inFlight(channel.unlock, p, ...sizes),
     unlocked: keeps(p, process.unlocked, p, ...sizes),
     turn: state.inFlight(channel.turn, p),
@@ -142,7 +153,7 @@ function invariants(
   }));
   const isIn = (p: Term, first: number, last: number): Formula =>
     or(Object.values(phasesOf(p)).slice(first, last + 1));
-  const [LOCK, LOCKING, LOCKED, LOCKED_BY, UNLOCKS, UNLOCKED, TURN, TAKEN, TAKEN_BY] = [
+  const [LOCK, LOCKING, LOCKED, LOCKED_BY, SETTLED, UNLOCKED, TURN, TAKEN, TAKEN_BY] = [
     0, 1, 2, 3, 4, 6, 7, 8, 9,
   ];
   const [begun, inRound, busy] = [
@@ -162,6 +173,7 @@ function invariants(
         implies(inRound, busy),
         implies(busy, begun),
         implies(isUnlocking, inRound),
+        implies(state.holds(settling('staying'), ONLY), isUnlocking),
       ]),
     ],
     [
@@ -180,14 +192,14 @@ function invariants(
     ],
     [
       'every partition takes part in a round',
-      each((p) => iff(isIn(p, UNLOCKS, TAKEN_BY), and([isPartition(p), inRound]))),
+      each((p) => iff(isIn(p, SETTLED, TAKEN_BY), and([isPartition(p), inRound]))),
     ],
     [
       'the phase tells whether a partition is behind',
       each((p) =>
         and([
-          iff(state.holds(variable.behind, p), isIn(p, UNLOCKS, UNLOCKED)),
-          iff(state.holds(variable.unreported, p), isIn(p, UNLOCKS, TURN)),
+          iff(state.holds(variable.behind, p), isIn(p, SETTLED, UNLOCKED)),
+          iff(state.holds(variable.unreported, p), isIn(p, SETTLED, TURN)),
           iff(state.holds(variable.started, p), keeps(p, process.started)),
         ]),
       ),
@@ -195,7 +207,10 @@ function invariants(
     [
       'a partition is free unless it is locked',
       each((p) =>
-        iff(keeps(p, process.free), and([isPartition(p), begun, not(isIn(p, LOCKING, TURN))])),
+        and([
+          iff(keeps(p, process.free), and([isPartition(p), begun, not(isIn(p, LOCKING, TURN))])),
+          implies(state.holds(settling('moved'), p), keeps(p, process.free)),
+        ]),
       ),
     ],
     [
@@ -206,9 +221,20 @@ function invariants(
       'no message of a round is mistaken for one of the previous tick',
       and([
         implies(state.remembers('staying', ONLY, channel.lock), and([busy, not(inRound)])),
-        implies(state.remembers('staying', ONLY, channel.unlock), not(isUnlocking)),
-        ...payloads.map(({ sent }) => implies(state.remembers('staying', ONLY, sent), isUnlocking)),
+        not(state.remembers('staying', ONLY, channel.unlock)),
+        ...[channel.settled, ...payloads.map(({ sent }) => sent)].map((name) =>
+          implies(state.remembers('staying', ONLY, name), isUnlocking),
+        ),
         each((p) => implies(state.remembers('moved', p, channel.locked), not(phasesOf(p).locking))),
+      ]),
+    ],
+    [
+      'each message of a round that is still to come has a cause',
+      and([
+        implies(and([begun, not(busy)]), state.holds(credit(channel.lock), ONLY)),
+        implies(isUnlocking, state.holds(credit(channel.unlock), ONLY)),
+        each((p) => implies(phasesOf(p).locking, state.holds(credit(channel.locked), p))),
+        implies(and([busy, not(inRound)]), hasHeldInput(member, names, state)),
       ]),
     ],
     [

@@ -17,8 +17,11 @@ import {
   type Effect,
   isPartition,
   type Member,
+  oncePer,
   pendingInputs,
   type Specification,
+  settles,
+  settling,
   sortsIn,
   type Transition,
   together,
@@ -125,7 +128,7 @@ function enumeratesPartitions(member: Member, relation: string): void {
 
 function coordinatorEffect(
   transition: Transition,
-  { coordinator, payloads, sums }: BarrierNames,
+  { coordinator, channel, payloads, sums }: BarrierNames,
   isDrained: (state: State) => Formula,
 ): Effect {
   const { before, hasInput, run } = transition;
@@ -158,6 +161,9 @@ function coordinatorEffect(
       { requirements: [{ text: `\`${taken}\` holds exactly the facts of a round`, formula }] },
     ]);
   });
+  const appliesInput = or(
+    payloads.filter(({ kind }) => kind === 'input').map(({ taken }) => transition.any(taken)),
+  );
   const collected = sums.map(({ received }, index) => ({
     text: `a round ends with exactly the reported shares in \`${received}\``,
     formula: all(transition.sorts(received), (share) =>
@@ -172,7 +178,11 @@ function coordinatorEffect(
   }));
   return together([
     ...broadcasts,
+    oncePer(transition, channel.lock, ends),
+    oncePer(transition, channel.unlock, round),
+    settles(transition, () => round),
     {
+      permits: [channel.settled, ...payloads.map(({ sent }) => sent)].map((name) => [name, round]),
       sets: [
         [begun, () => smt.truth],
         [inRound, () => or([round, and([before.holds(inRound), not(ends)])])],
@@ -189,7 +199,12 @@ function coordinatorEffect(
             implies(isFirst, round),
             implies(
               round,
-              and([or([isFirst, hasInput]), not(before.holds(inRound)), isDrained(before)]),
+              and([
+                or([isFirst, and([hasInput, appliesInput])]),
+                not(before.holds(inRound)),
+                none(settling('moved')),
+                isDrained(before),
+              ]),
             ),
           ]),
         },
@@ -205,7 +220,7 @@ function coordinatorEffect(
 
 function partitionEffect(
   transition: Transition,
-  { process, payloads, gates, sums }: BarrierNames,
+  { process, channel, payloads, gates, sums }: BarrierNames,
 ): Effect {
   const { before, hasInput, partition } = transition;
   const { begun, behind, unreported, started } = barrierVariable;
@@ -232,7 +247,13 @@ function partitionEffect(
   return together([
     ...gates.map(({ of, now }) => buffer(transition, of, now)),
     ...reports,
+    settles(transition, () => or(gates.map(({ now }) => transition.any(now)))),
+    oncePer(transition, channel.locked, transition.any(channel.lock)),
     {
+      permits: [
+        [channel.turn, takes],
+        ...[channel.taken, ...sums.map(({ sent }) => sent)].map((name) => [name, opens] as const),
+      ],
       sets: [
         transition.local(behind, () => and([isBehind, not(takes)])),
         transition.local(unreported, () => and([before.holds(unreported, partition), not(opens)])),
@@ -240,9 +261,9 @@ function partitionEffect(
       ],
       requirements: [
         {
-          text: 'a round is applied once, and reported once after it has settled',
+          text: 'a round is applied once and reported once, each after it has settled',
           formula: and([
-            implies(takes, and([isBehind, hasInput])),
+            implies(takes, and([isBehind, hasInput, not(before.holds(settling('staying'), ONLY))])),
             implies(opens, and([not(isBehind), before.holds(unreported, partition), hasInput])),
             iff(transition.holds(process.started), isStarted),
           ]),

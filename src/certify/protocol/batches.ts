@@ -5,6 +5,7 @@
 
 import { at } from '../../base/assert.ts';
 import { eventRelations } from '../../ir/events.ts';
+import { channelNamed } from '../../ir/schema.ts';
 import { and, equal, iff, not, or, truth } from '../../smt/build.ts';
 import type { Formula } from '../../smt/formula.ts';
 import { intSort, type Sort } from '../../smt/sort.ts';
@@ -12,8 +13,8 @@ import { messageSorts } from '../clause.ts';
 import { everything, PARTITION, sameRelation } from '../compare.ts';
 import { all, type Fact, type FactSet, some } from '../logic.ts';
 import { partitionOf } from '../product.ts';
-import { demand } from '../proof.ts';
-import { type Derivation, namesReadBy, union } from '../tick.ts';
+import { covered, demand } from '../proof.ts';
+import { type Derivation, namesReadBy, sentBy, type Tick, union } from '../tick.ts';
 import type { StreamNames } from '../witness.ts';
 import type { Layout, Ticks } from './layout.ts';
 import { isSilentInRounds } from './recovery.ts';
@@ -23,15 +24,12 @@ import { behavesAs } from './registers.ts';
 export function deltasAgree(layout: Layout, stream: StreamNames, ticks: Ticks): void {
   const { original, proof } = ticks;
   const events = eventRelations(original.program, original.role);
+  if (stream.acknowledgements === null) staysBehindInCrash(layout, ticks);
   for (const { of, delta } of stream.crossings) {
     // A batch stands for a tick with input. The receiver repeats the ticks without input by itself.
     demand(events.has(of), `\`${of}\` may hold in a tick without input`);
-    if (stream.acknowledgements === null) {
-      demand(
-        delta === of && !layout.relationsAt('moved').includes(of),
-        `the batches do not carry \`${of}\``,
-      );
-    } else if (layout.keys === null) sameRelation(ticks, of, [ticks.moved], everything, delta);
+    if (stream.acknowledgements === null) continue;
+    if (layout.keys === null) sameRelation(ticks, of, [ticks.moved], everything, delta);
     else {
       const originals = original.derivations('now', of);
       const byKey = splitByKey(layout, ticks, of, original.sorts(of), originals);
@@ -42,6 +40,25 @@ export function deltasAgree(layout: Layout, stream: StreamNames, ticks: Ticks): 
       if (layout.barrier !== null) isSilentInRounds(layout, 'now', of);
     }
   }
+}
+
+/**
+ * A follower may settle a batch although the staying process has crashed in the batch's tick. It
+ * must then send nothing after that tick, or else the crash must be able to pass for a later one.
+ */
+function staysBehindInCrash({ step, cut }: Layout, { staying, moved }: Ticks): void {
+  const sentLate = (tick: Tick) =>
+    sentBy([tick.role])
+      .filter((name) => tick.derivations('send', name).some(({ isEvent }) => !isEvent))
+      .flatMap((name) => channelNamed(step.before, name) ?? []);
+  const [late] = sentLate(moved(PARTITION));
+  const hidesCrash =
+    cut.staying.relations.every(({ durable }) => !durable) &&
+    sentLate(staying).every(({ flags }) => flags.lossy);
+  covered(
+    late === undefined || hidesCrash,
+    `\`${late?.name}\` may be sent in a tick that \`${cut.staying.name}\` has not reached when it crashes`,
+  );
 }
 
 function keySortsOf({ stream }: Layout, ticks: Ticks): readonly Sort[] {

@@ -4,7 +4,7 @@
  */
 
 import type { Role } from '../../ir/program.ts';
-import { inboundChannels } from '../../ir/schema.ts';
+import { channelNamed, inboundChannels } from '../../ir/schema.ts';
 import { and, equalAll, truth } from '../../smt/build.ts';
 import type { Formula, Term } from '../../smt/formula.ts';
 import type { Source } from '../clause.ts';
@@ -33,6 +33,8 @@ interface Counterpart {
   readonly isSeed: boolean;
 }
 
+const whole = { kind: 'atom', isKeyed: false, isSeed: false } as const;
+
 /** Related ticks of the original and of the components. */
 export interface Ticks extends Comparison {
   readonly staying: Tick;
@@ -48,70 +50,78 @@ export class Layout {
   readonly stream: StreamNames | null;
   /** Null if the moved component is not partitioned by a key. */
   readonly keys: ReadonlyMap<string, Key> | null;
-  readonly #counterparts: Readonly<Record<Side, Map<string, Counterpart>>>;
+  readonly #counterparts: Readonly<Record<Side, Map<string, Counterpart>>> = {
+    staying: new Map(),
+    moved: new Map(),
+  };
 
   constructor(step: Step, { barrier, stream, keys }: ProtocolWitness) {
     this.step = step;
     this.cut = cutOf(step);
     this.barrier = barrier;
     this.stream = stream;
-    const { role, moved } = this.cut;
-    const inputs = [...inboundChannels(step.before, role.name), ...role.timers].map(
-      ({ name }) => name,
-    );
-    const channels = inboundChannels(step.after, moved.name).map(({ name }) => name);
+    const { moved } = this.cut;
+    const channels = this.#inputsAt('moved').filter((name) => channelNamed(step.after, name));
     const isKeyed = barrier !== null || moved.parts !== null || Object.keys(keys).length > 0;
-    this.keys = isKeyed
-      ? keysOf(
-          step,
-          moved,
-          keys,
-          channels.filter((name) => inputs.includes(name)),
-        )
-      : null;
-    this.#counterparts = { staying: new Map(), moved: new Map() };
-
-    const add = (side: Side, name: string, of: string, how: Partial<Counterpart> = {}): void => {
-      demand(!this.#counterparts[side].has(name), `\`${name}\` has two meanings`);
-      this.#counterparts[side].set(name, {
-        of,
-        kind: 'atom',
-        isKeyed: false,
-        isSeed: false,
-        ...how,
-      });
-    };
-    const crossings = stream?.crossings ?? [];
+    this.keys = isKeyed ? keysOf(step, moved, keys, channels) : null;
     const isUpstream = stream?.acknowledgements != null;
-    const gated = (barrier?.payloads ?? []).filter(({ kind }) => kind === 'input');
-    const special = [...(barrier?.sums ?? []), ...(isUpstream ? crossings : [])].map(
-      ({ of }) => of,
-    );
+
     for (const side of ['staying', 'moved'] as const) {
-      for (const name of this.relationsAt(side)) {
-        if (!special.includes(name)) add(side, name, name, { isKeyed: side === 'moved' });
+      const readsInputs = side === 'staying' || (barrier === null && isUpstream);
+      for (const name of [
+        ...this.relationsAt(side),
+        ...(readsInputs ? this.#inputsAt(side) : []),
+      ]) {
+        const counterpart = { ...whole, of: name, isKeyed: side === 'moved' };
+        this.#counterparts[side].set(name, counterpart);
       }
     }
-    // An input that passes through a buffer or a batch must not be read directly as well.
-    for (const name of inputs) {
-      if (!gated.some(({ of }) => of === name)) add('staying', name, name);
-      if (barrier === null && isUpstream) add('moved', name, name, { isKeyed: true });
+    for (const { of, delta, applied } of stream?.crossings ?? []) {
+      const isAtHand = isUpstream || (delta === of && this.#counterparts.staying.has(of));
+      demand(isAtHand, `the batches do not carry \`${of}\``);
+      this.#add(isUpstream ? 'staying' : 'moved', applied, of);
+      if (isUpstream && !isKeyed) this.#add('moved', delta, of);
     }
-    for (const { of, delta, applied } of crossings) {
-      add(isUpstream ? 'staying' : 'moved', applied, of);
-      if (isUpstream && !isKeyed) add('moved', delta, of);
+    if (barrier !== null) this.#addBarrier(barrier, channels);
+  }
+
+  /** Records the relations of barrier rounds. The partitions receive `channels`. */
+  #addBarrier(barrier: BarrierNames, channels: readonly string[]): void {
+    const { payloads, gates, copies, diskCopies } = barrier;
+    for (const { kind, of, taken, now } of payloads) {
+      const sources = kind === 'input' ? this.#inputsAt('staying') : this.relationsAt('staying');
+      demand(sources.includes(of), `the coordinator does not have \`${of}\``);
+      const source = kind === 'disk' ? 'stable' : 'atom';
+      this.#add('moved', now, of, { kind: source, isSeed: kind !== 'input' });
+      if (kind !== 'input') continue;
+      // An input that passes through a buffer must not be read directly as well.
+      demand(this.#counterparts.staying.delete(of), `\`${of}\` has two buffers`);
+      this.#add('staying', taken, of);
     }
-    for (const { of, taken } of gated) add('staying', taken, of);
-    for (const { kind, of, now } of barrier?.payloads ?? []) {
-      add('moved', now, of, {
-        kind: kind === 'disk' ? 'stable' : 'atom',
-        isSeed: kind !== 'input',
-      });
+    for (const { of, now } of gates) {
+      demand(channels.includes(of), `the partitions do not receive \`${of}\``);
+      demand(gates.filter((gate) => gate.of === of).length === 1, `\`${of}\` has two buffers`);
+      this.#add('moved', now, of, { isKeyed: true });
     }
-    for (const { of, now } of barrier?.gates ?? []) add('moved', now, of, { isKeyed: true });
-    for (const { of, copy } of barrier?.copies ?? []) add('moved', copy, of);
-    for (const { of, copy } of barrier?.diskCopies ?? [])
-      add('moved', copy, of, { kind: 'stable' });
+    for (const { of, copy } of copies) this.#add('moved', copy, of);
+    for (const { of, copy } of diskCopies) this.#add('moved', copy, of, { kind: 'stable' });
+  }
+
+  /** Records that a generated relation stands for a source of the original. */
+  #add(side: Side, name: string, of: string, how: Partial<Counterpart> = {}): void {
+    demand(relationNamed(this.role(side), name), `\`${name}\` is not a relation`);
+    demand(!this.#counterparts[side].has(name), `\`${name}\` has two meanings`);
+    this.#counterparts[side].set(name, { ...whole, of, ...how });
+  }
+
+  /** Returns the original's channels that a component receives, and its timers. */
+  #inputsAt(side: Side): readonly string[] {
+    const { before, after } = this.step;
+    const old = inboundChannels(before, this.cut.role.name).map(({ name }) => name);
+    const channels = inboundChannels(after, this.role(side).name);
+    return [...channels.filter(({ name }) => old.includes(name)), ...this.role(side).timers].map(
+      ({ name }) => name,
+    );
   }
 
   role(side: Side): Role {
@@ -122,7 +132,14 @@ export class Layout {
   relationsAt(side: Side): readonly string[] {
     return this.role(side)
       .relations.map(({ name }) => name)
-      .filter((name) => usesRelation(this.cut.role, name) && usesRelation(this.role(side), name));
+      .filter((name) => usesRelation(this.cut.role, name) && usesRelation(this.role(side), name))
+      .filter((name) => !this.isAssembled(name));
+  }
+
+  /** Checks whether the moved component derives a relation, and the staying one assembles it. */
+  isAssembled(name: string): boolean {
+    const crossings = this.stream?.acknowledgements == null ? [] : this.stream.crossings;
+    return [...(this.barrier?.sums ?? []), ...crossings].some(({ of }) => of === name);
   }
 
   /** Returns the facts of a relation or channel that each partition holds. */
@@ -134,15 +151,8 @@ export class Layout {
 
   /** Checks whether the partitions divide the facts of a name of the original among them. */
   isMoved(name: string): boolean {
-    const { moved } = this.cut;
-    const isInput = [...inboundChannels(this.step.after, moved.name), ...moved.timers];
-    const isCrossing =
-      this.stream?.acknowledgements != null && this.stream.crossings.some(({ of }) => of === name);
-    return (
-      this.relationsAt('moved').includes(name) ||
-      isInput.some((each) => each.name === name) ||
-      isCrossing
-    );
+    const names = [...this.relationsAt('moved'), ...this.#inputsAt('moved')];
+    return names.includes(name) || this.isAssembled(name);
   }
 
   /** Returns an arbitrary tick of the original, and the components' ticks that correspond to it. */
@@ -167,7 +177,8 @@ export class Layout {
         const found = this.#counterparts[side].get(relation);
         // Only a relation that kept its name has the original's disk and delays.
         if (found === undefined || (kind !== 'atom' && found.of !== relation)) {
-          return arbitrary(`${label}${side} ${kind} ${delayMs} ${relation}`);
+          const facts = arbitrary(`${label}${side} ${kind} ${delayMs} ${relation}`);
+          return (fact) => facts(partition === null ? fact : [partition, ...fact]);
         }
         const { of, isKeyed, isSeed } = found;
         demand(
@@ -187,6 +198,7 @@ export class Layout {
     return {
       proof,
       original,
+      premises: this.step.inferred(original),
       isFirst,
       staying: tickOf('staying', null),
       moved: (partition) => tickOf('moved', partition),

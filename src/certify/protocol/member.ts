@@ -1,10 +1,8 @@
 /**
- * Proves by induction that the generated clauses of a member meet a specification, for runs of any
- * length and any number of partitions (docs/certificates.md#protocols).
+ * A member that runs a generated protocol, and one tick of one of its processes with any batch of
+ * the messages in flight. The relations of the original are arbitrary in that tick.
  *
- * A transition is one tick of one process, with any batch of the messages in flight. The relations
- * of the original are arbitrary in it. A specification follows the run with variables of its own,
- * and states requirements of each tick. The invariants that make these inductive are not trusted.
+ * A specification follows a run with variables of its own, and states requirements of each tick.
  */
 
 import { at } from '../../base/assert.ts';
@@ -12,17 +10,16 @@ import type { Channel, Role } from '../../ir/program.ts';
 import { inboundChannels } from '../../ir/schema.ts';
 import { uninterpreted } from '../../prove/encode/sorts.ts';
 import * as smt from '../../smt/build.ts';
-import { type Formula, sameTerm, type Term } from '../../smt/formula.ts';
+import type { Formula, Term } from '../../smt/formula.ts';
 import { intSort, type Sort } from '../../smt/sort.ts';
 import { columnFunction, messageSorts, type Source } from '../clause.ts';
 import { PARTITION } from '../compare.ts';
 import { type CountedSet, Execution, nothing } from '../execution.ts';
-import { all, arbitrary, type Fact, type FactSet, some, sortsOf } from '../logic.ts';
+import { all, arbitrary, type Fact, type FactSet, some } from '../logic.ts';
 import { partitionOf } from '../product.ts';
-import { demand } from '../proof.ts';
 import type { Step } from '../rewrite.ts';
-import { clausesOf, type Derivation, relationNamed, Tick } from '../tick.ts';
-import { ONLY, type Side, State, type Update, variableFor } from './state.ts';
+import { clausesOf, type Derivation, hasDelays, relationNamed, Tick } from '../tick.ts';
+import { ONLY, type Side, type State, type Update } from './state.ts';
 
 /** A formula with a sentence that says what it means. */
 export interface Statement {
@@ -46,6 +43,11 @@ export interface Effect extends Update {
   readonly requirements: readonly Statement[];
   /** What other obligations of the step have shown about the original's relations in the tick. */
   readonly established?: readonly Statement[];
+  /**
+   * The condition under which the tick may send on each internal channel. Each must hold only
+   * finitely often for each input from outside, so that the member's own messages cease.
+   */
+  readonly permits?: readonly (readonly [channel: string, Formula])[];
 }
 
 export interface Specification {
@@ -57,54 +59,6 @@ export interface Specification {
   readonly closedForm?: (side: Side, relation: string, run: () => Execution) => FactSet | null;
   /** Channels on which equal messages may be in flight together. */
   readonly repeating?: readonly string[];
-}
-
-/** Untrusted help for the induction. Wrong hints can only make it fail. */
-export interface Hints {
-  /**
-   * Invariants that say which facts a variable can hold. The solver gets them as part of the
-   * variable, which spares it most instantiations.
-   */
-  readonly bounds: (state: State) => readonly Bound[];
-  readonly invariants: (state: State) => readonly Statement[];
-  readonly orders: readonly SendOrder[];
-  /** Instances of `subsetLemma`. */
-  readonly lemmas: (transition: Transition) => readonly Formula[];
-  /**
-   * The reasons why a tick of the process has an effect even without input. Such a tick leads to an
-   * earlier reason, or to none.
-   */
-  readonly unsettled: (state: State, side: Side, partition: Term) => readonly Formula[];
-}
-
-/** The order in which the messages of an ordered channel are sent, while both are in flight. */
-export interface SendOrder {
-  readonly channel: string;
-  readonly side: Side;
-  readonly senderOf: (message: Fact) => Term;
-  readonly precedes: (first: Fact, second: Fact) => Formula;
-}
-
-/** States that every fact of a variable satisfies a condition. */
-export interface Bound {
-  readonly variable: string;
-  readonly sorts: readonly Sort[];
-  readonly holds: FactSet;
-}
-
-/** Returns an arbitrary state within the bounds. A bound must not depend on its own variable. */
-function boundedState(hints: readonly Hints[]): State {
-  const state: State = new State(
-    (name) => (fact) =>
-      smt.and([
-        arbitrary(`state ${name}`)(fact),
-        ...bounds.filter(({ variable }) => variable === name).map(({ holds }) => holds(fact)),
-      ]),
-    (name) => (group) => uninterpreted(`size of ${name}`, group, intSort),
-  );
-  const bounds: Bound[] = [];
-  bounds.push(...hints.flatMap((each) => each.bounds(state)));
-  return state;
 }
 
 /** States that a number is that of a partition. As a symbol, it is a trigger for E-matching. */
@@ -138,10 +92,12 @@ export class Transition {
     this.#label = isIdle ? `idle ${side}` : side;
     this.before = before;
     this.partition = side === 'moved' ? PARTITION : ONLY;
+    const expires = hasDelays(role) && !isIdle ? arbitrary(`${side} expires`)([]) : smt.falsity;
     const override = ({ kind, relation, delayMs }: Source): FactSet | null => {
       if (relationNamed(role, relation) === undefined) return null;
       if (kind !== 'atom' || !member.isControl(side, relation)) {
-        return arbitrary(`${side} ${kind} ${delayMs} ${relation}`);
+        const facts = arbitrary(`${side} ${kind} ${delayMs} ${relation}`);
+        return kind === 'expired' ? (fact) => smt.and([expires, facts(fact)]) : facts;
       }
       const forms = specifications.map((each) => each.closedForm?.(side, relation, () => this.run));
       return forms.find((form) => form != null) ?? null;
@@ -164,7 +120,7 @@ export class Transition {
       override,
     });
     const inputs = [...inboundChannels(after, role.name), ...role.timers];
-    this.hasInput = smt.or(inputs.map(({ name }) => this.any(name)));
+    this.hasInput = smt.or([expires, ...inputs.map(({ name }) => this.any(name))]);
   }
 
   /** States that a relation or channel holds a fact in this tick. */
@@ -175,6 +131,11 @@ export class Transition {
   /** States that a relation or channel is not empty in this tick. */
   any(name: string): Formula {
     return some(this.sorts(name), this.run.facts(name));
+  }
+
+  /** States that the tick sends a message on an internal channel. */
+  sendsOn(channel: string): Formula {
+    return some(messageSorts(this.run.tick, channel).slice(1), sends(this, channel).sent);
   }
 
   sorts(name: string): readonly Sort[] {
@@ -245,130 +206,8 @@ export class Transition {
   }
 }
 
-/** States the obligations of the induction. */
-export function proveProtocol(
-  member: Member,
-  specifications: readonly Specification[],
-  hints: readonly Hints[],
-): void {
-  const { proof } = member.step;
-  const invariants = (state: State) => hints.flatMap((each) => each.invariants(state));
-  const ticksLeft = (state: State, side: Side, partition: Term): Term =>
-    hints
-      .flatMap((each) => each.unsettled(state, side, partition))
-      .reduce((rest, reason, index) => smt.ite(reason, smt.integer(index + 1), rest), ONLY);
-  const routing = routingFacts(member);
-  const state = boundedState(hints);
-  const hypotheses = [...routing, ...invariants(state)];
-  const bounds = (of: State): readonly Statement[] =>
-    hints
-      .flatMap((each) => each.bounds(of))
-      .map(({ variable, sorts, holds }) => ({
-        text: `\`${variable}\` stays within its bounds`,
-        formula: all(sorts, (fact) => smt.implies(of.set(variable)(fact), holds(fact))),
-      }));
-  proof.claim({
-    lemma: 'initial',
-    title: 'the invariants of the protocol hold at the start and after a crash',
-    goal: smt.and(invariants(State.initial).map(({ formula }) => formula)),
-    given: routing,
-  });
-  const repeating = specifications.flatMap((each) => each.repeating ?? []);
-  const tick = (side: Side, isIdle: boolean) => {
-    const transition = new Transition(member, side, isIdle, state, specifications);
-    const effects = [
-      ...member.channels.flatMap((channel) => {
-        if (repeating.includes(channel.name)) return [network(transition, channel, true)];
-        const order = hints
-          .flatMap((each) => each.orders)
-          .find((each) => each.channel === channel.name);
-        return [
-          network(transition, channel, false),
-          ...(order === undefined ? [] : [fifo(transition, channel, order)]),
-        ];
-      }),
-      ...specifications.map((each) => each.effect(transition)),
-    ];
-    const kept = transition
-      .carried()
-      .map((name) => transition.local(variableFor.kept(side, name), transition.run.next(name)));
-    const given = [
-      ...hypotheses,
-      { text: 'the process exists', formula: isPartition(transition.partition) },
-      ...effects.flatMap((each) => each.established ?? []),
-      ...hints
-        .flatMap((each) => each.lemmas(transition))
-        .map((formula) => ({ text: 'a subset of the same size is the whole set', formula })),
-    ];
-    return { transition, effects, given, after: state.with([{ sets: kept }, ...effects]) };
-  };
-  for (const side of ['staying', 'moved'] as const) {
-    const { name } = member.roles[side];
-    const { effects, given, after } = tick(side, false);
-    const claim = (lemma: string, whole: string, prefix: string, parts: readonly Statement[]) =>
-      proof.claimAll(
-        { lemma, title: `a tick of \`${name}\` ${whole}`, given },
-        parts
-          .filter((part) => !given.some(({ formula }) => sameTerm(formula, part.formula)))
-          .map(({ text, formula }) => ({
-            title: `${prefix} a tick of \`${name}\`, ${text}`,
-            goal: formula,
-          })),
-      );
-    const requirements = effects.flatMap((each) => each.requirements);
-    claim('protocol', 'meets the specification of the protocol', 'in', requirements);
-    claim(
-      'invariant',
-      'keeps its messages and buffers within their bounds',
-      'after',
-      bounds(after),
-    );
-    claim('invariant', 'preserves the invariants of the protocol', 'after', invariants(after));
-
-    const idle = tick(side, true);
-    const { partition } = idle.transition;
-    const isUnchanged = idle.transition
-      .carried()
-      .map((relation) =>
-        all(idle.transition.sorts(relation), (fact) =>
-          smt.iff(
-            state.keeps(side, partition, relation, ...fact),
-            idle.after.keeps(side, partition, relation, ...fact),
-          ),
-        ),
-      );
-    const [left, next] = [
-      ticksLeft(state, side, partition),
-      ticksLeft(idle.after, side, partition),
-    ];
-    proof.claim({
-      lemma: 'progress',
-      title: `the protocol of \`${name}\` settles without input`,
-      goal: smt.ite(smt.and(isUnchanged), smt.atMost(left, ONLY), smt.less(next, left)),
-      given: idle.given,
-    });
-  }
-  const isQuiescent = smt.and([
-    ...member.channels.map(({ name, columns }) =>
-      all(sortsOf(columns), (message) => smt.not(state.inFlight(name, ...message))),
-    ),
-    smt.atMost(ticksLeft(state, 'staying', ONLY), ONLY),
-    all([intSort], ([number = ONLY]) =>
-      smt.or([smt.not(isPartition(number)), smt.atMost(ticksLeft(state, 'moved', number), ONLY)]),
-    ),
-  ]);
-  for (const { name, isFinished } of specifications) {
-    proof.claim({
-      lemma: 'progress',
-      title: `${name} cannot deadlock: when no message is in flight, nothing is waiting`,
-      goal: smt.implies(isQuiescent, isFinished(state)),
-      given: hypotheses,
-    });
-  }
-}
-
 /** Returns the process that receives a message. */
-function receiverOf({ step, roles }: Member, channel: Channel): (message: Fact) => Term {
+export function receiverOf({ step, roles }: Member, channel: Channel): (message: Fact) => Term {
   if (channel.to !== roles.moved.name || roles.moved.parts === null) return () => ONLY;
   const scope = new Tick(step.after, roles.moved, () => null);
   const names = channel.columns.map(({ name }) => name);
@@ -376,59 +215,13 @@ function receiverOf({ step, roles }: Member, channel: Channel): (message: Fact) 
   return (message) => partitionOf(route.of(message));
 }
 
-/** Partitions are numbered from 0, and a key that is such a number selects that partition. */
-function routingFacts(member: Member): readonly Statement[] {
-  const numbers = all([intSort], ([number = ONLY]) =>
-    smt.iff(
-      isPartition(number),
-      smt.and([smt.atMost(ONLY, number), smt.less(number, member.partitions)]),
-    ),
-  );
-  const routes = all([intSort], (key) =>
-    smt.implies(isPartition(at(key, 0)), smt.equal(partitionOf(key), at(key, 0))),
-  );
-  return [
-    { text: 'partitions are numbered from 0', formula: smt.and([isPartition(ONLY), numbers]) },
-    { text: 'a partition is addressed by its number', formula: routes },
-  ];
-}
-
-/** Returns what a tick does to the messages of one internal channel. */
-function network(transition: Transition, channel: Channel, isRepeating: boolean): Effect {
-  const { side, before, run } = transition;
-  const { name, flags } = channel;
-  demand(!flags.lossy && !flags.duplicating, `the protocol's channel \`${name}\` is not reliable`);
-  const { derived, sent, remembers } = sends(transition, name);
-  // If equal messages may be in flight, a copy may remain after one has arrived.
-  const hasCopy = isRepeating ? arbitrary(`a copy of ${name} remains`) : nothing;
-  const received = receivedOn(transition, channel);
-  const remains: FactSet = (message) =>
-    smt.and([
-      before.inFlight(name, ...message),
-      smt.or([smt.not(received(message)), hasCopy(message)]),
-    ]);
-  const isNew = all(sortsOf(channel.columns), (message) =>
-    smt.not(smt.and([sent(message), remains(message)])),
-  );
-  const isInternal = all(messageSorts(run.tick, name), (message) =>
-    smt.implies(derived(message), smt.equal(at(message, 0), run.tick.me)),
-  );
-  return {
-    sets: [
-      [variableFor.inFlight(name), (message) => smt.or([remains(message), sent(message)])],
-      transition.local(variableFor.remembers(side, name), () => remembers),
-    ],
-    requirements: [
-      { text: `\`${name}\` stays within the member`, formula: isInternal },
-      ...(isRepeating
-        ? []
-        : [{ text: `no \`${name}\` message is in flight twice`, formula: isNew }]),
-    ],
-  };
-}
-
-function receivedOn({ member, side, run }: Transition, { name, to }: Channel): FactSet {
-  return to === member.roles[side].name ? run.facts(name) : nothing;
+interface Sent {
+  /** The messages that the clauses derive, each with its destination. */
+  readonly derived: FactSet;
+  /** The messages that leave for the own member. */
+  readonly sent: FactSet;
+  /** States that a clause without an event derives something. */
+  readonly remembers: Formula;
 }
 
 /**
@@ -436,7 +229,7 @@ function receivedOn({ member, side, run }: Transition, { name, to }: Channel): F
  * an event holds back what it derived in the previous tick. The state records only whether that was
  * anything, so the messages that it holds back are arbitrary.
  */
-function sends({ run, before, side, partition }: Transition, channel: string) {
+export function sends({ run, before, side, partition }: Transition, channel: string): Sent {
   const derivations = run.tick.derivations('send', channel);
   const isEvent = (each: Derivation): boolean => each.isEvent;
   const [onEvent, onChange] = [
@@ -458,45 +251,6 @@ function sends({ run, before, side, partition }: Transition, channel: string) {
         smt.and([toMe(onChange, message), smt.not(isHeldBack(message))]),
       ]),
     remembers: some(messageSorts(run.tick, channel), run.union(onChange)),
-  };
-}
-
-/**
- * Requires that messages are sent in the claimed order, and so lets them arrive in that order. The
- * channel must have no equal messages in flight.
- */
-function fifo(transition: Transition, channel: Channel, order: SendOrder): Effect {
-  const { member, side, partition, before } = transition;
-  const { name, flags } = channel;
-  demand(flags.ordered, `the protocol's channel \`${name}\` is not ordered`);
-  const sorts = sortsOf(channel.columns);
-  const { sent } = sends(transition, name);
-  const [received, receiver] = [receivedOn(transition, channel), receiverOf(member, channel)];
-  const pairs = (claim: (first: Fact, second: Fact) => Formula): Formula =>
-    all(sorts, (first) =>
-      all(sorts, (second) => smt.implies(order.precedes(first, second), claim(first, second))),
-    );
-  const remains: FactSet = (message) =>
-    smt.and([before.inFlight(name, ...message), smt.not(received(message))]);
-  const isOwn: FactSet = (message) =>
-    smt.and([smt.boolean(side === order.side), smt.equal(order.senderOf(message), partition)]);
-  const arrivesInOrder = pairs((first, second) =>
-    smt.not(
-      smt.and([received(second), remains(first), smt.equal(receiver(first), receiver(second))]),
-    ),
-  );
-  const isSentInOrder = smt.and([
-    all(sorts, (message) => smt.implies(sent(message), isOwn(message))),
-    pairs((first, second) =>
-      smt.and([
-        smt.equal(order.senderOf(first), order.senderOf(second)),
-        smt.not(smt.and([sent(first), smt.or([remains(second), sent(second)])])),
-      ]),
-    ),
-  ]);
-  return {
-    established: [{ text: `\`${name}\` arrives in order`, formula: arrivesInOrder }],
-    requirements: [{ text: `\`${name}\` is sent in order`, formula: isSentInOrder }],
   };
 }
 
@@ -527,6 +281,38 @@ export function pendingInputs(channel: string): string {
   return `pending ${channel}`;
 }
 
+/** Names the variable with the processes that may still send on a channel once. */
+export function credit(channel: string): string {
+  return `may send ${channel}`;
+}
+
+/** Permits one tick to send on a channel after each tick in which `cause` holds. */
+export function oncePer(transition: Transition, channel: string, cause: Formula): Partial<Effect> {
+  const hasCredit = transition.before.holds(credit(channel), transition.partition);
+  const keeps = smt.and([hasCredit, smt.not(transition.sendsOn(channel))]);
+  return {
+    sets: [transition.local(credit(channel), () => smt.or([cause, keeps]))],
+    permits: [[channel, hasCredit]],
+  };
+}
+
+/**
+ * Names the variable with the work that a process has done since it last took a batch. A crash may
+ * still interrupt that work or lose its flush, while the other processes run on.
+ */
+export function settling(side: Side, work = 'an input'): string {
+  return `${side} settles ${work}`;
+}
+
+/** Records work as settling until the process takes its next batch. */
+export function settles(transition: Transition, begins: FactSet, work?: string): Partial<Effect> {
+  const { before, side, partition, hasInput } = transition;
+  const name = settling(side, work);
+  const continues: FactSet = (fact) =>
+    smt.and([before.holds(name, partition, ...fact), smt.not(hasInput)]);
+  return { sets: [transition.local(name, (fact) => smt.or([begins(fact), continues(fact)]))] };
+}
+
 /** Combines the effects of the parts of a specification. */
 export function together(effects: readonly Partial<Effect>[]): Effect {
   return {
@@ -534,6 +320,7 @@ export function together(effects: readonly Partial<Effect>[]): Effect {
     sizes: effects.flatMap((each) => each.sizes ?? []),
     requirements: effects.flatMap((each) => each.requirements ?? []),
     established: effects.flatMap((each) => each.established ?? []),
+    permits: effects.flatMap((each) => each.permits ?? []),
   };
 }
 

@@ -67,10 +67,11 @@ export function waitsForFirstRound(layout: Layout, barrier: BarrierNames, member
     barrier.process.started,
     ...[...barrier.payloads, ...barrier.gates].map(({ now }) => now),
   ];
+  const counter = barrier.sums.length > 0 ? barrier.counters.process : null;
   const isCompared = (name: string): boolean =>
     relationNamed(moved, name) !== undefined &&
     !member.isControl('moved', name) &&
-    name !== barrier.counters.process.number;
+    name !== counter?.number;
   const held = (name: string): FactSet =>
     relationNamed(moved, name)?.durable === true && isCarried(name)
       ? arbitrary(`on disk ${name}`)
@@ -104,11 +105,7 @@ export function waitsForFirstRound(layout: Layout, barrier: BarrierNames, member
     goal: and([
       ...derivesNothingNew,
       ...keepsDisk,
-      not(
-        or(
-          tick.faults(own.filter(({ head }) => head.relation !== barrier.counters.process.counted)),
-        ),
-      ),
+      not(or(tick.faults(own.filter(({ head }) => head.relation !== counter?.counted)))),
     ]),
   });
 }

@@ -10,14 +10,8 @@ import { intSort, type Sort } from '../../smt/sort.ts';
 import { subsetLemma } from '../execution.ts';
 import { all, type Fact, type FactSet, some } from '../logic.ts';
 import { isInOnePlace } from './barrier-invariants.ts';
-import {
-  type Bound,
-  type Hints,
-  isPartition,
-  type Member,
-  type Statement,
-  sortsIn,
-} from './member.ts';
+import type { Bound, Hints } from './induction.ts';
+import { credit, isPartition, type Member, type Statement, sortsIn } from './member.ts';
 import { ONLY, type State, variableFor } from './state.ts';
 import { forBatches, type Stream, streamVariable } from './stream.ts';
 
@@ -50,6 +44,7 @@ export function streamHints(member: Member, stream: Stream): Hints {
             },
           ]),
     ],
+    name: 'the batch stream',
     bounds: (state) => bounds(member, stream, state),
     invariants: (state) => invariants(member, stream, state),
     lemmas: (transition) =>
@@ -217,27 +212,40 @@ function invariants(member: Member, stream: Stream, state: State): readonly Stat
       ),
     ]);
   } else {
-    const { open, taken } = acknowledgements;
+    const { open, done, taken } = acknowledgements;
+    const isDone = (batch: Fact): Formula => state.keeps(receiver, ONLY, done, ...batch);
+    const isAcknowledged = (batch: Fact): Formula => state.inFlight(taken, ...batch);
     const isOpen = (batch: Fact): Formula =>
       state.keeps(sender, ownerOf(batch.slice(0, -1)), open, ...batch);
     statements.push(
       [
-        'an open batch is queued, or its acknowledgement is in flight',
+        'an open batch is queued or done, or its acknowledgement is in flight',
         all(batchSorts, (batch) =>
           and([
-            isInOnePlace(isOpen(batch), state.inFlight(taken, ...batch), isQueued(batch)),
+            smt.iff(isOpen(batch), or([isAcknowledged(batch), isDone(batch), isQueued(batch)])),
             implies(state.holds(streamVariable.awaited, ...batch), isOpen(batch)),
+            implies(state.holds(streamVariable.applied, ONLY, ...batch), isDone(batch)),
+            implies(
+              isDone(batch),
+              and([state.inFlight(stream.wakeUp), state.holds(credit(taken), ONLY)]),
+            ),
           ]),
         ),
       ],
       [
-        'applied batches are older than queued ones',
-        forBatches(stream, (key, one, other) =>
-          implies(
-            and([state.inFlight(taken, ...key, one), isQueued([...key, other])]),
-            less(one, other),
-          ),
-        ),
+        'batches are applied and acknowledged in the order of their numbers',
+        forBatches(stream, (key, one, other) => {
+          const [first, second] = [
+            [...key, one],
+            [...key, other],
+          ];
+          return and([
+            implies(and([isAcknowledged(first), isDone(second)]), less(one, other)),
+            implies(and([isAcknowledged(first), isQueued(second)]), less(one, other)),
+            implies(and([isDone(first), isQueued(second)]), less(one, other)),
+            implies(and([isDone(first), isDone(second)]), equal(one, other)),
+          ]);
+        }),
       ],
     );
   }

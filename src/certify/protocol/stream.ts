@@ -14,7 +14,10 @@ import type { StreamNames } from '../witness.ts';
 import {
   type Effect,
   type Member,
+  oncePer,
   type Specification,
+  settles,
+  settling,
   sortsIn,
   type Transition,
   together,
@@ -27,6 +30,8 @@ const { and, iff, implies, not, or } = smt;
 export const streamVariable = {
   /** The batches that were sent and not applied. Within a key, older ones have lower numbers. */
   queued: 'queued',
+  /** The batch that the staying component has applied, while it may not have settled. */
+  applied: settling('staying', 'a batch') as string,
   /** The batches that some output waits for. */
   awaited: 'awaited',
   /** The facts of one crossing in each batch. */
@@ -107,7 +112,6 @@ function senderEffect(transition: Transition, stream: Stream, mayHaveDelta: Form
         some(valueSorts(delta), (fact) => transition.holds(delta, ...key, ...fact)),
       ),
     );
-  const isQueued: FactSet = (batch) => or([before.holds(queued, ...batch), opens(batch)]);
   const contents = crossings.map(({ delta, size }, index): Effect => {
     const counted = transition.counted(size, valueSorts(delta));
     const ofBatch = {
@@ -126,7 +130,11 @@ function senderEffect(transition: Transition, stream: Stream, mayHaveDelta: Form
     };
   });
   const appends: Effect = {
-    sets: [[queued, isQueued]],
+    sets: [[queued, (batch) => or([before.holds(queued, ...batch), opens(batch)])]],
+    permits: [stream.batch, ...crossings.map(({ sent }) => sent)].map((name) => [
+      name,
+      transition.any(stream.opens),
+    ]),
     established: [
       {
         text: 'a process derives facts for the receiver only for its own keys, and from an input',
@@ -162,6 +170,9 @@ function senderEffect(transition: Transition, stream: Stream, mayHaveDelta: Form
   const waits = transition.run.facts(acknowledgements.waits);
   const closed = transition.run.facts(acknowledgements.closed);
   const isOwn = (key: Fact): Formula => smt.equal(stream.ownerOf(key), partition);
+  const wasUnfinished: FactSet = (batch) =>
+    or([before.holds(queued, ...batch), before.holds(streamVariable.applied, ONLY, ...batch)]);
+  const isUnfinished: FactSet = (batch) => or([wasUnfinished(batch), opens(batch)]);
   const holdsBack: Effect = {
     sets: [
       [
@@ -175,7 +186,7 @@ function senderEffect(transition: Transition, stream: Stream, mayHaveDelta: Form
         formula: forBatches(stream, (key, number, other) =>
           and([
             implies(
-              and([isOwn(key), isQueued([...key, other])]),
+              and([isOwn(key), isUnfinished([...key, other])]),
               some([intSort], (last) => waits([...key, ...last])),
             ),
             implies(
@@ -183,21 +194,18 @@ function senderEffect(transition: Transition, stream: Stream, mayHaveDelta: Form
               and([
                 isOwn(key),
                 implies(waits([...key, other]), smt.equal(other, number)),
-                implies(isQueued([...key, other]), smt.atMost(other, number)),
+                implies(isUnfinished([...key, other]), smt.atMost(other, number)),
               ]),
             ),
           ]),
         ),
       },
       {
-        text: 'outputs are released only after their batch has been applied',
+        text: 'outputs are released only after their batch has been applied and has settled',
         formula: forBatches(stream, (key, number, other) =>
           implies(
             closed([...key, number]),
-            and([
-              isOwn(key),
-              implies(before.holds(queued, ...key, other), smt.less(number, other)),
-            ]),
+            and([isOwn(key), implies(wasUnfinished([...key, other]), smt.less(number, other))]),
           ),
         ),
       },
@@ -211,8 +219,9 @@ function receiverEffect(transition: Transition, stream: Stream): Effect {
   const { queued } = streamVariable;
   const sorts = [...stream.keySorts, intSort];
   const taking = transition.run.facts(stream.taking);
-  return {
+  const applies: Effect = {
     sets: [[queued, (batch) => and([before.holds(queued, ...batch), not(taking(batch))])]],
+    permits: [[stream.wakeUp, transition.any(stream.taking)]],
     requirements: [
       {
         text: 'at most one batch is applied, and it is the oldest of its queue',
@@ -241,4 +250,10 @@ function receiverEffect(transition: Transition, stream: Stream): Effect {
       })),
     ],
   };
+  if (stream.acknowledgements === null) return applies;
+  return together([
+    applies,
+    settles(transition, taking, 'a batch'),
+    oncePer(transition, stream.acknowledgements.taken, transition.any(stream.taking)),
+  ]);
 }

@@ -12,6 +12,7 @@ import { type Aggregation, messageSorts } from '../clause.ts';
 import { PARTITION } from '../compare.ts';
 import { Execution, nothing, operatorOf } from '../execution.ts';
 import { all, arbitrary, type FactSet, some } from '../logic.ts';
+import { NO_PARTITION } from '../product.ts';
 import { covered, demand } from '../proof.ts';
 import { clausesOf, namesReadBy, relationNamed, sentBy, Tick, union } from '../tick.ts';
 import type { BarrierNames, CounterNames } from '../witness.ts';
@@ -28,7 +29,7 @@ export function sumRelations(barrier: BarrierNames | null, side: Side): readonly
   if (barrier === null || barrier.sums.length === 0) return [];
   const { sums, snapshots, counters } = barrier;
   return side === 'moved'
-    ? [...sums.map(({ shares }) => shares), ...Object.values(counters.process)]
+    ? [...sums.flatMap(({ of, shares }) => [of, shares]), ...Object.values(counters.process)]
     : [
         ...sums.map(({ total }) => total),
         ...snapshots.map(({ copy }) => copy),
@@ -205,6 +206,8 @@ function sharesAddUp(ticks: Ticks, { of, trigger, total, received }: Sum, ends: 
               values.holds(group, value),
               some([intSort], (partition) => isIn(at(partition, 0))(group, value)),
             ),
+            // There may be no partition without facts.
+            implies(isIn(NO_PARTITION)(group, value), isIn(PARTITION)(group, value)),
             implies(
               and([smt.boolean(isCount), isIn(PARTITION)(group, value), isIn(other)(group, value)]),
               equal(PARTITION, other),

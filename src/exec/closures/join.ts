@@ -196,11 +196,15 @@ function compileMatch(
       return;
     }
     const examined = candidates(facts, pattern, values);
-    frame.budget -= examined.length;
-    if (frame.budget < 0)
-      throw new EvaluationAbort('tick-diverges', 'a join looks at too many facts');
+    spendBudget(frame, examined.length);
     for (const fact of examined) if (matches(fact, pattern, values, frame)) next(frame);
   };
+}
+
+function spendBudget(frame: Frame, facts: number): void {
+  frame.budget -= facts;
+  if (frame.budget < 0)
+    throw new EvaluationAbort('tick-diverges', 'a join looks at too many facts');
 }
 
 function compileAbsent(

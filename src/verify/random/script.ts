@@ -118,6 +118,20 @@ export function drawScript(
   const source = boundarySource(values, request.allowsExtremes && prng.chance(0.2), prng);
   const firstId = prng.chance(boundary / 2) ? prng.pick(values.ints) : 0;
   const draw: CommandDraw = { program, prng, clients, keys, boundary, source };
+  const commands = drawCommands(draw, request, channels, firstId);
+  const policy = drawPolicy(kind, prng);
+  return { commands, policy, seed: prng.below(2 ** 32), followsWorkload };
+}
+
+/** Draws the commands of a script on these channels, with the restarts that follow them. */
+function drawCommands(
+  draw: CommandDraw,
+  request: ScriptRequest,
+  channels: readonly Channel[],
+  firstId: number,
+): readonly ScriptedCommand[] {
+  const { program, prng } = draw;
+  const { kind } = request;
   const spreads = prng.chance(0.5);
   const restarts = prng.chance(restartChances[kind]) ? prng.pick([1, 1, 1, 2]) : 0;
   const restarting = Array.from({ length: restarts }, () =>
@@ -138,8 +152,7 @@ export function drawScript(
     const restartAfter = restarting.includes(at) ? prng.below(prng.pick([4, 24])) : null;
     commands.push({ ...command, member, restartAfter });
   }
-  const policy = drawPolicy(kind, prng);
-  return { commands, policy, seed: prng.below(2 ** 32), followsWorkload };
+  return commands;
 }
 
 /** One command at a time, and every message arrives promptly. */

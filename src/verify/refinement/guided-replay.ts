@@ -41,24 +41,17 @@ export interface Hints {
  * its member last passes the same fact on internally, which is how a relay behaves.
  */
 export function hintsOf(
-  { original, plan }: Systems,
+  systems: Systems,
   transitions: readonly Transition[],
   moment: 'received' | 'forwarded',
 ): Hints {
+  const { plan } = systems;
   const times = new Map<string, number[]>();
   const counts = new Map<number, number>();
   const holders = new Map<string, { readonly list: number[]; readonly index: number }>();
-  const crashes: Hints['crashes'][number][] = [];
   const consumed = new Set<string>();
   let repeats = 0;
   for (const [time, { move }] of transitions.entries()) {
-    if (move.kind === 'crash') {
-      const { origin } = plan.place(at(move.target.processes, 0));
-      const processes = [...original.engine.places.keys()].filter(
-        (process) => original.place(process).origin === origin,
-      );
-      if (processes.length > 0) crashes.push({ time, target: { processes, how: move.target.how } });
-    }
     for (const input of move.kind === 'take' ? move.inputs : []) {
       const info = plan.input(input);
       const key = inputKey(plan, input);
@@ -78,7 +71,22 @@ export function hintsOf(
       else holders.set(fact, { list, index: list.length - 1 });
     }
   }
-  return { times, crashes, repeats };
+  return { times, crashes: crashesOf(systems, transitions), repeats };
+}
+
+/** Maps each crash of the plan to a crash of the corresponding member of the original. */
+function crashesOf(
+  { original, plan }: Systems,
+  transitions: readonly Transition[],
+): Hints['crashes'] {
+  return transitions.flatMap(({ move }, time) => {
+    if (move.kind !== 'crash') return [];
+    const { origin } = plan.place(at(move.target.processes, 0));
+    const processes = [...original.engine.places.keys()].filter(
+      (process) => original.place(process).origin === origin,
+    );
+    return processes.length > 0 ? [{ time, target: { processes, how: move.target.how } }] : [];
+  });
 }
 
 const keyCaches = new WeakMap<System, string[]>();

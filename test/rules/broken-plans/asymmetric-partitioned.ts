@@ -68,7 +68,7 @@ export const broken: readonly BrokenPlan[] = [
     'a batch is acknowledged when its header arrives',
     [
       [
-        'alarmTaken@me(k1, b) :~ alarmTaking(k1, b)',
+        'alarmTaken@me(k1, b) :~ alarmDone(k1, b), alarmArrives()',
         'alarmTaken@me(k1, b) :~ alarmBatch(k1, b, _)',
       ],
     ],
@@ -92,7 +92,7 @@ export const broken: readonly BrokenPlan[] = [
     'a locked partition processes its inputs',
     [
       [
-        'reportNow(x1, x2, x3) :- report(x1, x2, x3), serverFree()',
+        'reportNow(x1, x2, x3) :- report(x1, x2, x3), serverAdmits()',
         'reportNow(x1, x2, x3) :- report(x1, x2, x3)',
       ],
     ],
@@ -138,7 +138,7 @@ export const broken: readonly BrokenPlan[] = [
     votes,
     'stalls',
   ],
-  ['no wake-up is sent for a second batch', [[/ {2}alarmTurn@me\(\).*\n/, '']], votes, 'stalls'],
+  ['no wake-up is sent', [[/ {2}alarmTurn@me\(\).*\n/, '']], votes, 'stalls'],
   ['nothing is acknowledged', [[/ {2}alarmTaken@me\(k1, b\).*\n/, '']], votes, 'stalls'],
   ['held messages are never released', [[/ {2}low@to\(y1, y2\).*\n/, '']], votes, 'stalls'],
 ];

@@ -13,13 +13,13 @@ export const broken: readonly BrokenPlan[] = [
   ['nothing is held back', [[/, !alarmWaits\(_\)/g, '']], asks, 'violated'],
   [
     'a batch is acknowledged when its header arrives',
-    [['alarmTaken@me(b) :~ alarmTaking(b)', 'alarmTaken@me(b) :~ alarmBatch(b, _)']],
+    [['alarmTaken@me(b) :~ alarmDone(b), alarmArrives()', 'alarmTaken@me(b) :~ alarmBatch(b, _)']],
     asks,
     'violated',
   ],
   ...brokenBatches(votes),
   ['all batches have the same number', [['alarmOpens(b + 1)', 'alarmOpens(b)']], votes, 'stalls'],
-  ['no wake-up is sent for a second batch', [[/ {2}alarmTurn@me\(\).*\n/, '']], votes, 'stalls'],
+  ['no wake-up is sent', [[/ {2}alarmTurn@me\(\).*\n/, '']], votes, 'stalls'],
   ['nothing is acknowledged', [[/ {2}alarmTaken@me\(b\).*\n/, '']], votes, 'stalls'],
   ['held messages are never released', [[/ {2}told@to\(y1\).*\n/, '']], votes, 'stalls'],
 ];

@@ -49,7 +49,7 @@ export const broken: readonly BrokenPlan[] = [
     'a locked partition processes its inputs',
     [
       [
-        'putNow(x1, x2, x3) :- put(x1, x2, x3), serverFree()',
+        'putNow(x1, x2, x3) :- put(x1, x2, x3), serverAdmits()',
         'putNow(x1, x2, x3) :- put(x1, x2, x3)',
       ],
     ],
@@ -58,18 +58,13 @@ export const broken: readonly BrokenPlan[] = [
   ],
   [
     'the coordinator waits for only one lock confirmation',
-    [
-      [
-        'serverGrants() :- serverLockedCount(serverParts)',
-        'serverGrants() :- serverLockedCount(_)',
-      ],
-    ],
+    [['serverLockedCount(serverParts)', 'serverLockedCount(_)']],
     raises,
     'violated',
   ],
   [
     'a partition applies a round together with its buffered inputs',
-    [['serverOpens() :- serverTurn(_, _)', 'serverOpens() :- serverTakes()']],
+    [[/(serverAdmits\(\) :- |putHeld\(x1, x2, x3\), !?)serverOpens/g, '$1serverTakes']],
     ['up(0, 1)', 'write(0, 1, 1)'],
     'violated',
   ],
@@ -89,8 +84,8 @@ export const broken: readonly BrokenPlan[] = [
     'the share of each partition is sent as the total',
     [
       [
-        'sizeTotal(sum<x1, p>, x2, x3) :- serverEnds(), sizeGot(p, x1, x2, x3)',
-        'sizeTotal(x1, x2, x3) :- serverEnds(), sizeGot(_, x1, x2, x3)',
+        'sizeTotal(j, sum<x1, p>, x2, x3) :- serverEnds(), sizeGot(p, j, x1, x2, x3)',
+        'sizeTotal(j, x1, x2, x3) :- serverEnds(), sizeGot(_, j, x1, x2, x3)',
       ],
     ],
     counts,
@@ -103,17 +98,23 @@ export const broken: readonly BrokenPlan[] = [
     'violated',
   ],
   [
+    'a round ends before its shares have arrived',
+    [['serverTakenBy(p, m1), sizeHave(p, m1)', 'serverTakenBy(p, _)']],
+    counts,
+    'violated',
+  ],
+  [
     'a partition starts without the replicated state',
-    [['serverFree() :+ serverOpens()', 'serverFree() :+ !serverStarted(), !serverLock(_)']],
+    [['serverAdmits() :- serverOpens()', '$&\n  serverAdmits() :- !serverStarted()']],
     ['write(0, 1, 0)'],
     'stalls',
   ],
   [
     'no partition starts before the first replicated input',
-    [[/ {2}serverGrants\(\) :- serverStarting\(\)\n/, '']],
+    [[/ {2}serverRound\(\) :- serverStarting\(\)\n/, '']],
     ['write(0, 1, 0)'],
     'stalls',
   ],
   ['a round is never acknowledged', [[/ {2}serverTaken@me\(p, m1\).*\n/, '']], two, 'stalls'],
-  ['a partition stays locked', [[/ {2}serverTurn@me\(p, m1\).*\n/, '']], raises, 'stalls'],
+  ['a partition stays locked', [[/ {2}serverTurn@me\(p\).*\n/, '']], raises, 'stalls'],
 ];

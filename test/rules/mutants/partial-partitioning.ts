@@ -1,4 +1,5 @@
 /** Condition mutants of `partition/partial` and `partition/sealing`. */
+import { aroundWrite, remembersRanks } from '../broken-plans/protocols.ts';
 import type { ConditionMutant } from './condition-mutant.ts';
 
 interface Flags {
@@ -151,6 +152,20 @@ export const partialPartitioningMutants: readonly ConditionMutant[] = [
     ),
     commands: ['write(0, 1, 5)', 'up(0, 7)', 'read(0, 1)'],
     scope: { crashes: 1 },
+    outcome: 'violated',
+  },
+  {
+    rule: 'partition/partial',
+    without: 'restored-alike',
+    program: remembersRanks(`
+  relation waits(c: client, k: int)
+  relation comes(c: client, k: int)
+  waits(c, k) :- put(c, k)  persist waits
+  comes(c, k) :- after 9 since waits(c, k)
+  cell(k) :- comes(_, k)
+  answer@c(k, m) :~ comes(c, k), heard(m), !raised(2)`),
+    commands: aroundWrite,
+    scope: { crashes: 1, statesMax: 400_000, statesPerSearchMax: 400_000 },
     outcome: 'violated',
   },
 ];

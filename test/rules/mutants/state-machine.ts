@@ -1,4 +1,4 @@
-/** Condition mutants of `decouple/state-machine`. Both need a crash. */
+/** Condition mutants of `decouple/state-machine`. All need a crash. */
 import type { ConditionMutant } from './condition-mutant.ts';
 
 const counting = ({ disk = '', sum = 'lossy' }): string => `
@@ -20,6 +20,22 @@ channel heard(): server -> client reliable
 channel sum(n: int): server -> client ${sum}
 `;
 
+const answeringLate = `
+role client external
+role server {
+  durable relation seen(x: int)
+  relation owed(c: client, x: int)
+  seen(x) :- put(_, x)  persist seen
+  none@c() :~ ask(c), !seen(_)
+  owed(c, x) :+ put(c, x)
+  stored@c(x) :~ owed(c, x)
+}
+channel put(c: client, x: int): client -> server reliable
+channel ask(c: client): client -> server reliable
+channel none(): server -> client reliable
+channel stored(x: int): server -> client lossy
+`;
+
 export const stateMachineMutants: readonly ConditionMutant[] = [
   {
     rule: 'decouple/state-machine',
@@ -36,5 +52,13 @@ export const stateMachineMutants: readonly ConditionMutant[] = [
     commands: ['ask(0)'],
     scope: { crashes: 1 },
     outcome: 'stalls',
+  },
+  {
+    rule: 'decouple/state-machine',
+    without: 'never-ahead',
+    program: answeringLate,
+    commands: ['put(0, 1)', 'ask(0)'],
+    scope: { crashes: 1 },
+    outcome: 'violated',
   },
 ];

@@ -46,22 +46,26 @@ const stepsOf = ({ trace }: PlanDocument): readonly string[] => trace.map((step)
 const gain = ({ plan, original }: PlanDocument): number =>
   plan.predicted.throughput / original.predicted.throughput;
 
-test('selection and projection remove the messages and columns that no monitor reads', async () => {
-  const plan = await compiled('telemetry');
-  expect(stepsOf(plan)).toEqual([
-    'normalize/push-selection',
-    'normalize/push-projection',
-    'normalize/push-projection',
-  ]);
-  for (const { before, after, ir } of plan.trace) {
-    expect(after.throughput).toBeGreaterThan(before.throughput);
-    expect(load(ir).roles.length).toBeGreaterThanOrEqual(3);
-  }
-  expect(gain(plan)).toBeGreaterThan(1.5);
-  const plain = await compiled('telemetry', withoutPasses);
-  expect(plain.original).toEqual(plan.original);
-  expect(gain(plain)).toBe(1);
-});
+test(
+  'selection and projection remove the messages and columns that no monitor reads',
+  soak,
+  async () => {
+    const plan = await compiled('telemetry');
+    expect(stepsOf(plan)).toEqual([
+      'normalize/push-selection',
+      'normalize/push-projection',
+      'normalize/push-projection',
+    ]);
+    for (const { before, after, ir } of plan.trace) {
+      expect(after.throughput).toBeGreaterThan(before.throughput);
+      expect(load(ir).roles.length).toBeGreaterThanOrEqual(3);
+    }
+    expect(gain(plan)).toBeGreaterThan(1.5);
+    const plain = await compiled('telemetry', withoutPasses);
+    expect(plain.original).toEqual(plan.original);
+    expect(gain(plain)).toBe(1);
+  },
+);
 
 test('a reading that joins no row at any monitor is not sent', soak, async () => {
   const plan = await compiled('watch-list');

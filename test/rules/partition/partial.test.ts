@@ -1,13 +1,12 @@
-/**
- * `partition/partial` with durable writes that a delay triggers. Such a write happens between two
- * barrier rounds or during one; either way a crash leaves a state of the original.
- */
+/** `partition/partial` with delays on the partitions, and with replicated state on disk. */
 import { afterAll, expect, test } from 'vitest';
 import { rules } from '../../../rules/index.ts';
 import { defined } from '../../../src/base/assert.ts';
 import { createSolver } from '../../../src/smt/solver.ts';
-import { checkPlan, commandSet } from '../../verify/support.ts';
+import { checkPlan, commandSet, load } from '../../verify/support.ts';
 import { planBy } from '../broken-plans/plan.ts';
+import { meetsFlush, readsBeforeFlush } from '../broken-plans/protocols.ts';
+import { search } from '../support/apply-rules.ts';
 
 const solver = createSolver({ workersMax: 1 });
 afterAll(() => solver.dispose());
@@ -23,7 +22,7 @@ role server {
   relation top(n: int)
   relation waits(c: client, k: int, n: int)
   relation comes(c: client, k: int, n: int)
-  durable relation cell(k: int)
+  relation cell(k: int)
   init raised(0)
   raised(n) :- raise(_, n)
   persist raised
@@ -35,7 +34,7 @@ role server {
   cell(k) :- comes(_, k, n), top(n)
   persist cell
   done@c(k, n) :~ comes(c, k, n), top(n)
-  held@c(k) :~ put(c, k, _), stable cell(k)
+  held@c(k) :~ put(c, k, _), cell(k)
 }
 channel up(c: client, n: int): client -> front
 channel write(c: client, k: int, n: int): client -> front
@@ -71,4 +70,22 @@ test('a plan with delayed writes refines the original, with and without a crash'
       ).toBe('refines');
     }
   }
+});
+
+test('a delay must not write to the disk of a partition', async () => {
+  const durable = program.replace('relation cell', 'durable $&');
+  const { applications, declined } = await search(load(durable), [rule], solver);
+  expect(applications.size).toBe(0);
+  expect(declined.map(({ condition }) => condition)).toContain('restored-alike');
+});
+
+test.each([
+  ['no keyed input comes between a replicated write and its flush', readsBeforeFlush],
+  ['a flush and the facts that were kept in its tick appear together', meetsFlush],
+])('%s', async (_, original) => {
+  const text = await planBy(rule, original, solver)();
+  expect(text).toContain('raisedDiskCopy');
+  const scope = { retries: 0, losses: 0, duplicates: 0, crashes: 0 };
+  const commands = commandSet('up(0, 1)', 'read(0, 1)');
+  expect(checkPlan(original, text, [commands], scope).verdict).toBe('refines');
 });

@@ -18,6 +18,7 @@ import { program as asymmetric, broken as brokenAsymmetric } from '../broken-pla
 import { broken as brokenKeyed, program as keyed } from '../broken-plans/asymmetric-partitioned.ts';
 import { passPlanMutants } from '../broken-plans/passes.ts';
 import { applyChanges, planBy } from '../broken-plans/plan.ts';
+import { protocolPlanMutants } from '../broken-plans/protocols.ts';
 import { type PlanMutants, refinementPlanMutants } from '../broken-plans/refinements.ts';
 import { broken as brokenPartial, program as partial } from '../broken-plans/sealing.ts';
 import { broken as brokenSequenced, program as sequenced } from '../broken-plans/state-machine.ts';
@@ -67,9 +68,11 @@ export async function* weakenedRules(
   }
 }
 
-const constructions: readonly PlanMutants[] = [
+/** The plan mutants of all rules. */
+export const constructions: readonly PlanMutants[] = [
   ...passPlanMutants,
   ...refinementPlanMutants,
+  ...protocolPlanMutants,
   { rule: 'decouple/state-machine', program: sequenced, broken: brokenSequenced },
   { rule: 'decouple/asymmetric', program: asymmetric, broken: brokenAsymmetric },
   { rule: 'decouple/asymmetric-partitioned', program: keyed, broken: brokenKeyed },

@@ -4,7 +4,7 @@
 
 import { type Expression, variable, variablesOf } from '../../../ir/expression.ts';
 import { boundBy } from '../../../ir/pattern.ts';
-import { type Goal } from '../../goal.ts';
+import type { Goal } from '../../goal.ts';
 import type { IsTotal } from '../../total.ts';
 import type { ClausePlan } from './clause-plan.ts';
 
