@@ -6,8 +6,11 @@
 import { type Component, referencesOf } from '../../src/analysis/component.ts';
 import { independent, mutuallyIndependent } from '../../src/analysis/independence.ts';
 import { stutterInsensitive } from '../../src/analysis/stutter.ts';
+import { canonicalJson } from '../../src/base/digest.ts';
 import { memoized } from '../../src/base/memoized.ts';
-import { atomsOf, type Clause } from '../../src/ir/clause.ts';
+import { atomsOf, type Clause, mayAddressSelf } from '../../src/ir/clause.ts';
+import { type Expression, substitute, WILDCARD } from '../../src/ir/expression.ts';
+import { keyExpression } from '../../src/ir/partition-key.ts';
 import type { Channel, Program, Role } from '../../src/ir/program.ts';
 import { no, yes } from '../../src/prove/condition-result.ts';
 import { fromFinding } from '../../src/prove/questions.ts';
@@ -89,6 +92,50 @@ export const keepsOrder: Condition = {
     if (touched === undefined) return yes();
     return no(
       `\`${touched.name}\` is declared \`ordered\`, but separate processes have no common order`,
+    );
+  },
+};
+
+/**
+ * A process with a disk sends no message of the original to another process of its member. With
+ * `log(k) :- put(k)` and `hop@me(k) :~ put(k)`, the receiver could answer `hop` although a crash
+ * then loses `log(k)` (docs/theory.md#faults).
+ */
+export const ownMessagesStay: Condition = {
+  name: 'own-messages-stay',
+  holds: ({ stay, move, proposal }) => {
+    const policy = proposal.kind === 'partition' ? proposal.policy : {};
+    const keyOf = (name: string, args: readonly Expression[]): string => {
+      const columns = new Map(args.map((arg, index) => [`#${index}`, arg]));
+      const key = policy[name]?.map((term) => substitute(keyExpression(term, []), columns));
+      return canonicalJson(key ?? name);
+    };
+    const keepsKey = (clause: Clause): boolean => {
+      const args = clause.head.args.map((arg) => (arg.kind === 'plain' ? arg.value : WILDCARD));
+      const key = keyOf(clause.head.relation, args);
+      return (
+        proposal.kind === 'partition' &&
+        atomsOf(clause).some((atom) => keyOf(atom.relation, atom.args) === key)
+      );
+    };
+    const leaving = (from: ComponentView, to: ComponentView): readonly Clause[] =>
+      from.role.relations.some(({ durable }) => durable)
+        ? from.component.clauses.filter(
+            (each) =>
+              each.kind === 'send' &&
+              isRead(to, each.head.relation) &&
+              mayAddressSelf(each) &&
+              !keepsKey(each),
+          )
+        : [];
+    const [first] = [...leaving(stay, move), ...leaving(move, stay)].filter(({ head }) =>
+      stay.program.channels.some(
+        ({ name, to }) => name === head.relation && to === stay.component.role,
+      ),
+    );
+    if (first === undefined) return yes();
+    return no(
+      `another process could receive \`${first.head.relation}\` before its cause is on disk`,
     );
   },
 };

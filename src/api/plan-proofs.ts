@@ -19,7 +19,7 @@ export interface CheckedStep extends Pick<StepCertificate, 'status' | 'problems'
   readonly elapsedMs?: number;
 }
 
-export interface PlanProofs extends Proofs {
+export interface PlanProofs extends Proofs, Pick<PlanDocument, 'brokenDependencies'> {
   /** Empty if the plan was edited, because its certificate is then about other texts. */
   readonly steps: readonly CheckedStep[];
   /** How the plan contradicts its certificate. Any entry makes the verdict `refuted`. */
@@ -36,7 +36,7 @@ export async function planProofs(
   if (edit !== null) {
     return { ...proofsOf([]), verdict: 'refuted', steps: [], mismatches: [edit], assumptions: [] };
   }
-  const { trace, certificate } = document;
+  const { trace, certificate, brokenDependencies } = document;
   const first = trace.length === 0 ? 0 : 1;
   const links = await withSolver(async (solver) => {
     // The start of the solver is not part of any step's time.
@@ -63,5 +63,6 @@ export async function planProofs(
     })),
     mismatches,
     assumptions: [...new Set(assumptions)],
+    ...(brokenDependencies === undefined ? {} : { brokenDependencies }),
   };
 }

@@ -12,6 +12,7 @@ import type { Program } from '../ir/program.ts';
 import type { PlanDocument, ProgramReference, TraceStep, UncheckedPlan } from '../plan/document.ts';
 import type { Solver } from '../smt/solver.ts';
 import { loadProgram } from '../syntax/load.ts';
+import { withInheritedDependencies } from './dependencies.ts';
 import type { StepCertificate } from './proof.ts';
 import { certifyStep } from './step.ts';
 import { parseWitness, type Witness } from './witness.ts';
@@ -40,12 +41,18 @@ export function linksOf({ program, trace, ir }: Chain): readonly Link[] {
     return mapErr(loaded, (all) => all.find((each) => each.severity === 'error')?.message ?? '');
   };
   const steps = trace.length === 0 ? [{ witness: unchanged, ir }] : trace;
-  const programs = [load(program.text, program.parameters), ...steps.map(({ ir }) => load(ir, {}))];
-  return steps.map(({ witness }, index) => ({
-    before: at(programs, index),
-    after: at(programs, index + 1),
-    witness,
-  }));
+  let before = load(program.text, program.parameters);
+  return steps.map(({ witness, ir }) => {
+    const loaded = load(ir, {});
+    // A text that does not load refutes its step, so what follows it does not matter.
+    const after =
+      loaded.kind === 'ok' && before.kind === 'ok'
+        ? ok(withInheritedDependencies(before.value, loaded.value))
+        : loaded;
+    const link = { before, after, witness };
+    before = after;
+    return link;
+  });
 }
 
 /** Parses a witness. One that is nested too deeply overflows the stack, and is invalid too. */

@@ -3,9 +3,9 @@
  * the spelling of clauses.
  */
 
-import { groupBy } from '../base/collections.ts';
 import { canonicalJson } from '../base/digest.ts';
-import type { Channel, Program, Role } from '../ir/program.ts';
+import { atomOf } from '../ir/clause.ts';
+import type { Channel, Invariant, Program, Role } from '../ir/program.ts';
 import { baseRole, channelNamed, roleNamed } from '../ir/schema.ts';
 import { membersOf, partitionsOf } from '../ir/size.ts';
 import { sameTypes } from './compare.ts';
@@ -18,7 +18,7 @@ import { namesReadBy, sentBy } from './tick.ts';
 export function checkFrame(step: Step, accounted: Accounted): void {
   const { before, after } = step;
   checkDefinitions(step);
-  checkDependencies(step);
+  checkSpecification(step, accounted);
   const images = new Set(before.roles.flatMap((role) => imagesOf(step, role)));
   for (const role of after.roles) {
     const isAdded = accounted.added?.includes(role.name) === true;
@@ -70,17 +70,24 @@ function checkDefinitions({ before, after, proof }: Step): void {
   }
 }
 
-/** Later steps assume the declared dependencies, so a step must not add one to an old name. */
-function checkDependencies({ before, after }: Step): void {
-  const declarations = ({ channels, roles }: Program) => [
-    ...channels,
-    ...roles.flatMap(({ relations, statics }) => [...relations, ...statics]),
-  ];
-  const old = groupBy(declarations(before), ({ name }) => name);
-  for (const { name, dependencies } of declarations(after)) {
-    const known = old.get(name)?.flatMap((each) => each.dependencies.map(canonicalJson));
-    const isOld = dependencies.every((each) => known?.includes(canonicalJson(each)) ?? true);
-    demand(isOld, `\`${name}\` declares a new dependency`);
+/**
+ * `sim`, `verify` and `run` check a plan against its own invariants and history, so a step must keep
+ * them. A `now` invariant is about one tick, and may be dropped if a cut separates its relations.
+ */
+function checkSpecification({ before, after }: Step, accounted: Accounted): void {
+  demand(canonicalJson(before.history) === canonicalJson(after.history), 'the history changed');
+  const namesIn = ({ body, conclusion }: Invariant): readonly string[] =>
+    [...body, ...conclusion].flatMap((literal) => atomOf(literal)?.relation ?? []);
+  const isCut = before.roles.length < after.roles.length || accounted.partitioned !== undefined;
+  for (const invariant of before.invariants) {
+    const kept = after.invariants.find(({ name }) => name === invariant.name);
+    const mayChange = namesIn(invariant).some((name) => accounted.channels.includes(name));
+    demand(
+      kept === undefined
+        ? isCut && invariant.scope === 'now'
+        : mayChange || canonicalJson(kept) === canonicalJson(invariant),
+      `the invariant \`${invariant.name}\` is not kept`,
+    );
   }
 }
 

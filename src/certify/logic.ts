@@ -25,6 +25,8 @@ export type FactSet = (fact: Fact) => Formula;
 
 /** The name of the set of a role's members. The sort of its argument selects the role. */
 export const MEMBERS = 'is a member';
+/** The same for a role that has at least two members. */
+export const SEVERAL_MEMBERS = 'is one of several members';
 
 let depth = 0;
 

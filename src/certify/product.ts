@@ -32,6 +32,7 @@ import {
 } from './compare.ts';
 import { hidesRepeats } from './delivery.ts';
 import { all, type Fact, type FactSet, mentions } from './logic.ts';
+import { hasDisk } from './own-messages.ts';
 import { demand } from './proof.ts';
 import { storesRepeats } from './redundancy.ts';
 import { type Accounted, cutOf, imagesOf, oldChannel, type Step, subjectOf } from './rewrite.ts';
@@ -285,6 +286,7 @@ export function product(step: Step, role: Role, processes: readonly Process[]): 
     const images = related.ticks.flatMap((tick) => derivationsOf(tick, 'send', name));
     sameMessages(related, name, images);
     if (processes.some(({ share }) => share !== undefined)) senderExists(step, name, images);
+    for (const process of processes) returnsToSender(step, process, name, images);
     const senders = processes.filter((process) => sentBy([process.role]).includes(name));
     if (senders.length <= 1 && senders.every(({ share }) => share === undefined)) continue;
     demand(!channel.flags.ordered, `\`${name}\` is ordered, but has several senders`);
@@ -310,6 +312,30 @@ export function senderExists(
     goal: all(messageSorts({ program: step.before }, channel), (message) =>
       and(images.map(holds(message))),
     ),
+  });
+}
+
+/** Shows that a partition with a disk itself receives what it sends to its own member. */
+function returnsToSender(
+  step: Step,
+  { role, share }: Process,
+  channel: string,
+  images: readonly PerPartition<Derivation>[],
+): void {
+  const isOwn = channelNamed(step.after, channel)?.to === role.name ? share?.(channel) : null;
+  if (isOwn == null || !hasDisk(role)) return;
+  const { me } = new Tick(step.after, role, () => null);
+  step.proof.claim({
+    lemma: 'crash',
+    title: `a \`${channel}\` message to the own member stays on its partition`,
+    goal: all(messageSorts({ program: step.after }, channel).slice(1), (fact) =>
+      and(
+        images.map((image) =>
+          implies(mayDerive(image(PARTITION), [me, ...fact]), isOwn(PARTITION)(fact)),
+        ),
+      ),
+    ),
+    isSufficient: true,
   });
 }
 

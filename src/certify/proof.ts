@@ -12,7 +12,15 @@ import { type Formula, type Term, visit } from '../smt/formula.ts';
 import { type Hypothesis, type Obligation, obligation } from '../smt/obligation.ts';
 import type { Solver } from '../smt/solver.ts';
 import { type Sort, sortKey } from '../smt/sort.ts';
-import { all, arbitrary, type FactSet, MEMBERS, skolemize, some } from './logic.ts';
+import {
+  all,
+  arbitrary,
+  type FactSet,
+  MEMBERS,
+  SEVERAL_MEMBERS,
+  skolemize,
+  some,
+} from './logic.ts';
 
 export interface StepCertificate {
   readonly status: 'certified' | 'uncertified' | 'refuted';
@@ -243,12 +251,20 @@ export class Proof {
           add(`< is a total order on ${sortKey(sort)}`, () => totalOrder(sort));
         } else if (name === MEMBERS && sort !== undefined) {
           add(`${sortKey(sort)} has a member`, () => some([sort], arbitrary(MEMBERS)));
+        } else if (name === SEVERAL_MEMBERS && sort !== undefined) {
+          add(`${sortKey(sort)} has two members`, () => twoMembers(sort));
         }
       });
     }
     if (strings.size > 1) found.set('string literals differ', distinct([...strings.values()]));
     return [...found].map(([text, formula]) => ({ text, formula }));
   }
+}
+
+function twoMembers(sort: Sort): Formula {
+  return some([sort, sort], (pair) =>
+    and([distinct(pair), ...pair.map((member) => arbitrary(SEVERAL_MEMBERS)([member]))]),
+  );
 }
 
 function totalOrder(sort: Sort): Formula {

@@ -11,12 +11,14 @@ import type { Program } from '../ir/program.ts';
 import { baseRole } from '../ir/schema.ts';
 import type { Solver } from '../smt/solver.ts';
 import { combined } from './combining.ts';
+import { withInheritedDependencies } from './dependencies.ts';
 import { relay, tail } from './forwarding.ts';
 import { checkFrame } from './frame.ts';
 import { fusion } from './fusion.ts';
 import { InferredPremises } from './inferred.ts';
 import { lagging } from './lagging.ts';
 import { mapping } from './mapping.ts';
+import { ownMessagesStay } from './own-messages.ts';
 import { partition, split } from './product.ts';
 import { Mismatch, NotCovered, Proof, type StepCertificate } from './proof.ts';
 import { protocol } from './protocol/argument.ts';
@@ -36,7 +38,8 @@ export async function certifyStep(
   signal?: AbortSignal,
 ): Promise<StepCertificate> {
   const proof = new Proof();
-  const [original, plan] = [withMemberIds(before), withMemberIds(after)];
+  const original = withMemberIds(before);
+  const plan = withMemberIds(withInheritedDependencies(before, after));
   try {
     const premises = witness.inferred && new InferredPremises(original, witness.inferred);
     const inferred: Step['inferred'] = (tick) => premises?.about(tick) ?? [];
@@ -73,6 +76,7 @@ const withMemberIds = memoized(
 function argue(step: Step): Accounted {
   // In these arguments one process ticks while the others rest.
   if (['split', 'partition', 'protocol'].includes(step.witness.argument.kind)) settles(step);
+  if (step.witness.subject !== null && step.witness.argument.kind !== 'none') ownMessagesStay(step);
   return match(step.witness.argument)
     .with({ kind: 'none' }, () => {
       throw new NotCovered('the certificate checker has no argument for this rule');

@@ -12,6 +12,7 @@ import { eventRelations, isEventClause } from '../ir/events.ts';
 import { printClause } from '../ir/print/clause.ts';
 import type { Dependency, Program, Relation, Role } from '../ir/program.ts';
 import { baseRole, visibleIn } from '../ir/schema.ts';
+import { membersOf } from '../ir/size.ts';
 import type { Column } from '../ir/type.ts';
 import { and, equalAll, iff, implies, or, variable } from '../smt/build.ts';
 import type { Formula, Term } from '../smt/formula.ts';
@@ -24,7 +25,7 @@ import {
   isAggregating,
   type Source,
 } from './clause.ts';
-import { all, arbitrary, type FactSet, MEMBERS, sortsOf } from './logic.ts';
+import { all, arbitrary, type FactSet, MEMBERS, SEVERAL_MEMBERS, sortsOf } from './logic.ts';
 import { covered, type Premise } from './proof.ts';
 
 /** What one clause contributes to a tick. */
@@ -64,7 +65,7 @@ export class Tick {
   read(source: Source): FactSet {
     const { relation } = source;
     if (visibleIn(this.program, this.role).get(relation)?.kind === 'members') {
-      return arbitrary(MEMBERS);
+      return arbitrary(membersOf(this.program, relation) > 1 ? SEVERAL_MEMBERS : MEMBERS);
     }
     const table = this.role.statics.find(({ name }) => name === relation);
     if (table !== undefined) {

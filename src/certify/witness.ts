@@ -47,8 +47,17 @@ function list<T extends z.ZodType>(item: T) {
   return z.array(item).readonly();
 }
 
+/** An object with a value for each name. `z.record` would drop the name `__proto__`. */
+function byName<T>(value: z.ZodType<T>) {
+  return z
+    .custom<object>((json) => typeof json === 'object' && json !== null && !Array.isArray(json))
+    .transform((json): unknown => Object.entries(json))
+    .pipe(z.array(z.tuple([name, value])))
+    .transform((entries) => Object.fromEntries(entries));
+}
+
 /** The partitioning key of each relation (`ir/partition-key.ts`). */
-const keys = z.record(name, list(z.union([z.int().nonnegative(), expression]))).readonly();
+const keys = byName(list(z.union([z.int().nonnegative(), expression])));
 
 const channelImage = z.object({
   channel: name,
@@ -59,8 +68,7 @@ const channelImage = z.object({
 
 const columns = list(z.int().nonnegative());
 
-const orders = z.record(
-  name,
+const orders = byName(
   z.object({ operator: z.enum(['min', 'max']), ranked: columns, free: columns }),
 );
 
@@ -391,7 +399,7 @@ const inferred = z.object({
 });
 
 const witness = z.object({
-  roles: z.record(name, list(name)),
+  roles: byName(list(name)),
   subject: name.nullable(),
   argument,
   inferred: inferred.exactOptional(),

@@ -143,3 +143,17 @@ export function isMinOrMax(argument: HeadArgument): boolean {
 export function widthOf(argument: HeadArgument): number {
   return argument.kind === 'aggregate' && isMinOrMax(argument) ? argument.of.length : 1;
 }
+
+/** Checks whether a sending clause can address its own member. It cannot if it tests `to != me`. */
+export function mayAddressSelf({ head: { destination }, body }: Clause): boolean {
+  const isOther = (one: Expression, other: Expression): boolean =>
+    one.kind === 'variable' &&
+    destination?.kind === 'variable' &&
+    one.name === destination.name &&
+    other.kind === 'me';
+  return !body.some((literal) => {
+    const test = literal.kind === 'condition' ? literal.expression : null;
+    if (test?.kind !== 'binary' || test.operator !== '!=') return false;
+    return isOther(test.left, test.right) || isOther(test.right, test.left);
+  });
+}

@@ -17,6 +17,7 @@ import { isPartialLiteral } from '../ir/partial-operations.ts';
 import { conjuncts } from '../ir/predicate.ts';
 import type { Program } from '../ir/program.ts';
 import { roleNamed } from '../ir/schema.ts';
+import { membersOf } from '../ir/size.ts';
 import {
   type ClausePayload,
   columnsOf,
@@ -122,8 +123,10 @@ function movesWork(space: SearchSpace, below: Term<Payload>, above: readonly Ope
 function keepsGuards(program: Program, below: Term<Payload>, above: readonly Operator[]): boolean {
   if (!literalsOf(below).some((literal) => isPartialLiteral(program, literal))) return true;
   const bound = new Set(columnsOf(below));
+  // Variables that range over several members. One test `v != me` for each cannot be false.
+  const several = new Set<string>();
   return above.toReversed().every((operator) => {
-    if (operator.kind === 'filter') return false;
+    if (operator.kind === 'filter') return several.delete(otherThanMe(operator.payload));
     if (operator.kind !== 'join') {
       bound.add((operator.payload as { variable: string }).variable);
       return true;
@@ -134,8 +137,19 @@ function keepsGuards(program: Program, below: Term<Payload>, above: readonly Ope
       (arg) => arg.kind === 'wildcard' || (arg.kind === 'variable' && !bound.has(arg.name)),
     );
     for (const name of columnsOf(operator.scan)) bound.add(name);
-    return isFree && roleNamed(program, relation) !== undefined;
+    if (!isFree || roleNamed(program, relation) === undefined) return false;
+    if (membersOf(program, relation) > 1)
+      for (const name of columnsOf(operator.scan)) several.add(name);
+    return true;
   });
+}
+
+/** Returns `v` for the filter `v != me`, and otherwise an empty name. */
+function otherThanMe(payload: Payload): string {
+  const { expression: test } = payload as { expression?: Expression };
+  if (test?.kind !== 'binary' || test.operator !== '!=') return '';
+  const [one, other] = test.left.kind === 'me' ? [test.right, test.left] : [test.left, test.right];
+  return one.kind === 'variable' && other.kind === 'me' ? one.name : '';
 }
 
 /**

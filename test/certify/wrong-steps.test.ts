@@ -1,5 +1,6 @@
 /** Hand-written wrong steps that aim at the corners of the language. None may be certified. */
 import { afterAll, describe, expect, test } from 'vitest';
+import { linksOf } from '../../src/certify/chain.ts';
 import { certifyStep } from '../../src/certify/step.ts';
 import { type Argument, parseWitness } from '../../src/certify/witness.ts';
 import { createSolver } from '../../src/smt/solver.ts';
@@ -65,7 +66,6 @@ const respellings: readonly (readonly [string, string, Change, string?])[] = [
     ['str(k) < "5"', 'less(str(k), "5")'],
     'function less(a: string, b: string): bool extern',
   ],
-  ['declares a key that later steps would assume', cells, ['x: int)\n', 'x: int) key (k)\n']],
   [
     'merges two clauses that each remember their messages',
     `${cells}  out@c(x) :~ cell(1, x), client(c)  out@c(x) :~ cell(2, x), client(c)`,
@@ -89,6 +89,8 @@ const respellings: readonly (readonly [string, string, Change, string?])[] = [
     ['= x + 1', '= x + 2'],
     'function f(x: int): int = x + 1',
   ],
+  ['drops an invariant', cells, [/^invariant.*/, ''], 'invariant small: out(x) => x < 9'],
+  ['weakens an invariant', cells, ['x < 9', 'x < 99'], 'invariant small: out(x) => x < 9'],
   ['changes a parameter', 'out@c(n) :~ get(c, _)', ['n = 1', 'n = 2'], 'param n = 1'],
   ['changes a row', 'static t(x: int) { (1) }  out@c(x) :~ get(c, _), t(x)', ['(1)', '(2)']],
 ];
@@ -103,6 +105,27 @@ test('a wildcard in a tuple matches any item', async () => {
   const text = program(`${pairs}  out@c(k) :~ get(c, k), pair((k, _))`);
   expect(await statusOf(text, [['(k, _))', '(k, y))']])).toBe('certified');
   expect(await statusOf(text, [['(k, _))', '(_, k))']])).toBe('refuted');
+});
+
+test('a step cannot declare a key for later steps to assume', () => {
+  const text = program(cells).replace('cell(k: int, x: int)', '$& key (k)');
+  const keysAfter = (...texts: readonly string[]): readonly unknown[] => {
+    const trace = texts.map((ir) => ({ ir, witness: null }));
+    const chain = { program: { name: 'p', text, parameters: {} }, trace, ir: '' };
+    const last = linksOf(chain).at(-1)?.after;
+    if (last?.kind !== 'ok') throw new Error('the last text loads');
+    return last.value.roles.flatMap(({ relations }) => relations.flatMap((r) => r.dependencies));
+  };
+  expect(keysAfter(text, text)).toHaveLength(1);
+  expect(keysAfter(program(cells), text)).toEqual([]);
+  expect(keysAfter(text.replace('cell(k: int, x: int)', 'cell(x: int, k: int)'))).toEqual([]);
+  expect(keysAfter(text.replaceAll('cell', 'other'))).toEqual([]);
+});
+
+test('a witness keeps a relation that is named __proto__', () => {
+  const argument = JSON.parse('{ "kind": "partition", "keys": { "__proto__": [0] } }');
+  const parsed = parseWitness({ subject: 'server', roles: {}, argument });
+  expect(JSON.stringify(parsed)).toContain('"keys":{"__proto__":[0]}');
 });
 
 describe('a partitioning', () => {

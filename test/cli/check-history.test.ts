@@ -52,6 +52,9 @@ test('a low work limit gives unknown, and a malformed line is reported by number
   expect(torn.status).toBe(2);
   expect(torn.err).toContain('line 6: not a JSON object');
   expect((await run('check-history', 'none.jsonl')).status).toBe(2);
+  writeFileSync('empty.edn', '');
+  const empty = await run('check-history', 'empty.edn');
+  expect(empty).toMatchObject({ status: 2, err: expect.stringContaining('no client operation') });
 });
 
 test.each([

@@ -32,6 +32,9 @@ test('a key that the workload violates is reported in the text, in the plan and 
   expect(broken.facts).toHaveLength(2);
   expect(json.err).toContain('warning: the declared `key (c)` of last does not hold');
   expect(text.out).toContain('UNSAFE');
+  writeFileSync('plan.json', json.out);
+  expect((await run('prove', 'plan.json')).out).toContain('UNSAFE');
+  expect((await run('trace', 'plan.json')).out).toContain('UNSAFE');
   expect(JSON.parse(fine.out)).not.toHaveProperty('brokenDependencies');
   expect(fine.err).not.toContain('does not hold');
 });

@@ -197,6 +197,11 @@ describe('partial operations and lookups', () => {
 });
 
 describe('crashes', () => {
+  test('a message to the own member does not outrun the flush of its tick', async () => {
+    const found = await searchWith(textOf('own-message-outruns-flush'), 'mutually-independent');
+    expect(found.declined.map(({ condition }) => condition)).toContain('own-messages-stay');
+  });
+
   test.each([
     ['emptied', 'persist outbox(c, id) until stable outbox(c, id)'],
     ['kept', 'persist outbox'],

@@ -12,6 +12,7 @@ import {
 import {
   keepsOrder,
   mutualIndependence,
+  ownMessagesStay,
   ownsState,
   redirectable,
   stutterInsensitivity,
@@ -106,6 +107,8 @@ const examples: Examples = {
  *   other side has received `in(x)`.
  * - `stutter-insensitive`: `ticks(n + 1) :+ ticks(n)` counts ticks, which would reveal that the two
  *   processes have separate clocks (docs/theory.md#stuttering).
+ * - `own-messages-stay`: another process could act on a message to the own member, although a
+ *   crash then loses what the sender wrote in that tick.
  * - `keeps-order`: two processes that send on one `ordered` channel have no common order.
  */
 export const decoupleMutuallyIndependent: RefinementRule = refinement({
@@ -114,7 +117,14 @@ export const decoupleMutuallyIndependent: RefinementRule = refinement({
   theorem:
     'two stutter-insensitive components without common references, each with its own clock, process their inputs in an order that is also possible with a single clock (technical report, A.1)',
   choose: groupCuts,
-  where: [redirectable, mutualIndependence, ownsState, stutterInsensitivity, keepsOrder],
+  where: [
+    redirectable,
+    mutualIndependence,
+    ownsState,
+    stutterInsensitivity,
+    keepsOrder,
+    ownMessagesStay,
+  ],
   witness: () => ({ kind: 'split' }),
   // Conditions without a rejected example: the matcher proposes groups with disjoint names and
   // leaves the group that clients address in place, so `redirectable`, `owns-its-state` and

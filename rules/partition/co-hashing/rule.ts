@@ -7,7 +7,7 @@ import {
   refinement,
   type Site,
 } from '../../../src/rewrite/rule.ts';
-import { keepsOrder, stutterInsensitivity } from '../../shared/conditions.ts';
+import { keepsOrder, ownMessagesStay, stutterInsensitivity } from '../../shared/conditions.ts';
 import { asComponent } from '../../shared/cut.ts';
 import {
   coHashLemma,
@@ -40,6 +40,8 @@ import {
  *   partition at once.
  * - `stutter-insensitive`: `cell(k, x + 1) :+ cell(k, x)` counts ticks, and partitions tick
  *   independently.
+ * - `own-messages-stay`: another process could act on a message to the own member, although a
+ *   crash then loses what the sender wrote in that tick.
  * - `keeps-order`: messages of an `ordered` channel that go to different partitions lose their
  *   order.
  * - `messages-carry-key`: two partitions could each send a message that the original sends once.
@@ -50,7 +52,14 @@ export const partitionCoHashing: RefinementRule = refinement({
   theorem:
     'if all facts of every proof tree are on one partition, each partition derives what the original derives from its share, and the partitions of a stutter-insensitive component interleave freely (technical report, B.1)',
   choose: columnPartitionings,
-  where: [keyedInputs, stutterInsensitivity, keepsOrder, messagesCarryKey, coHashLemma],
+  where: [
+    keyedInputs,
+    stutterInsensitivity,
+    keepsOrder,
+    ownMessagesStay,
+    messagesCarryKey,
+    coHashLemma,
+  ],
   witness: partitionWitness,
   examples: {
     fires: [{ program: program({}), role: 'server' }],

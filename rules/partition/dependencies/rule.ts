@@ -1,7 +1,7 @@
 /** The refinement rule `partition/dependencies`. */
 
 import { type RefinementRule, refinement } from '../../../src/rewrite/rule.ts';
-import { keepsOrder, stutterInsensitivity } from '../../shared/conditions.ts';
+import { keepsOrder, ownMessagesStay, stutterInsensitivity } from '../../shared/conditions.ts';
 import { keyedInputs, messagesCarryKey, partitionWitness } from '../../shared/partitioning.ts';
 import { examples } from './cases.ts';
 import { dependencyLemma, totalKeys } from './conditions.ts';
@@ -39,6 +39,7 @@ export const partitionDependencies: RefinementRule = refinement({
     keyedInputs,
     stutterInsensitivity,
     keepsOrder,
+    ownMessagesStay,
     messagesCarryKey,
     totalKeys,
     dependencyLemma,

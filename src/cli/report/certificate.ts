@@ -3,7 +3,8 @@
 import { counted } from '../../base/counted.ts';
 import { CERTIFICATE_CONDITION } from '../../extract/exclusions.ts';
 import type { PlanDocument } from '../../plan/document.ts';
-import { field, limitLines } from './common.ts';
+import type { Stream } from '../terminal/terminal.ts';
+import { field, limitLines, violatedDependencyText } from './common.ts';
 
 /** The maximum number of lines for open obligations, and for assumptions, in a short report. */
 const linesMax = 4;
@@ -33,6 +34,17 @@ export function certificateLines(
     ...limited(field('Not proved', open, columns)),
     ...limited(field('Assumes', certificate.assumptions, columns)),
   ];
+}
+
+/** Warns of declared dependencies that the program's own workload violates. Proofs assume them. */
+export function unsafeLines(
+  { brokenDependencies = [] }: Pick<PlanDocument, 'brokenDependencies'>,
+  { columns, style }: Stream,
+): readonly string[] {
+  if (brokenDependencies.length === 0) return [];
+  const advice = 'Do not deploy this plan. Its side conditions may rest on a false declaration:';
+  const texts = [advice, ...brokenDependencies.map(violatedDependencyText)];
+  return field('UNSAFE', texts, columns).map(style.error);
 }
 
 /** Describes each rewrite that passed its side conditions, but that the checker refuted. */

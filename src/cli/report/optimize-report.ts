@@ -13,7 +13,7 @@ import type { FrontierPoint, PlanDocument, PlanRole } from '../../plan/document.
 import { dollars, milliseconds, percent, rate } from '../terminal/figures.ts';
 import { fitTable, labelled, table, truncate, wrap } from '../terminal/layout.ts';
 import type { Stream } from '../terminal/terminal.ts';
-import { certificateLines, refutedRewriteTexts } from './certificate.ts';
+import { certificateLines, refutedRewriteTexts, unsafeLines } from './certificate.ts';
 import {
   earlyStopText,
   field,
@@ -23,7 +23,6 @@ import {
   reportStream,
   tally,
   textOf,
-  violatedDependencyText,
 } from './common.ts';
 import { markOf, planDiff, sizeOf } from './plan-diff.ts';
 
@@ -67,7 +66,7 @@ export function optimizeReport(
       ...wrap(caveat, columns - 2).map(style.faint),
     ].map((line) => `  ${line}`),
     [
-      ...limit(field('UNSAFE', violatedDependencies(document), columns), 4).map(style.error),
+      ...limit(unsafeLines(document, stream), 4),
       ...field('Rewrites', [rewritesText(document, verbose)], columns),
       ...certificateLines(document, columns, verbose),
       ...limit(field('Bug', refutedRewriteTexts(document), columns), 3).map(style.error),
@@ -267,16 +266,6 @@ function predictionTable(
     minColumns: head.length,
   });
   return shown > head.length ? lines : [...lines, ...wrap(bottleneck, columns)];
-}
-
-/** Warns of declared dependencies that the program's own workload violates. Proofs assume them. */
-function violatedDependencies({ brokenDependencies = [], trace }: PlanDocument): readonly string[] {
-  if (brokenDependencies.length === 0) return [];
-  const advice =
-    trace.length === 0
-      ? 'Side conditions may have been decided from a false declaration:'
-      : 'Do not deploy this plan. Its side conditions may rest on a false declaration:';
-  return [advice, ...brokenDependencies.map(violatedDependencyText)];
 }
 
 function rewritesText({ trace, declined }: PlanDocument, verbose: boolean): string {

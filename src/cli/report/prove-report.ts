@@ -10,6 +10,7 @@ import { groupBy } from '../../base/collections.ts';
 import { counted, grouped } from '../../base/counted.ts';
 import { fitTable, labelled } from '../terminal/layout.ts';
 import type { Stream } from '../terminal/terminal.ts';
+import { unsafeLines } from './certificate.ts';
 import { field, limitLines, nameList, verdictLines } from './common.ts';
 
 /** Reports on the certificate of a plan, step by step. */
@@ -34,6 +35,7 @@ export function planReport(
   const advice = 'Do not deploy this plan. Make a new one: `optimize PROGRAM --out plan.json`';
   return [
     ...headline(proofs, planSentence(proofs), stream),
+    ...limitLines(unsafeLines(proofs, stream), 4),
     ...limited('Refuted', problems('refuted'), 7),
     ...limited('Mismatch', mismatches, 3),
     ...limited('Not proved', problems('uncertified'), 7),

@@ -11,7 +11,7 @@ import type { PlanDocument, TraceStep } from '../../plan/document.ts';
 import { percent, rate } from '../terminal/figures.ts';
 import { foldTable, labelled, wrap } from '../terminal/layout.ts';
 import type { Stream, Style } from '../terminal/terminal.ts';
-import { certificateLines } from './certificate.ts';
+import { certificateLines, unsafeLines } from './certificate.ts';
 import { stepsOf } from './plan-diff.ts';
 
 export interface TraceView {
@@ -42,6 +42,7 @@ export function traceReport({ document, original }: TraceView, stream: Stream): 
   const lines = [
     ...wrap(summary, stream.columns, 2),
     ...foldTable(rows, stream.columns - 2, head).map((line) => `  ${line}`),
+    ...unsafeLines(document, stream),
     ...certificateLines(document, stream.columns, true),
     ...wrap(rejectedCount(document), stream.columns - 2).map((line) => `  ${line}`),
     ...trace.flatMap((_, at) => [

@@ -2,6 +2,9 @@
  * All condition mutants of refinement rules. Those of the simpler rules are defined here, and the
  * others are imported.
  */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { root } from '../../support/files.ts';
 import { asymmetricPartitionedMutants } from './asymmetric-partitioned.ts';
 import type { ConditionMutant } from './condition-mutant.ts';
 import { monotonicPartsMutants } from './monotonic-parts.ts';
@@ -153,6 +156,17 @@ channel sum(n: int): sink -> client reliable
 `;
 
 export const refinementMutants: readonly ConditionMutant[] = [
+  {
+    rule: 'decouple/mutually-independent',
+    without: 'own-messages-stay',
+    program: readFileSync(
+      join(root, 'test/cases/wrong-plans/own-message-outruns-flush.ir'),
+      'utf8',
+    ),
+    commands: ['write(0, 1, 1)', 'read(0, 2, 1)'],
+    scope: { crashes: 1 },
+    outcome: 'violated',
+  },
   {
     rule: 'relay',
     without: 'keeps-order',
