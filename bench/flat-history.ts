@@ -77,7 +77,7 @@ class History {
       deployment: { ...defaultDeploymentOptions, folder: join(folder, name), clients },
       retryPolicy: { retryMs: program.workload?.retryMs ?? null, timeoutMs: 60_000 },
       clients,
-      historyFile: null,
+      records: false,
     });
     return typeof started === 'string' ? fail(started) : new History(name, started);
   }

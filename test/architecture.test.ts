@@ -69,8 +69,6 @@ const packageOwners: Readonly<Record<string, readonly string[]>> = {
     'src/cli/',
     'cost-models/',
     'src/smt/reply-cache.ts',
-    'src/measure/cgroups.ts',
-    'src/measure/history-check.ts',
     'src/measure/load-process.ts',
     'src/runtime/supervisor/child.ts',
     'src/runtime/supervisor/deployment-folder.ts',

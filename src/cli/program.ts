@@ -119,7 +119,7 @@ only where its side conditions hold.
       'all',
     )
     .option('--certified-only', 'use no rewrite that the checker does not certify', false)
-    .addOption(modelOption('throughput'))
+    .addOption(modelOption())
     .addOption(functionsOption())
     .optionsGroup('Search limits:')
     .option('--limit-iterations <n>', 'iterations of equality saturation')

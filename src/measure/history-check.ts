@@ -3,8 +3,6 @@
  * linearizability and lost writes. For any other program, every request must be answered, and its
  * replies must be unique and consistent.
  */
-import { closeSync, openSync, readSync } from 'node:fs';
-import { StringDecoder } from 'node:string_decoder';
 import { groupBy } from '../base/collections.ts';
 import { compareNumbers, sorted } from '../base/order.ts';
 import {
@@ -13,39 +11,20 @@ import {
   operationsOf,
 } from '../verify/history/client-history.ts';
 import { checkLinearizable } from '../verify/history/linearizability.ts';
-import { parseClientHistory } from '../verify/history/parse.ts';
-import type { LoadTotals } from './load-protocol.ts';
-
-export interface HistoryVerdict {
-  /** The number of answered commands. */
-  readonly commands: number;
-  /**
-   * For a key-value program, the acknowledged writes that a later read missed. Otherwise, the
-   * requests that were never answered (a benchmark injects no message loss).
-   */
-  readonly lost: number;
-  /** Replies beyond one per member and attempt, plus replies that contradict an earlier one. */
-  readonly duplicated: number;
-  readonly verdict: 'linearizable' | 'violated' | 'unknown';
-  /** The object that linearizability refers to: one shared store, or each request on its own. */
-  readonly object: 'key-value' | 'request';
-  /** A description of what is wrong, or null. */
-  readonly problem: string | null;
-}
+import type { HistoryVerdict, LoadTotals } from './load-protocol.ts';
 
 /**
- * Checks the JSON-lines history in `file`. `isKeyValue` is true if the program declares its reads
- * and writes in a `history` block; otherwise only `totals` is used.
+ * Checks a run. `events` is null unless the program declares its reads and writes in a `history`
+ * block; only `totals` is used then.
  */
 export function checkHistory(
-  file: string,
+  events: readonly ClientEvent[] | null,
   totals: LoadTotals,
-  isKeyValue: boolean,
 ): HistoryVerdict {
   const { answered, issued, duplicated, contradictory } = totals;
   const shared = { commands: answered, duplicated: duplicated + contradictory };
   const unanswered = issued - answered;
-  if (!isKeyValue) {
+  if (events === null) {
     const isBad = contradictory > 0 || duplicated > 0;
     const problem = isBad
       ? `${duplicated} replies were duplicates, and ${contradictory} contradict an earlier reply`
@@ -54,11 +33,9 @@ export function checkHistory(
     return { ...shared, lost: unanswered, verdict, object: 'request', problem };
   }
   const object = 'key-value';
-  const events = readHistory(file);
-  const operations = typeof events === 'string' ? null : operationsOf(events);
-  if (operations === null || operations.kind === 'err') {
-    const problem =
-      typeof events === 'string' ? events : 'the history has a reply without a request';
+  const operations = operationsOf(events);
+  if (operations.kind === 'err') {
+    const problem = 'the history has a reply without a request';
     return { ...shared, lost: 0, verdict: 'unknown', object, problem };
   }
   const lost = lostWrites(operations.value);
@@ -121,33 +98,4 @@ function countBefore(done: readonly ClientOperation[], position: number): number
     else high = middle;
   }
   return low;
-}
-
-const chunkBytes = 4 << 20;
-const recordedAs = { format: 'json', keys: 'field', model: 'register' } as const;
-
-/**
- * Reads a history in chunks, because a long one exceeds the maximum length of a string. Returns an
- * error message if the file is malformed.
- */
-export function readHistory(file: string): readonly ClientEvent[] | string {
-  const events: ClientEvent[] = [];
-  const decoder = new StringDecoder('utf8');
-  const buffer = Buffer.alloc(chunkBytes);
-  let rest = '';
-  const handle = openSync(file, 'r');
-  try {
-    for (;;) {
-      const count = readSync(handle, buffer, 0, buffer.length, null);
-      const text = rest + decoder.write(buffer.subarray(0, count));
-      const end = count === 0 ? text.length : text.lastIndexOf('\n') + 1;
-      const parsed = parseClientHistory(text.slice(0, end), recordedAs);
-      if (parsed.kind === 'err') return parsed.error[0]?.message ?? 'not a history';
-      for (const event of parsed.value.events) events.push(event);
-      rest = text.slice(end);
-      if (count === 0) return events;
-    }
-  } finally {
-    closeSync(handle);
-  }
 }

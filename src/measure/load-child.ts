@@ -3,6 +3,7 @@ import { type ChildProcess, fork } from 'node:child_process';
 import { LOAD_ENTRY, LOAD_ROLE } from './load-process.ts';
 import type {
   FromLoad,
+  HistoryVerdict,
   Load,
   LoadReading,
   RetryPolicy,
@@ -11,8 +12,6 @@ import type {
 } from './load-protocol.ts';
 
 export interface LoadChildOptions extends Omit<StartLoad, 'kind'> {
-  /** Overrides the entry module of the process, which is `load-process.ts` by default. */
-  readonly entry?: string;
   readonly execArgv?: readonly string[];
 }
 
@@ -27,8 +26,8 @@ export class LoadChild {
   answered = 0;
   retried = 0;
 
-  constructor({ entry, execArgv, ...settings }: LoadChildOptions) {
-    this.#process = fork(entry ?? LOAD_ENTRY, [LOAD_ROLE], {
+  constructor({ execArgv, ...settings }: LoadChildOptions) {
+    this.#process = fork(LOAD_ENTRY, [LOAD_ROLE], {
       stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
       serialization: 'advanced',
       execArgv: [...(execArgv ?? process.execArgv)],
@@ -89,7 +88,17 @@ export class LoadChild {
     return (await this.#waitFor('drained')) !== null;
   }
 
-  /** Stops the process, and waits until it has written its history and exited. */
+  /**
+   * Checks the history so far, and writes it to `file` unless it is linearizable. Returns null if
+   * the process has exited.
+   */
+  async check(file: string): Promise<HistoryVerdict | null> {
+    this.#send({ kind: 'check', file });
+    const reply = await this.#waitFor('checked');
+    return reply?.kind === 'checked' ? reply.verdict : null;
+  }
+
+  /** Stops the process, and waits until it has exited. */
   async stop(): Promise<void> {
     if (this.#failure !== null) return;
     const exited = new Promise<void>((resolve) => this.#exitListeners.push(resolve));

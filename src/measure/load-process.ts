@@ -2,7 +2,7 @@
  * The entry point of a load generator process. It is forked by `LoadChild`, controlled over IPC,
  * and exits when its parent disconnects.
  */
-import { closeSync, openSync, writeSync } from 'node:fs';
+import { appendFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { defined } from '../base/assert.ts';
 import { Prng } from '../base/prng.ts';
@@ -12,6 +12,7 @@ import { importFunctions } from '../runtime/functions-file.ts';
 import { defaultRuntimeLimits } from '../runtime/limits.ts';
 import { dialAddress, systemClock } from '../runtime/transport/sockets.ts';
 import type { Address } from '../wire/stream.ts';
+import { checkHistory } from './history-check.ts';
 import { LoadGenerator } from './load-generator.ts';
 import type { FromLoad, Load, LoadControl, StartLoad, ToLoad } from './load-protocol.ts';
 import { Recorder } from './recorder.ts';
@@ -23,8 +24,8 @@ export const LOAD_ENTRY: string = fileURLToPath(import.meta.url);
  */
 export const LOAD_ROLE = '--compart-load';
 
-/** The number of buffered history events above which they are written even during a measurement. */
-const bufferedEventsMax = 1_000_000;
+/** A whole history may exceed the maximum length of a string. */
+const eventsPerWrite = 100_000;
 const progressMs = 250;
 /** The polling intervals for retries and timeouts, and for open-loop arrivals. */
 const pollMs = 5;
@@ -34,7 +35,6 @@ interface Running {
   readonly generator: LoadGenerator;
   readonly connection: ClientConnection;
   readonly recorder: Recorder | null;
-  readonly history: number | null;
   load: Load | null;
   /** True while the parent waits for the outstanding commands to finish. */
   isDraining: boolean;
@@ -59,7 +59,7 @@ async function start(settings: StartLoad): Promise<void> {
   }
   addresses = settings.addresses;
   const count = Math.min(settings.clients, topology.members(role));
-  const recorder = settings.historyFile === null ? null : new Recorder(program);
+  const recorder = settings.records && program.history !== null ? new Recorder(program) : null;
   const prng = Prng.fromSeed(settings.seed);
   const connection = new ClientConnection({
     topology,
@@ -87,8 +87,7 @@ async function start(settings: StartLoad): Promise<void> {
     send: (channel, member, fact) => connection.send(channel, member, fact),
     recorder,
   });
-  const history = settings.historyFile === null ? null : openSync(settings.historyFile, 'w');
-  running = { generator, connection, recorder, history, load: null, isDraining: false };
+  running = { generator, connection, recorder, load: null, isDraining: false };
   poll(running);
   reportProgress(running);
   await connection.ready();
@@ -96,12 +95,10 @@ async function start(settings: StartLoad): Promise<void> {
 }
 
 function poll(state: Running): void {
-  const { generator, recorder } = state;
+  const { generator } = state;
   generator.poll();
-  if (recorder !== null && recorder.buffered > bufferedEventsMax) writeHistory(state);
   if (state.isDraining && generator.isDrained) {
     state.isDraining = false;
-    writeHistory(state);
     sendToParent({ kind: 'drained' });
   }
   systemClock.after(state.load?.kind === 'open' ? arrivalMs : pollMs, () => poll(state));
@@ -113,10 +110,14 @@ function reportProgress(state: Running): void {
   systemClock.after(progressMs, () => reportProgress(state));
 }
 
-function writeHistory({ recorder, history }: Running): void {
-  if (recorder === null || history === null) return;
-  const lines = recorder.drain();
-  if (lines !== '') writeSync(history, lines);
+function check({ recorder, generator }: Running, file: string): void {
+  const verdict = checkHistory(recorder?.events ?? null, generator.totals);
+  const kept = verdict.verdict === 'linearizable' ? [] : (recorder?.events ?? []);
+  for (let at = 0; at < kept.length; at += eventsPerWrite) {
+    const lines = kept.slice(at, at + eventsPerWrite).map((each) => `${JSON.stringify(each)}\n`);
+    appendFileSync(file, lines.join(''), { flag: at === 0 ? 'w' : 'a' });
+  }
+  sendToParent({ kind: 'checked', verdict });
 }
 
 function sendReading({ generator }: Running): void {
@@ -126,11 +127,7 @@ function sendReading({ generator }: Running): void {
 }
 
 function stop(): void {
-  if (running !== null) {
-    writeHistory(running);
-    if (running.history !== null) closeSync(running.history);
-    running.connection.close();
-  }
+  running?.connection.close();
   process.exit(0);
 }
 
@@ -157,6 +154,9 @@ function handleControl(state: Running, message: LoadControl): void {
       break;
     case 'read':
       sendReading(state);
+      break;
+    case 'check':
+      check(state, message.file);
       break;
     case 'drain':
       // A finite load runs to completion. Only an endless one is stopped.

@@ -39,8 +39,8 @@ export interface StartLoad {
   /** Disables batching: each request gets its own socket write. */
   readonly single: boolean;
   readonly retryPolicy: RetryPolicy;
-  /** The file that receives the history as JSON lines, or null to record nothing. */
-  readonly historyFile: string | null;
+  /** True if the generator keeps its reads and writes for a later `check`. */
+  readonly records: boolean;
 }
 
 export interface RetryPolicy {
@@ -64,7 +64,9 @@ export type LoadControl =
   /** Requests a reading and starts the next interval. */
   | { readonly kind: 'read' }
   /** Stops an endless load. The generator replies `drained` once no command is outstanding. */
-  | { readonly kind: 'drain' };
+  | { readonly kind: 'drain' }
+  /** Checks the history. One that is not linearizable is written to `file` as JSON lines. */
+  | { readonly kind: 'check'; readonly file: string };
 
 export type FromLoad =
   /** The generator is connected to every node that exchanges messages with clients. */
@@ -72,8 +74,9 @@ export type FromLoad =
   | { readonly kind: 'reading'; readonly reading: LoadReading }
   /** Sent a few times per second, for progress displays. */
   | { readonly kind: 'progress'; readonly answered: number; readonly retried: number }
-  /** No command is outstanding, and the history has been written. */
+  /** No command is outstanding. */
   | { readonly kind: 'drained' }
+  | { readonly kind: 'checked'; readonly verdict: HistoryVerdict }
   | { readonly kind: 'failed'; readonly message: string };
 
 /** Latencies in milliseconds, measured from the intended start of each command. */
@@ -99,6 +102,23 @@ export interface LoadReading {
   readonly waiting: number;
   /** The generator's user and system CPU time so far, in microseconds. */
   readonly cpuUs: number;
+}
+
+export interface HistoryVerdict {
+  /** The number of answered commands. */
+  readonly commands: number;
+  /**
+   * For a key-value program, the acknowledged writes that a later read missed. Otherwise, the
+   * requests that were never answered (a benchmark injects no message loss).
+   */
+  readonly lost: number;
+  /** Replies beyond one per member and attempt, plus replies that contradict an earlier one. */
+  readonly duplicated: number;
+  readonly verdict: 'linearizable' | 'violated' | 'unknown';
+  /** The object that linearizability refers to: one shared store, or each request on its own. */
+  readonly object: 'key-value' | 'request';
+  /** A description of what is wrong, or null. */
+  readonly problem: string | null;
 }
 
 /** Counters since the load generator started. */

@@ -1,32 +1,18 @@
 /**
- * Records the history of a load generator as JSON lines, in event order. Each line has `process`
- * (the logical client), `type` (invoke, ok or info), `f` (the operation), `key`, `value` and `time`
- * (in microseconds), as in Jepsen's histories.
- *
- * A program with a `history` block is recorded as reads and writes of keys, the input of the
- * linearizability checker. For any other program the operation is the channel, the key is the
- * command's id, and the value is the whole fact.
- *
- * Events are buffered until `drain`, which keeps serialization out of the measured windows.
+ * Records the reads and writes of a load generator in event order, for programs with a `history`
+ * block. An event has `process` (the logical client), `type` (invoke, ok or info), `f` (the
+ * operation), `key`, `value` and `time` (in microseconds), as in Jepsen's histories.
  */
 import { type Fact, keyOfValue, type Value } from '../exec/value.ts';
 import type { HistoryOperation, Program } from '../ir/program.ts';
 import type { Command } from '../sim/workload.ts';
+import type { ClientEvent } from '../verify/history/client-history.ts';
 
 export type OutcomeType = 'ok' | 'info';
 
-type BufferedEvent =
-  | { readonly type: 'invoke'; readonly command: Command; readonly atMs: number }
-  | {
-      readonly type: OutcomeType;
-      readonly command: Command;
-      readonly atMs: number;
-      readonly answer: Fact | null;
-    };
-
 export class Recorder {
+  readonly events: (ClientEvent & { readonly time: number })[] = [];
   readonly #operations: ReadonlyMap<string, Operation>;
-  #buffer: BufferedEvent[] = [];
 
   constructor({ history }: Program) {
     this.#operations = new Map(
@@ -34,46 +20,29 @@ export class Recorder {
     );
   }
 
-  get buffered(): number {
-    return this.#buffer.length;
-  }
-
   invoked(command: Command, atMs: number): void {
-    this.#buffer.push({ type: 'invoke', command, atMs });
+    this.#record(command, 'invoke', null, atMs);
   }
 
   /** Records the end of a command. The type `info` means that its outcome is unknown. */
   closed(command: Command, type: OutcomeType, answer: Fact | null, atMs: number): void {
-    this.#buffer.push({ type, command, atMs, answer });
+    this.#record(command, type, answer, atMs);
   }
 
-  /** Returns the lines for the buffered events and clears the buffer. */
-  drain(): string {
-    const lines = this.#buffer.map((event) => `${JSON.stringify(this.#event(event))}\n`);
-    this.#buffer = [];
-    return lines.join('');
-  }
-
-  #event(event: BufferedEvent): object {
-    const { command, type, atMs } = event;
-    const time = Math.round(atMs * 1000);
-    const answer = event.type === 'invoke' ? null : event.answer;
+  #record(command: Command, type: ClientEvent['type'], answer: Fact | null, atMs: number): void {
     const operation = this.#operations.get(command.channel);
-    if (operation === undefined) {
-      const value = type === 'ok' ? answer : command.fact;
-      return { process: command.client, type, f: command.channel, key: command.id, value, time };
-    }
+    if (operation === undefined) return;
     const { f, key, callValue, replyValue } = operation;
-    const written = f === 'write' ? command.fact[callValue] : undefined;
-    const read = answer === null ? undefined : answer[replyValue];
-    return {
-      process: command.client,
+    const { client, fact } = command;
+    this.events.push({
+      process: client,
       type,
       f,
-      key: textOf(command.fact[key]) ?? '',
-      value: f === 'write' ? textOf(written) : nullIfZeroValue(textOf(read)),
-      time,
-    };
+      key: textOf(fact[key]) ?? '',
+      value:
+        f === 'write' ? textOf(fact[callValue]) : nullIfZeroValue(textOf(answer?.[replyValue])),
+      time: Math.round(atMs * 1000),
+    });
   }
 }
 

@@ -6,21 +6,21 @@ import { Supervisor } from '../runtime/supervisor/supervisor.ts';
 import { systemClock } from '../runtime/transport/sockets.ts';
 import { LoadChild } from './load-child.ts';
 import type { RetryPolicy } from './load-protocol.ts';
-import type { Side } from './sides.ts';
 
 export interface SystemOptions {
   readonly deployment: DeploymentOptions;
   readonly retryPolicy: RetryPolicy;
   /** The number of logical clients in the load generator. */
   readonly clients: number;
-  /** The file that receives the client history, or null to record nothing. */
-  readonly historyFile: string | null;
-  /** Overrides the entry module of the load generator's process. */
-  readonly loadEntry?: string;
+  /** True if the client history is kept for a check. */
+  readonly records: boolean;
+  /** Kills all processes when it aborts. */
+  readonly signal?: AbortSignal;
 }
 
 export interface SystemUnderTest {
-  readonly side: Side;
+  /** The name in messages, such as `the original`. */
+  readonly name: string;
   readonly program: Program;
   readonly supervisor: Supervisor;
   readonly load: LoadChild;
@@ -31,11 +31,11 @@ export interface SystemUnderTest {
  * an error message.
  */
 export async function startSystem(
-  side: Side,
+  name: string,
   program: Program,
   options: SystemOptions,
 ): Promise<SystemUnderTest | string> {
-  const { deployment, clients, retryPolicy, historyFile, loadEntry } = options;
+  const { deployment, clients, retryPolicy, records, signal } = options;
   let supervisor: Supervisor;
   try {
     supervisor = new Supervisor(program, deployment);
@@ -43,8 +43,9 @@ export async function startSystem(
     const reason = thrown instanceof Error ? thrown.message : String(thrown);
     return `cannot use ${deployment.folder}: ${reason}`;
   }
+  signal?.addEventListener('abort', () => supervisor.killAll());
   const problem = await supervisor.start();
-  if (problem !== null) return `the ${side} program could not be started: ${problem.message}`;
+  if (problem !== null) return `${name} could not be started: ${problem.message}`;
   const load = new LoadChild({
     program,
     functionsFile: deployment.functionsFile,
@@ -53,14 +54,14 @@ export async function startSystem(
     clients,
     addresses: supervisor.addresses,
     seed: deployment.seed,
-    token: `bench ${side}`,
+    token: `bench ${name}`,
     single: deployment.batching === 'none',
     retryPolicy,
-    historyFile,
-    ...(loadEntry === undefined ? {} : { entry: loadEntry }),
+    records,
     ...(deployment.execArgv === null ? {} : { execArgv: deployment.execArgv }),
   });
-  const system = { side, program, supervisor, load };
+  signal?.addEventListener('abort', () => load.kill());
+  const system = { name, program, supervisor, load };
   if (await load.ready()) return system;
   const message = load.failure ?? 'the load generator exited';
   await stopSystem(system);
@@ -70,12 +71,6 @@ export async function startSystem(
 export async function stopSystem({ supervisor, load }: SystemUnderTest): Promise<void> {
   await load.stop();
   await supervisor.stop();
-}
-
-/** Kills all processes immediately, without a clean shutdown. */
-export function killSystem({ supervisor, load }: SystemUnderTest): void {
-  load.kill();
-  supervisor.killAll();
 }
 
 /** How long to wait for the processes to report their status. */
@@ -106,12 +101,10 @@ export function sleep(ms: number): Promise<void> {
 /**
  * Describes the first failure of a process or of the load generator. Returns null if there is none.
  */
-export function failureOf({ supervisor, load, side }: SystemUnderTest): string | null {
+export function failureOf({ supervisor, load, name }: SystemUnderTest): string | null {
   if (load.failure !== null) return load.failure;
   const [failed] = supervisor.failures;
-  if (failed !== undefined) return `the ${side} program failed: ${failed.message}`;
+  if (failed !== undefined) return `${name} failed: ${failed.message}`;
   const died = supervisor.nodes.find(({ restarts }) => restarts > 0);
-  return died === undefined
-    ? null
-    : `${died.identity.name} of the ${side} program died during the measurement`;
+  return died === undefined ? null : `${died.identity.name} of ${name} died during the measurement`;
 }

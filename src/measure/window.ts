@@ -1,8 +1,8 @@
 /** Measures one window: an interval in which one system runs under one load. */
 import { defined } from '../base/assert.ts';
+import { sum } from '../base/collections.ts';
 import type { NodeView } from '../runtime/supervisor/state.ts';
-import { targetLeader } from './leader-search.ts';
-import type { LatencyStats, Load, LoadReading } from './load-protocol.ts';
+import type { LatencyStats, LoadReading } from './load-protocol.ts';
 import { failureOf, readNodes, type SystemUnderTest, sleep } from './system-under-test.ts';
 
 export interface NodeMetrics {
@@ -12,65 +12,63 @@ export interface NodeMetrics {
   readonly part: number;
   /** User and system CPU time of the process. */
   readonly cpuMsPerCommand: number;
-  /** The fraction of one core that the process used. */
-  readonly utilization: number;
   /** Messages received and sent, including those from and to clients. */
   readonly messagesPerCommand: number;
   readonly residentBytes: number;
-  /** In paced mode, the time that the process lost because it was not scheduled. */
-  readonly pacedLostMs: number;
 }
 
+/** All rates and times are real, whether or not the processes were throttled. */
 export interface WindowMetrics {
+  readonly clients: number;
   /** Answered commands per second. */
   readonly throughput: number;
   readonly commands: number;
   /** Null if no command was answered. */
   readonly latencyMs: LatencyStats | null;
   readonly nodes: readonly NodeMetrics[];
-  /** The cores used by all processes of the program together. */
-  readonly cores: number;
-  /** The fraction of one core that the load generator used. */
-  readonly generator: number;
-  /** The cores used by everything else on the machine. */
-  readonly others: number;
+  /** The cores used by the busiest process, by all of them, and by the load generator. */
+  readonly busiestCores: number;
+  readonly totalCores: number;
+  readonly generatorCores: number;
+  /** The cores used by everything on the machine. */
+  readonly machineCores: number;
   readonly retried: number;
-  readonly timedOut: number;
-  /** The arrivals still waiting for a free client at the end of the window. */
-  readonly waiting: number;
 }
 
 export interface WindowOptions {
-  readonly load: Load;
-  readonly warmupMs: number;
+  /** The number of closed-loop clients. */
+  readonly clients: number;
+  /** The time under load before the window begins, in which the queues fill. */
+  readonly rampMs: number;
   readonly windowMs: number;
   /** Returns the total busy time of all cores in milliseconds, since an arbitrary origin. */
   readonly machineBusyMs: () => number;
-  /** Returns true once the run has been cancelled. */
-  readonly isStopped: () => boolean;
 }
 
+/** A process or a load generator failed. The message is for the user. */
+export class MeasurementFailure extends Error {}
+
 /**
- * Applies the load, waits for the warm-up, measures for `windowMs` and drains the load. Returns an
- * error message if a process or the load generator failed.
+ * Applies the load, measures for `windowMs`, and waits for the outstanding commands.
+ *
+ * @throws MeasurementFailure
  */
 export async function measureWindow(
   system: SystemUnderTest,
   options: WindowOptions,
-): Promise<WindowMetrics | string> {
-  const { load } = system;
-  load.setAddresses(system.supervisor.addresses);
-  await targetLeader(system);
-  load.start(options.load);
-  await sleepUnless(options.warmupMs, options.isStopped);
-  const first = await takeSnapshot(system, options);
-  await sleepUnless(options.windowMs, options.isStopped);
-  const last = await takeSnapshot(system, options);
-  const isDrained = await load.drain();
+): Promise<WindowMetrics> {
+  const { clients, rampMs, windowMs } = options;
+  system.load.start({ kind: 'closed', clients, commands: null });
+  const first = await snapshotAfter(rampMs, system, options);
+  const last = await snapshotAfter(windowMs, system, options);
+  await system.load.drain();
+  throwIfFailed(system);
+  return windowMetrics(first, last, clients);
+}
+
+function throwIfFailed(system: SystemUnderTest): void {
   const failure = failureOf(system);
-  if (failure !== null) return failure;
-  if (first === null || last === null || !isDrained) return 'the load generator exited';
-  return windowMetrics(first, last);
+  if (failure !== null) throw new MeasurementFailure(failure);
 }
 
 interface Snapshot {
@@ -79,75 +77,66 @@ interface Snapshot {
   readonly busyMs: number;
 }
 
-async function takeSnapshot(
+const failureCheckMs = 100;
+
+async function snapshotAfter(
+  delayMs: number,
   system: SystemUnderTest,
   { machineBusyMs }: WindowOptions,
-): Promise<Snapshot | null> {
+): Promise<Snapshot> {
+  for (let left = delayMs; left > 0; left -= failureCheckMs) {
+    await sleep(Math.min(left, failureCheckMs));
+    throwIfFailed(system);
+  }
+  const busyMs = machineBusyMs();
   const [reading, nodes] = await Promise.all([system.load.read(), readNodes(system)]);
-  return reading === null ? null : { reading, nodes, busyMs: machineBusyMs() };
+  throwIfFailed(system);
+  return { reading: defined(reading, 'a running generator replies'), nodes, busyMs };
 }
 
-function windowMetrics(first: Snapshot, last: Snapshot): WindowMetrics {
-  const { reading } = last;
-  const before = first.reading;
-  const seconds = (reading.atMs - before.atMs) / 1000;
-  const commands = reading.totals.answered - before.totals.answered;
-  const throughput = commands / seconds;
-  const nodes = last.nodes.map((node, at) =>
-    nodeMetrics(defined(first.nodes[at], 'the same nodes'), node, throughput),
-  );
-  const cores = nodes.reduce((sum, { utilization }) => sum + utilization, 0);
-  const generator = (reading.cpuUs - before.cpuUs) / 1e6 / seconds;
-  const busy = (last.busyMs - first.busyMs) / 1000 / seconds;
+function windowMetrics(first: Snapshot, last: Snapshot, clients: number): WindowMetrics {
+  const [before, after] = [first.reading, last.reading];
+  const ms = after.atMs - before.atMs;
+  const commands = after.totals.answered - before.totals.answered;
+  const throughput = (1000 * commands) / ms;
+  const rates = last.nodes.map((node, at) => ratesOf(defined(first.nodes[at], 'a node'), node));
+  const perCommand = (perSecond: number): number => (commands === 0 ? 0 : perSecond / throughput);
+  const nodes = last.nodes.map(({ identity: { name, role, member, part }, status }, at) => {
+    const { cores, messages } = defined(rates[at], 'a node');
+    const cpuMsPerCommand = perCommand(1000 * cores);
+    const usage = { cpuMsPerCommand, messagesPerCommand: perCommand(messages) };
+    return { name, role, member, part, ...usage, residentBytes: status?.residentBytes ?? 0 };
+  });
   return {
+    clients,
     throughput,
     commands,
-    latencyMs: reading.latency,
+    latencyMs: after.latency,
     nodes,
-    cores,
-    generator,
-    others: Math.max(0, busy - cores - generator),
-    retried: reading.totals.retried - before.totals.retried,
-    timedOut: reading.totals.timedOut - before.totals.timedOut,
-    waiting: reading.waiting,
+    busiestCores: Math.max(...rates.map(({ cores }) => cores)),
+    totalCores: sum(rates.map(({ cores }) => cores)),
+    generatorCores: (after.cpuUs - before.cpuUs) / 1000 / ms,
+    machineCores: (last.busyMs - first.busyMs) / ms,
+    retried: after.totals.retried - before.totals.retried,
   };
 }
 
 /**
- * Each process reports its status at a slightly different time, so per-command values are computed
- * from rates and not from totals.
+ * Returns the cores that a process used and its messages per second. Each process reports at a
+ * slightly different time, so its totals cannot be divided by the commands of the window.
  */
-function nodeMetrics(before: NodeView, after: NodeView, throughput: number): NodeMetrics {
-  const { name, role, member, part } = after.identity;
-  const from = before.status;
-  const to = after.status;
-  const seconds = from === null || to === null ? 0 : (to.atMs - from.atMs) / 1000;
-  if (from === null || to === null || seconds <= 0) {
-    const none = { cpuMsPerCommand: 0, utilization: 0, messagesPerCommand: 0 };
-    return { name, role, member, part, ...none, residentBytes: 0, pacedLostMs: 0 };
-  }
-  const cores = (to.cpuUs - from.cpuUs) / 1e6 / seconds;
-  const messages = (messagesOf(to) - messagesOf(from)) / seconds;
+function ratesOf(
+  { status: from }: NodeView,
+  { status: to }: NodeView,
+): { readonly cores: number; readonly messages: number } {
+  if (from === null || to === null || to.atMs <= from.atMs) return { cores: 0, messages: 0 };
+  const seconds = (to.atMs - from.atMs) / 1000;
   return {
-    name,
-    role,
-    member,
-    part,
-    cpuMsPerCommand: throughput === 0 ? 0 : (cores * 1000) / throughput,
-    utilization: cores,
-    messagesPerCommand: throughput === 0 ? 0 : messages / throughput,
-    residentBytes: to.residentBytes,
-    pacedLostMs: to.pacedLostMs - from.pacedLostMs,
+    cores: (to.cpuUs - from.cpuUs) / 1e6 / seconds,
+    messages: (messagesOf(to) - messagesOf(from)) / seconds,
   };
 }
 
 function messagesOf({ counters }: NonNullable<NodeView['status']>): number {
   return counters.received + counters.sent + counters.fromClients + counters.toClients;
-}
-
-const stopCheckMs = 100;
-
-async function sleepUnless(ms: number, isStopped: () => boolean): Promise<void> {
-  for (let left = ms; left > 0 && !isStopped(); left -= stopCheckMs)
-    await sleep(Math.min(left, stopCheckMs));
 }

@@ -6,6 +6,7 @@ import type { Durability } from './log/durable-log.ts';
 import type { Batching } from './node/dispatcher.ts';
 import type { FatalKind } from './node/node.ts';
 import type { NodeStatus } from './status.ts';
+import type { ThrottleSetting } from './throttle.ts';
 
 /** The first message to a process: which node to run, and with which settings. */
 export interface StartNode {
@@ -36,8 +37,6 @@ export interface StartNode {
   readonly expectsData: boolean;
   /** Interval between status reports. */
   readonly statusMs: number;
-  /** Virtual time per message (see `pace.ts`), or null to run at full speed. */
-  readonly paceUs: number | null;
 }
 
 export type ToNode =
@@ -47,7 +46,7 @@ export type ToNode =
   | { readonly kind: 'go' }
   /** Requests a status report now. */
   | { readonly kind: 'report' }
-  | { readonly kind: 'pace'; readonly paceUs: number | null; readonly timerScale: number }
+  | { readonly kind: 'throttle'; readonly setting: ThrottleSetting }
   | { readonly kind: 'stop' };
 
 /**

@@ -18,6 +18,7 @@ import { folderDisk } from './log/disk.ts';
 import { DurableLog, type OpenLog } from './log/durable-log.ts';
 import type { EvaluatorFactory } from './node/evaluator.ts';
 import { Node } from './node/node.ts';
+import { Throttle } from './throttle.ts';
 import { dialAddress, listenAt, systemClock } from './transport/sockets.ts';
 
 /** Rate limit of the diagnostic log, so that hostile peers cannot fill the disk. */
@@ -41,6 +42,21 @@ let node: Node | null = null;
 let hasStarted = false;
 let windowStart = 0;
 let linesInWindow = 0;
+
+const throttle = new Throttle(systemClock, () => cpuUs() / 1000);
+const neverNotified = new Int32Array(new SharedArrayBuffer(4));
+
+function cpuUs(): number {
+  const { user, system } = process.cpuUsage();
+  return user + system;
+}
+
+/** The pause blocks the event loop, so that input piles up as it would at a busy process. */
+function runThrottled(call: () => void): void {
+  call();
+  const pauseMs = throttle.charge();
+  if (pauseMs > 0) Atomics.wait(neverNotified, 0, 0, pauseMs);
+}
 
 function logLine(text: string): void {
   const now = performance.now();
@@ -89,10 +105,10 @@ async function start(config: StartNode): Promise<void> {
     code,
     makeEvaluator,
     log: opened,
-    clock: systemClock,
+    clock: throttle.clock,
     dial: dialAddress,
     prng: Prng.fromSeed(config.seed),
-    defer: setImmediate,
+    defer: (call) => setImmediate(runThrottled, call),
     onFatal: fail,
     onConnected: () => sendToSupervisor({ kind: 'connected' }),
     logLine,
@@ -164,11 +180,10 @@ function columnsOf(
 
 function report(): void {
   if (node === null) return;
-  const { user, system } = process.cpuUsage();
   const residentBytes = process.memoryUsage.rss();
   const atMs = performance.timeOrigin + performance.now();
-  const cpuUs = user + system;
-  sendToSupervisor({ kind: 'status', status: { ...node.status(), cpuUs, residentBytes, atMs } });
+  const status = { ...node.status(), cpuUs: cpuUs(), residentBytes, atMs };
+  sendToSupervisor({ kind: 'status', status });
 }
 
 function stop(): void {
@@ -196,8 +211,8 @@ function handleControlMessage(message: ToNode): void {
     case 'report':
       report();
       break;
-    case 'pace':
-      node?.setPace(message.paceUs, message.timerScale);
+    case 'throttle':
+      throttle.set(message.setting);
       break;
     case 'stop':
       stop();

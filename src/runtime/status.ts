@@ -70,9 +70,4 @@ export interface NodeStatus {
   readonly connections: number;
   /** True if all outbound links are open. */
   readonly connected: boolean;
-  /**
-   * Virtual time that a paced process lost while work was waiting, because the machine was too
-   * slow.
-   */
-  readonly pacedLostMs: number;
 }

@@ -1,12 +1,7 @@
 /** Tests that correct client histories pass the check and that each kind of violation is found. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
-import { checkHistory, readHistory } from '../../src/measure/history-check.ts';
-
-const folder = mkdtempSync(join(tmpdir(), 'compart-history-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+import { expect, test } from 'vitest';
+import { checkHistory } from '../../src/measure/history-check.ts';
+import type { ClientEvent } from '../../src/verify/history/client-history.ts';
 
 const none = {
   issued: 0,
@@ -20,12 +15,11 @@ const none = {
 };
 
 /**
- * Writes a history file. `w1 v` is a write and `r1 v` a read of `v` by process 1. A suffix `?`
+ * Builds a history. `w1 v` is a write and `r1 v` a read of `v` by process 1. A suffix `?`
  * gives only the invocation, and `!` only the response.
  */
-function historyOf(lines: readonly string[]): string {
-  const file = join(folder, 'history.jsonl');
-  const events = lines.flatMap((line) => {
+function historyOf(lines: readonly string[]): readonly ClientEvent[] {
+  return lines.flatMap((line): ClientEvent[] => {
     const [word = '', value = ''] = line.split(' ');
     const f = word.startsWith('w') ? 'write' : 'read';
     const event = {
@@ -33,7 +27,7 @@ function historyOf(lines: readonly string[]): string {
       f,
       key: 'k',
       value: value === '' ? null : value,
-    };
+    } as const;
     if (word.endsWith('?')) return [{ ...event, type: 'invoke' }];
     if (word.endsWith('!')) return [{ ...event, type: 'ok' }];
     const invocation = f === 'read' ? { ...event, value: null } : event;
@@ -42,8 +36,6 @@ function historyOf(lines: readonly string[]): string {
       { ...event, type: 'ok' },
     ];
   });
-  writeFileSync(file, events.map((event) => `${JSON.stringify({ ...event, time: 1 })}\n`).join(''));
-  return file;
 }
 
 test.each([
@@ -69,7 +61,7 @@ test.each([
   ],
   ['a read of a value that was never written is a violation', ['w1 a', 'r2 z'], 0, 'violated'],
 ] as const)('%s', (_, lines, lost, verdict) => {
-  const found = checkHistory(historyOf(lines), { ...none, issued: 4, answered: 4 }, true);
+  const found = checkHistory(historyOf(lines), { ...none, issued: 4, answered: 4 });
   expect(found).toMatchObject({ commands: 4, lost, verdict, duplicated: 0, object: 'key-value' });
   expect(found.problem === null).toBe(verdict === 'linearizable');
 });
@@ -94,15 +86,6 @@ test.each([
 ] as const)(
   'without a key-value interface the verdict follows from the totals: %j',
   (totals, expected) => {
-    expect(checkHistory('', { ...none, ...totals }, false)).toMatchObject(expected);
+    expect(checkHistory(null, { ...none, ...totals })).toMatchObject(expected);
   },
 );
-
-test('a long history is read in chunks', () => {
-  const file = join(folder, 'long.jsonl');
-  const line = `${JSON.stringify({ process: 1, type: 'invoke', f: 'read', key: 'ä'.repeat(500), value: null, time: 1 })}\n`;
-  writeFileSync(file, line.repeat(9000));
-  const events = readHistory(file);
-  expect(events).toHaveLength(9000);
-  expect(new Set(typeof events === 'string' ? [] : events.map(({ key }) => key)).size).toBe(1);
-});

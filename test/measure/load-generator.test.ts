@@ -160,8 +160,7 @@ test('an unanswered request is retried at the next member and finally abandoned'
     contradictory: 0,
     stray: 0,
   });
-  const lines = recorder.drain().trim().split('\n');
-  expect(lines.map((line) => JSON.parse(line).type)).toEqual(['invoke', 'info']);
+  expect(recorder.events.map(({ type }) => type)).toEqual(['invoke', 'info']);
 });
 
 test('a member may reply once per attempt, and all replies must be equal', () => {
@@ -187,11 +186,7 @@ test("the history records invocations and responses in the linearizability check
     advance(1);
     answer(sent[at], 'seen');
   }
-  const events = recorder
-    .drain()
-    .trim()
-    .split('\n')
-    .map((line) => JSON.parse(line));
+  const { events } = recorder;
   expect(events).toHaveLength(24);
   const reads = events.filter(({ f }) => f === 'read');
   const writes = events.filter(({ f }) => f === 'write');
@@ -199,8 +194,8 @@ test("the history records invocations and responses in the linearizability check
     expect.objectContaining({ process: 0, type: 'invoke', value: null }),
     expect.objectContaining({ process: 0, type: 'ok', value: 'seen' }),
   ]);
-  expect(writes[0].value).toMatch(/^v\d+\.*$/);
-  expect(writes[1]).toMatchObject({ type: 'ok', value: writes[0].value, key: writes[0].key });
+  expect(writes[0]?.value).toMatch(/^v\d+\.*$/);
+  expect(writes[1]).toMatchObject({ type: 'ok', value: writes[0]?.value, key: writes[0]?.key });
   expect(events.map(({ time }) => time)).toEqual(
     [...events.map(({ time }) => time)].sort((a, b) => a - b),
   );
@@ -210,11 +205,7 @@ test('an audit reads every key once', () => {
   const { generator, recorder, sent, answer } = setUp();
   generator.start({ kind: 'audit' });
   for (const each of sent) answer(each, '');
-  const events = recorder
-    .drain()
-    .trim()
-    .split('\n')
-    .map((line) => JSON.parse(line));
+  const { events } = recorder;
   const read = events.filter(
     ({ type, f, value }) => type === 'ok' && f === 'read' && value === null,
   );

@@ -103,7 +103,6 @@ class NodeFixture {
       incarnation: 0,
       life: 1,
       batching,
-      paceUs: null,
       log: opened.value,
       onFatal: (kind, message) => this.fatal.push(`${kind}: ${message}`),
       onConnected: () => undefined,

@@ -9,6 +9,7 @@ import {
   type Action,
   actionsOf,
   type ClientOperation,
+  lineError,
   operationsOf,
 } from '../../verify/history/client-history.ts';
 import {
@@ -84,6 +85,9 @@ function check(text: string, flags: CheckHistoryFlags): Parsed<View> {
   const parsed = parseClientHistory(text, settings);
   if (parsed.kind === 'err') return parsed;
   const history = parsed.value;
+  if (history.events.length === 0) {
+    return lineError(1, 'the history has no client operation; check that the recorder wrote it');
+  }
   const initial = optional(flags.initial, (value) => readInitial(value, history.format));
   if (initial.kind === 'err') return initial;
   const operations = operationsOf(history.events, history.lines);

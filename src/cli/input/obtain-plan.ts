@@ -19,19 +19,20 @@ export interface ObtainedPlan {
 }
 
 /** The flags that configure optimizing a program. Only `functions` also applies to a plan. */
-export type PlanFlags = Pick<JobFlags, 'set' | 'machines' | 'functions'>;
+export type PlanFlags = Pick<JobFlags, 'set' | 'machines' | 'functions' | 'model'>;
 
 /** Reads a plan or optimizes a program. `--set` and `--machines` are errors for a plan. */
 export async function obtainPlan(
   context: Context,
   file: string,
-  { set, machines, functions }: PlanFlags,
+  { set, machines, functions, model }: PlanFlags,
 ): Promise<Result<ObtainedPlan, Failure>> {
   const read = await readPlanOrProgram(file);
   if (read.kind === 'err') return read;
   if (read.value.kind === 'plan') {
     const fixed = rejectPlanFlags(file, set, machines);
     if (fixed !== null) return err(fixed);
+    if (model !== undefined) return err(fixedBy(file, 'cost model', `--model ${model}`));
     return ok({ plan: read.value.plan, finished: null, interrupted: null });
   }
   if (read.value.isShipped) noteShipped(context.terminal, file);
@@ -39,6 +40,7 @@ export async function obtainPlan(
     ...defaultJobFlags,
     set,
     ...(machines === undefined ? {} : { machines }),
+    ...(model === undefined ? {} : { model }),
     ...(functions === undefined ? {} : { functions }),
   });
   if (job.kind === 'err') return job;
@@ -58,10 +60,10 @@ export function rejectPlanFlags(
 ): Failure | null {
   const [first] = set;
   const [name = ''] = first?.split('=') ?? [];
-  if (machines !== undefined) return fixed(file, 'number of machines', `--machines ${machines}`);
-  return first === undefined ? null : fixed(file, `\`${name}\``, `--set ${first}`);
+  if (machines !== undefined) return fixedBy(file, 'number of machines', `--machines ${machines}`);
+  return first === undefined ? null : fixedBy(file, `\`${name}\``, `--set ${first}`);
 }
 
-function fixed(file: string, what: string, flag: string): Failure {
+function fixedBy(file: string, what: string, flag: string): Failure {
   return inputError(commandMessages.report('CF0018', undefined, { file, what, flag }));
 }

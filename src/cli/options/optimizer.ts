@@ -34,7 +34,7 @@ export interface JobFlags extends LimitFlags {
   readonly target?: string;
   readonly set: readonly string[];
   readonly rules: string;
-  readonly model: string;
+  readonly model?: string;
   readonly functions?: string;
   readonly seed: string;
   readonly limitMs?: string;
@@ -45,7 +45,6 @@ export const defaultJobFlags: JobFlags = {
   cost: 'throughput',
   set: [],
   rules: 'all',
-  model: 'throughput',
   seed: '0',
 };
 
@@ -71,7 +70,7 @@ export async function readJob(flags: JobFlags): Promise<Result<Job, Failure>> {
   const functions = await readFunctionsFlag(flags.functions);
   const parsed = [objective, rules, limits, set, seed, machines, target, limitMs, functions];
   const problems = parsed.flatMap((each) => (each.kind === 'err' ? each.error : []));
-  const model = await readModel(flags.model);
+  const model = await readModel(flags.model ?? 'throughput');
   if (model.kind === 'err') {
     return err({ ...model.error, diagnostics: [...problems, ...model.error.diagnostics] });
   }

@@ -18,9 +18,9 @@ export function functionsOption(): Option {
   return new Option('--functions <file.mjs>', text);
 }
 
-export function modelOption(defaultName: string, description = 'cost model'): Option {
-  const text = `${description}: a shipped name or a JSON file`;
-  return new Option('--model <name>', text).default(defaultName);
+export function modelOption(): Option {
+  const text = 'cost model: node, published or a JSON file (default: node)';
+  return new Option('--model <name>', text);
 }
 
 export function machinesOption(): Option {

@@ -1,105 +1,94 @@
-/** Plots latency against throughput as an SVG, with one panel per mode and one curve per side. */
+/** Plots a benchmark as an SVG: latency against throughput, and the CPU time of each role. */
 
 import * as Plot from '@observablehq/plot';
 import { parseHTML } from 'linkedom';
-import type { ModeResult } from '../../measure/mode-result.ts';
-import { sides } from '../../measure/sides.ts';
+import { type LoadPoint, roleTimes } from '../../measure/comparison.ts';
+import { median } from '../../measure/statistics.ts';
+import type { BenchDocument, BenchSide } from '../commands/bench/document.ts';
+import { verdictSentence } from './bench-report.ts';
 
-interface Point {
-  readonly side: string;
-  readonly clients: number;
-  readonly throughput: number;
-  readonly p50: number;
-  readonly p99: number;
-}
+const [curveWidth, barsWidth] = [480, 420];
+const [titleHeight, panelHeight] = [64, 320];
 
-const width = 760;
-const panelHeight = 380;
-const titleHeight = 44;
+/** A colour-blind-safe pair. The curves and bars are also labelled. */
+const color = { domain: ['original', 'plan'], range: ['#b35806', '#2166ac'] };
 
-/** A colour-blind-safe pair. The curves are also labelled. */
-const colours = { original: '#b35806', optimized: '#2166ac' } as const;
+type NamedSides = readonly (readonly [string, BenchSide])[];
 
-/** Each curve connects the points of the sweep in order of client count. */
-export function benchPlot(program: string, results: readonly ModeResult[]): string {
-  const panels = results.map((result, at) => panelOf(program, result, at * panelStep));
-  const height = results.length * panelStep;
+export function benchPlot(document: BenchDocument): string {
+  const sides: NamedSides = [
+    ['original', document.original],
+    ['plan', document.optimized],
+  ];
+  const [width, height] = [curveWidth + barsWidth, titleHeight + panelHeight];
+  const text = (x: number, y: number, style: string, content: string): string =>
+    `<text x="${x}" y="${y}" font-family="system-ui, sans-serif" ${style}>${content.replace(/[<&]/g, (each) => `&#${each.charCodeAt(0)};`)}</text>`;
+  const caption = 'font-size="12" fill="#555"';
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" height="${height}" viewBox="0 0 ${width} ${height}">`,
     `<rect width="${width}" height="${height}" fill="white"/>`,
-    ...panels,
+    text(12, 24, 'font-size="15" font-weight="bold"', verdictSentence(document)),
+    text(12, 52, caption, 'Rising load, scaled to one core per process. Rings are single rounds.'),
+    text(curveWidth + 12, 52, caption, 'The busiest process of each role. Ticks are predictions.'),
+    panel(0, curves(sides)),
+    panel(curveWidth, bars(sides)),
     '</svg>',
     '',
   ].join('\n');
 }
 
-const panelStep = panelHeight + titleHeight;
-
-function panelOf(program: string, result: ModeResult, top: number): string {
-  const points = sides.flatMap((side) =>
-    result[side].sweep.map((point): Point => ({ side, ...point })),
-  );
-  const ends = sides.flatMap((side) => points.filter((point) => point.side === side).slice(-1));
+function panel(left: number, options: Plot.PlotOptions): string {
   const { document } = parseHTML('<!doctype html><html><body></body></html>');
-  const plot = Plot.plot({
-    document,
-    width,
-    height: panelHeight,
-    marginLeft: 60,
-    marginRight: 100,
-    marginBottom: 45,
-    grid: true,
-    style: { fontSize: '12px' },
-    x: { label: 'commands per second', zero: true, nice: true },
-    y: { label: 'latency, ms', type: 'log', nice: true, tickFormat: (ms: number) => `${ms}` },
-    color: { domain: [...sides], range: sides.map((side) => colours[side]) },
-    marks: [
-      Plot.line(points, { x: 'throughput', y: 'p50', stroke: 'side', z: 'side', marker: true }),
-      Plot.line(points, {
-        x: 'throughput',
-        y: 'p99',
-        stroke: 'side',
-        z: 'side',
-        strokeDasharray: '3 4',
-        strokeWidth: 1,
-      }),
-      Plot.text(points, {
-        x: 'throughput',
-        y: 'p50',
-        text: 'clients',
-        dy: 11,
-        dx: 9,
-        fontSize: 10,
-        fill: 'side',
-      }),
-      // One label goes above and one below, because the curves may end at the same point.
-      ...ends.map((end) =>
-        Plot.text([end], {
-          x: 'throughput',
-          y: 'p50',
-          text: 'side',
-          fill: 'side',
-          dx: 14,
-          dy: end.side === 'original' ? -12 : 4,
-          textAnchor: 'start',
-        }),
-      ),
-    ],
+  const shared = { document, height: panelHeight, marginBottom: 45, color };
+  const plot = Plot.plot({ ...shared, style: { fontSize: '12px' }, ...options });
+  return plot.outerHTML.replace('<svg ', `<svg x="${left}" y="${titleHeight}" `);
+}
+
+function curves(sides: NamedSides): Plot.PlotOptions {
+  const pointOf = (side: string, { throughput, latencyMs }: LoadPoint) => {
+    return { side, x: throughput / 1000, y: latencyMs.p50 };
+  };
+  const rounds = sides.flatMap(([side, { measured }]) =>
+    measured.rounds.filter(({ throughput }) => throughput > 0).map((each) => pointOf(side, each)),
+  );
+  const peaks = sides.map(([side, { measured }]) => {
+    const y = median(measured.rounds.map(({ latencyMs }) => latencyMs.p50));
+    return { side, x: measured.capacity / 1000, y };
   });
-  const inner = plot.outerHTML.replace('<svg ', `<svg y="${top + titleHeight}" `);
-  const titles = [
-    `<text x="12" y="${top + 18}" font-family="system-ui, sans-serif" font-size="14" font-weight="bold">${program}, ${modeText(result)}</text>`,
-    `<text x="12" y="${top + 36}" font-family="system-ui, sans-serif" font-size="12" fill="#555">median (line) and 99th percentile (dashed) from ${clientsText(points)} clients, closed loop</text>`,
-  ];
-  return [...titles, inner].join('\n');
+  const sweeps = sides.flatMap(([side, { measured }]) =>
+    measured.sweep.map((each) => pointOf(side, each)),
+  );
+  const place = { x: 'x', y: 'y', stroke: 'side' };
+  return {
+    width: curveWidth,
+    marginLeft: 48,
+    marginRight: 30,
+    marginTop: 30,
+    grid: true,
+    x: { label: 'thousand commands per second', zero: true, nice: true },
+    y: { label: 'median latency, ms', type: 'log', nice: true, tickFormat: String, ticks: 4 },
+    marks: [
+      Plot.dot(rounds, { ...place, strokeOpacity: 0.5 }),
+      Plot.line([...sweeps, ...peaks], { ...place, z: 'side', marker: true }),
+      Plot.text(peaks, { x: 'x', y: 'y', text: 'side', fill: 'side', dy: -16, fontWeight: 'bold' }),
+    ],
+  };
 }
 
-function modeText({ mode, paceUs, share }: ModeResult): string {
-  if (paceUs !== null) return `${mode}: ${paceUs} µs a message`;
-  return share === null ? mode : `${mode}: ${Math.round(share * 100)} % of a core each`;
-}
-
-function clientsText(points: readonly Point[]): string {
-  const clients = points.map((point) => point.clients);
-  return `${Math.min(...clients)} to ${Math.max(...clients)}`;
+function bars(sides: NamedSides): Plot.PlotOptions {
+  const rows = sides.flatMap(([side, { measured, predicted }]) =>
+    [...roleTimes(measured)].map(([role, time]) => {
+      return { side, label: `${side}: ${role}`, time, predicted: predicted.roles[role] ?? 0 };
+    }),
+  );
+  return {
+    width: barsWidth,
+    marginLeft: 170,
+    x: { label: 'CPU time per command, µs', grid: true, nice: true },
+    y: { label: null, domain: rows.map(({ label }) => label), padding: 0.25 },
+    marks: [
+      Plot.barX(rows, { x: 'time', y: 'label', fill: 'side', fillOpacity: 0.8 }),
+      Plot.tickX(rows, { x: 'predicted', y: 'label', strokeWidth: 2 }),
+    ],
+  };
 }

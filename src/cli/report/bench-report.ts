@@ -1,111 +1,114 @@
-/**
- * The text report of `bench`: predicted and measured figures of both sides, and measurement
- * warnings.
- */
+/** The text report of `bench`: the verdict, and predicted beside measured figures of both sides. */
 
-import { grouped } from '../../base/counted.ts';
-import type { ModeResult, SideResult } from '../../measure/mode-result.ts';
-import { sides } from '../../measure/sides.ts';
-import { milliseconds, rate } from '../terminal/figures.ts';
-import { fitTable, labelled, table } from '../terminal/layout.ts';
+import { counted, grouped } from '../../base/counted.ts';
+import { roleTimes } from '../../measure/comparison.ts';
+import type { BenchDocument, BenchSide } from '../commands/bench/document.ts';
+import { microseconds, milliseconds, rate, ratio } from '../terminal/figures.ts';
+import { table } from '../terminal/layout.ts';
 import type { Stream } from '../terminal/terminal.ts';
+import { field, verdictLines } from './common.ts';
 
-export function benchReport(result: ModeResult, stream: Stream): string {
-  const lines = [
-    stream.style.strong(titleOf(result)),
+const tones = {
+  faster: 'good',
+  same: 'undecided',
+  inconclusive: 'undecided',
+  slower: 'bad',
+} as const;
+
+/** The role table shows this many of each side's busiest roles. */
+const rolesMax = 6;
+
+/** `plot` is the path of the saved plot. */
+export function benchReport(
+  document: BenchDocument,
+  plot: string,
+  stream: Stream,
+): readonly string[] {
+  const { verdict, measured, original, optimized } = document;
+  const { columns } = stream;
+  const share = `${(100 * measured.share).toFixed(measured.share < 0.1 ? 1 : 0)} % of a core`;
+  const rounds = counted(original.measured.rounds.length, 'round');
+  const method = `${rounds}; every process had ${share}, and capacity is scaled to a whole core`;
+  const histories = [historyText('original', original), historyText('plan', optimized)];
+  return [
+    ...verdictLines(verdict, tones[verdict], verdictSentence(document), stream),
     '',
-    ...sideTable(result),
+    ...sideTable(document),
     '',
-    ...nodeTable(result, stream.columns),
+    ...roleTable(document),
     '',
-    ...historyLines(result),
-    ...result.doubts.flatMap((doubt) => ['', ...labelled('  note', doubt, stream.columns, 8)]),
+    ...field('History', histories, columns),
+    ...field('Why', measured.obstacles, columns),
+    ...field('Note', measured.notes, columns),
+    ...field('Method', [method], columns),
+    ...field('Plot', [plot], columns),
   ];
-  return `${lines.join('\n')}\n\n`;
 }
 
-function titleOf({ perSecond, mode, batching, clients, paceUs, share }: ModeResult): string {
-  const what =
-    mode === 'paced'
-      ? `${paceUs} µs a message`
-      : share === null
-        ? ''
-        : `${percent(share)} of a core each`;
-  return [mode, what, `batching ${batching}`, loadOf(clients, perSecond)]
-    .filter(Boolean)
-    .join(', ');
+/** States the ratio of the capacities with its confidence interval. */
+export function verdictSentence({ program, ratio, rewrites }: BenchDocument): string {
+  const [low, high] = (ratio.interval ?? []).map((bound) => bound.toFixed(2));
+  const interval = low === undefined ? '' : ` (95 % interval ${low} to ${high})`;
+  const subject =
+    rewrites === 0
+      ? `The plan is ${program} unchanged, and serves`
+      : `The plan of ${program} serves`;
+  return `${subject} ${ratio.capacity.toFixed(2)}x the original's commands${interval}.`;
 }
 
-function loadOf({ original, optimized }: ModeResult['clients'], perSecond: number | null): string {
-  if (perSecond !== null) return `open loop, ${rate(perSecond)}`;
-  return original === optimized ? `${original} clients` : `${original} and ${optimized} clients`;
-}
-
-function sideTable({ original, optimized, ratio, messages }: ModeResult): readonly string[] {
-  const pair = (
+function sideTable({ original, optimized, measured, model }: BenchDocument): readonly string[] {
+  const row = (
     label: string,
-    of: (side: SideResult) => string,
-    compared: string = '',
-  ): readonly string[] => [`  ${label}`, of(original), of(optimized), compared];
+    of: (side: BenchSide) => number | undefined,
+    format: (value: number) => string,
+    remark = '',
+  ): readonly (readonly string[])[] => {
+    const [before, after] = [of(original), of(optimized)];
+    if (before === undefined || after === undefined) return [];
+    return [[`  ${label}`, format(before), format(after), ratio(before, after), remark]];
+  };
+  const oneMachine = `unthrottled, sharing ${counted(measured.cores, 'core')}`;
   const rows = [
-    ['', 'original', 'optimized', ''],
-    pair('machines', ({ machines }) => `${machines}`),
-    pair('predicted', ({ predicted }) => rate(predicted.throughput), times(ratio.predicted)),
-    ['  peak messages', ...sides.map((side) => messages[side].toFixed(2)), times(messages.ratio)],
-    pair('measured', ({ throughput }) => rate(throughput.median), times(ratio.throughput)),
-    pair(
-      '  range',
-      ({ throughput }) => `${rate(throughput.min)} to ${rate(throughput.max)}`,
-      `${times(ratio.pairs.min)} to ${times(ratio.pairs.max)}`,
+    ['', 'original', 'plan', '', ''],
+    ...row('machines', (side) => side.machines, String),
+    ...row('capacity', (side) => side.measured.capacity, rate, 'with one core per process'),
+    ...row('  predicted', (side) => side.predicted.throughput, rate, `by the model \`${model}\``),
+    ['  bottleneck', original.measured.bottleneck, optimized.measured.bottleneck, '', ''],
+    ['    predicted', original.predicted.bottleneck, optimized.predicted.bottleneck, '', ''],
+    ...row(
+      'total CPU',
+      (side) => 1000 * side.measured.cpuMsPerCommand,
+      microseconds,
+      'per command',
     ),
-    pair('capacity', ({ capacity }) => rate(capacity), times(ratio.capacity)),
-    pair('p50', ({ latencyMs }) => milliseconds(latencyMs.p50)),
-    pair('p99', ({ latencyMs }) => milliseconds(latencyMs.p99)),
-    pair('predicted bottleneck', ({ predicted }) => predicted.bottleneck),
-    pair('measured bottleneck', ({ bottleneck }) => bottleneck),
+    ...row('latency', (side) => side.measured.latencyMs?.p50, milliseconds, 'one client, median'),
+    ...row('on this machine', (side) => side.measured.throughput, rate, oneMachine),
   ];
-  return table(rows, ['left', 'right', 'right', 'right']);
+  return table(rows, ['left', 'right', 'right', 'right', 'left']);
 }
 
-/** Shows the busiest process of each role on each side. */
-function nodeTable(result: ModeResult, columns: number): readonly string[] {
-  const rows = sides.flatMap((side) => {
-    const nodes = result[side].nodes;
-    const roles = [...new Set(nodes.map(({ role }) => role))];
-    return roles.map((role) => {
-      const processes = nodes.filter((node) => node.role === role);
-      const busiest = processes.reduce((a, b) => (b.cpuMsPerCommand > a.cpuMsPerCommand ? b : a));
-      const messages = Math.max(...processes.map(({ messagesPerCommand }) => messagesPerCommand));
-      return [
-        `  ${side}`,
+/** Shows the CPU time per command of the busiest process of each role. */
+function roleTable({ original, optimized }: BenchDocument): readonly string[] {
+  const rowsOf = (name: string, { measured, predicted }: BenchSide) =>
+    [...roleTimes(measured)]
+      .sort(([, a], [, b]) => b - a)
+      .slice(0, rolesMax)
+      .map(([role, time], at) => [
+        at === 0 ? `  ${name}` : '',
         role,
-        `${processes.length}`,
-        `${(busiest.cpuMsPerCommand * 1000).toFixed(0)} µs`,
-        percent(busiest.utilization),
-        messages.toFixed(2),
-      ];
-    });
-  });
-  const header = ['', 'role', 'processes', 'CPU/command', 'core usage', 'messages/command'];
-  const right = 'right' as const;
-  const align = ['left', 'left', right, right, right, right] as const;
-  return fitTable([header, ...rows], columns, { align: [...align], minColumns: 4 }).lines;
+        microseconds(time),
+        microseconds(predicted.roles[role] ?? 0),
+      ]);
+  const header = ['  CPU per command', 'role', 'measured', 'predicted'];
+  const rows = [header, ...rowsOf('original', original), ...rowsOf('plan', optimized)];
+  return table(rows, ['left', 'left', 'right', 'right']);
 }
 
-function historyLines(result: ModeResult): readonly string[] {
-  return sides.map((side) => {
-    const { commands, lost, duplicated, verdict, object, problem } = result[side].history;
-    const what = object === 'key-value' ? 'as a key-value store' : 'each command on its own';
-    const counts = `${grouped(commands)} commands answered, ${lost} lost, ${duplicated} duplicated`;
-    const why = problem === null ? '' : `: ${problem}`;
-    return `  history   ${side}: ${counts}; ${verdict} (${what})${why}`;
-  });
-}
-
-function times(ratio: number): string {
-  return `${ratio.toFixed(2)}x`;
-}
-
-function percent(share: number): string {
-  return `${(share * 100).toFixed(share < 0.1 ? 1 : 0)} %`;
+function historyText(name: string, { history }: BenchSide): string {
+  if (history === undefined) return `${name}: not checked, because the run was interrupted`;
+  const { commands, lost, duplicated, verdict, object, problem } = history;
+  const isConsistent = verdict === 'linearizable' && object === 'request';
+  const counts = `${grouped(commands)} commands, ${lost} lost, ${duplicated} duplicated`;
+  const outcome = isConsistent ? 'consistent replies' : verdict;
+  return `${name}: ${outcome}; ${counts}${problem === null ? '' : `; ${problem}`}`;
 }

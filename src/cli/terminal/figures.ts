@@ -11,6 +11,10 @@ export function milliseconds(ms: number): string {
   return `${significant(ms)} ms`;
 }
 
+export function microseconds(us: number): string {
+  return `${significant(us)} µs`;
+}
+
 export function dollars(perHour: number): string {
   return `$${perHour.toFixed(2)}/h`;
 }

@@ -27,7 +27,6 @@ import {
   type EvaluatorFactory,
 } from './evaluator.ts';
 import { Inbox } from './inbox.ts';
-import { Pace } from './pace.ts';
 import { Timers } from './timers.ts';
 
 /** The reason why a node stopped itself. */
@@ -51,8 +50,6 @@ export interface NodeOptions {
   readonly incarnation: number;
   readonly life: number;
   readonly batching: Batching;
-  /** Virtual time per message (see `pace.ts`), or null to run at full speed. */
-  readonly paceUs: number | null;
   /** Null if the role has no durable relation. */
   readonly log: OpenLog | null;
   readonly limits: RuntimeLimits;
@@ -88,7 +85,6 @@ export class Node {
   readonly #peerLinks: readonly Link[];
   readonly #dispatcher: Dispatcher;
   readonly #inbox = new Inbox();
-  readonly #pace: Pace;
   readonly #sharesMember: boolean;
   #expired: ArmedFact[] = [];
   #held: HeldMessages[] = [];
@@ -101,12 +97,11 @@ export class Node {
     const { topology, identity, code, log, clock } = options;
     this.#options = options;
     this.#sharesMember = topology.domains[identity.domain]?.nodes.length !== 1;
-    this.#pace = new Pace(clock, options.paceUs);
     const recovered = log?.image ?? null;
     this.#evaluator =
       options.makeEvaluator?.(code, identity.member, recovered) ??
       new CompiledEvaluator(code, identity.member, recovered);
-    this.#timers = new Timers(code, this.#pace.clock, options.prng.split(), {
+    this.#timers = new Timers(code, clock, options.prng.split(), {
       onTimer: (timer) => this.#enqueue({ kind: 'timer', timer }),
       onExpired: (expired) => {
         this.#expired.push(...expired);
@@ -183,10 +178,6 @@ export class Node {
     if (!wasRunning) this.#end();
   }
 
-  setPace(paceUs: number | null, timerScale: number): void {
-    this.#pace.set(paceUs, timerScale);
-  }
-
   status(): NodeStatus {
     const { log } = this.#options;
     return {
@@ -197,7 +188,6 @@ export class Node {
       flushes: log?.log.flushes ?? 0,
       connections: this.#inbound.connections,
       connected: this.isConnected,
-      pacedLostMs: this.#pace.lostMs,
     };
   }
 
@@ -217,7 +207,6 @@ export class Node {
   }
 
   #enqueue(input: NodeInput): void {
-    if (this.#inbox.size === 0) this.#pace.arrive();
     this.#inbox.push(input);
     this.#schedule();
   }
@@ -232,19 +221,12 @@ export class Node {
     this.#isScheduled = false;
     if (this.#phase === 'ended') return;
     this.#idleRounds = 0;
-    const waitMs = this.#pace.waitMs();
-    if (waitMs > 0) {
-      this.#isScheduled = true;
-      this.#options.clock.after(waitMs, () => this.#processInbox());
-      return;
-    }
-    const room = this.#pace.room();
     // Expiries get their own tick, because a message in the same tick could delete the fact.
     if (this.#expired.length > 0) this.#expire();
     const isUnbatched = this.#options.batching === 'none';
-    const size = isUnbatched ? 1 : Math.min(room, this.#options.limits.batchMax);
+    const size = isUnbatched ? 1 : this.#options.limits.batchMax;
     for (
-      let batches = isUnbatched ? Math.min(room, unbatchedMax) : 1;
+      let batches = isUnbatched ? unbatchedMax : 1;
       batches > 0 && this.#inbox.size > 0;
       batches--
     ) {
@@ -259,10 +241,7 @@ export class Node {
   }
 
   #count(batch: readonly NodeInput[]): void {
-    let timers = 0;
-    for (const { kind } of batch) if (kind === 'timer') timers += 1;
-    this.#counters.timers += timers;
-    this.#pace.charge(batch.length - timers);
+    for (const { kind } of batch) if (kind === 'timer') this.#counters.timers += 1;
   }
 
   #expire(): void {
@@ -321,7 +300,6 @@ export class Node {
   }
 
   #sendAll(outbox: readonly Outgoing[]): void {
-    this.#pace.charge(outbox.length);
     const problem = this.#dispatcher.send(outbox);
     if (problem !== null) this.#fatal('program', problem);
   }

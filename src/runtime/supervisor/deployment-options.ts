@@ -38,8 +38,6 @@ export interface DeploymentOptions {
   readonly graceMs: number;
   /** Interval between the status reports of each process. */
   readonly statusMs: number;
-  /** Virtual time per message in microseconds (see `pace.ts`), or null to run at full speed. */
-  readonly paceUs: number | null;
   /** Path of the entry module of the processes, or null for `node-process.ts`. */
   readonly entry: string | null;
   /** Node.js flags for the processes, or null to inherit those of this process. */
@@ -79,7 +77,6 @@ export const defaultDeploymentOptions: Omit<DeploymentOptions, 'folder'> = {
   leaseMs: 15_000,
   graceMs: 5_000,
   statusMs: 500,
-  paceUs: null,
   entry: null,
   execArgv: null,
   onEvent: () => undefined,

@@ -9,6 +9,7 @@ import type { Program } from '../../ir/program.ts';
 import type { Address } from '../../wire/stream.ts';
 import type { FailureKind, FromNode } from '../control.ts';
 import { planHash } from '../plan-hash.ts';
+import type { ThrottleSetting } from '../throttle.ts';
 import { systemClock } from '../transport/sockets.ts';
 import { NodeChild } from './child.ts';
 import { DeploymentFolder } from './deployment-folder.ts';
@@ -32,7 +33,6 @@ export class Supervisor {
   readonly #records: readonly NodeRecord[];
   readonly #members: readonly MemberRecord[];
   #lastLife = 0;
-  #paceUs: number | null;
   #phase: 'starting' | 'running' | 'stopping' = 'starting';
   #problem: StartProblem | null = null;
   #onChange: (() => void) | null = null;
@@ -41,7 +41,6 @@ export class Supervisor {
   /** Throws if the deployment folder is not writable or is in use. */
   constructor(program: Program, options: DeploymentOptions) {
     this.#options = options;
-    this.#paceUs = options.paceUs;
     this.topology = topologyOf(program, options);
     this.plan = planHash(program, options.clients);
     this.#folder = new DeploymentFolder(options.folder, this.topology, this.plan);
@@ -130,14 +129,14 @@ export class Supervisor {
     for (const { child } of this.#records) child?.send({ kind: 'report' });
   }
 
-  /** Changes the pace (see `pace.ts`), and multiplies timer periods by `timerScale` from now on. */
-  setPace(paceUs: number | null, timerScale: number): void {
-    this.#paceUs = paceUs;
-    for (const { child } of this.#records) child?.send({ kind: 'pace', paceUs, timerScale });
+  /** Throttles the running processes for a benchmark (see `throttle.ts`). */
+  throttle(setting: ThrottleSetting): void {
+    for (const { child } of this.#records) child?.send({ kind: 'throttle', setting });
   }
 
   /** Kills all processes without waiting for them. */
   killAll(): void {
+    if (this.#phase === 'starting') this.#problem ??= { kind: 'spawn', message: 'interrupted' };
     this.#phase = 'stopping';
     for (const { child } of this.#records) child?.kill();
   }
@@ -225,7 +224,6 @@ export class Supervisor {
       dataFolder: this.#folder.dataFolder(identity),
       expectsData: record.hasData,
       statusMs: options.statusMs,
-      paceUs: this.#paceUs,
     });
   }
 

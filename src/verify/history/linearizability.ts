@@ -5,7 +5,7 @@
  * It uses the search of Wing and Gong ("Testing and Verifying Concurrent Objects", JPDC 1993) with
  * Lowe's memoization of visited configurations ("Testing for Linearizability", 2017). Keys that no
  * transaction connects are checked separately, because linearizability is local (Herlihy and Wing,
- * TOPLAS 1990).
+ * TOPLAS 1990). A register whose written values are unique needs the search only for a violation.
  */
 
 import { at, defined } from '../../base/assert.ts';
@@ -13,6 +13,7 @@ import { groupBy } from '../../base/collections.ts';
 import { actionsOf, type ClientOperation } from './client-history.ts';
 import { isObservable, type Model, Store, type Transition } from './model.ts';
 import { type ClientValue, printClientValue } from './value.ts';
+import { passesZoneTest } from './zones.ts';
 
 export interface LinearizabilityLimits {
   /**
@@ -54,6 +55,7 @@ export function checkLinearizable(
   const share = Math.floor(workMax / Math.max(groups.length, 1));
   let left = workMax;
   const check = (group: Group, budget: number): Outcome => {
+    if (model.name === 'register' && passesZoneTest(group, model.initial)) return 'linearizable';
     const search = new Search(group, model, true);
     const outcome = search.run(budget);
     left -= search.work;

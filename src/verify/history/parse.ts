@@ -42,9 +42,6 @@ export function parseClientHistory(
   try {
     const format = settings.format ?? detectFormat(text);
     const records = clientRecords(text, format);
-    if (records.length === 0) {
-      return lineError(1, 'the history has no client operation; check that the recorder wrote it');
-    }
     const isTuple = (settings.keys ?? detectKeyLayout(records)) === 'tuple';
     const events = records.map((record) => eventOf(record, isTuple));
     const lines = records.map(({ line }) => line);

@@ -1,154 +1,79 @@
-/**
- * The machine-readable outputs of `bench`: the result (`compart/bench@1`), the prediction that is
- * saved before measuring, and the CSV file.
- */
+/** The result of `bench` as a `compart/bench@1` document, from which its report is made too. */
 
-import type { BenchMode, ModeResult, Predicted, SideResult } from '../../../measure/mode-result.ts';
-import type { BothSides } from '../../../measure/sides.ts';
-import { compareMessages, type Visits } from '../../../measure/visits.ts';
+import { at } from '../../../base/assert.ts';
+import type { CapacityRun } from '../../../measure/capacity.ts';
+import type { Comparison, Measured } from '../../../measure/comparison.ts';
+import type { HistoryVerdict } from '../../../measure/load-protocol.ts';
+import type { Deployment, PlanDocument, Prediction } from '../../../plan/document.ts';
+import type { DeploymentOptions } from '../../../runtime/supervisor/deployment-options.ts';
 
-const BENCH_SCHEMA = 'compart/bench@1';
+export interface BenchSide {
+  readonly machines: number;
+  readonly predicted: Prediction & {
+    /** CPU time per command at the busiest process of each role, in microseconds. */
+    readonly roles: Readonly<Record<string, number>>;
+  };
+  readonly measured: Measured;
+  /** Absent if the run was interrupted before the check. */
+  readonly history?: HistoryVerdict;
+}
 
-/** The settings that all modes of a benchmark share. */
-export interface BenchSetting {
+export interface BenchDocument extends Pick<DeploymentOptions, 'batching' | 'durability' | 'seed'> {
+  readonly schema: 'compart/bench@1';
+  readonly verdict: Comparison['verdict'];
+  readonly ratio: Comparison['ratio'] & { readonly predicted: number };
   readonly program: string;
   readonly parameters: Readonly<Record<string, number>>;
-  readonly engine: string;
-  readonly seed: number;
-  /** The cost model behind the predictions. The paced mode counts messages instead. */
+  readonly engine: 'node';
+  /** The cost model that chose the plan and made the predictions. */
   readonly model: string;
-}
-
-/** The first mode is at the top level. Further modes have the same shape and go under `also`. */
-export function benchDocument(setting: BenchSetting, results: readonly ModeResult[]): object {
-  const [first, ...others] = results.map(modeDocument);
-  return {
-    schema: BENCH_SCHEMA,
-    ...setting,
-    ...first,
-    ...(others.length === 0 ? {} : { also: others }),
+  readonly rewrites: number;
+  readonly original: BenchSide;
+  readonly optimized: BenchSide;
+  readonly measured: Pick<Comparison, 'obstacles' | 'notes'> & {
+    readonly cores: number;
+    /** The fraction of a core that each process had. */
+    readonly share: number;
   };
 }
 
-function modeDocument(result: ModeResult): object {
-  const {
-    mode,
-    batching,
-    durability,
-    perSecond,
-    clients,
-    original,
-    optimized,
-    ratio,
-    paceUs,
-    share,
-    messages,
-    doubts,
-  } = result;
+export function benchDocument(
+  plan: PlanDocument,
+  { trials, share }: CapacityRun,
+  { verdict, ratio, sides, obstacles, notes }: Comparison,
+  { batching, durability, seed, cores }: DeploymentOptions & { readonly cores: number },
+): BenchDocument {
+  const predicted = plan.plan.predicted.throughput / plan.original.predicted.throughput;
   return {
-    mode,
+    schema: 'compart/bench@1',
+    verdict,
+    ratio: { ...ratio, predicted },
+    program: plan.program.name,
+    parameters: plan.program.parameters,
+    engine: 'node',
+    model: plan.cost.model,
+    rewrites: plan.trace.length,
     batching,
     durability,
-    clients,
-    ...(perSecond === null ? {} : { perSecond }),
-    original: sideDocument(original),
-    optimized: sideDocument(optimized),
-    ratio: { throughput: ratio.throughput, capacity: ratio.capacity },
-    predictedRatio: ratio.predicted,
-    messages,
-    measured: {
-      ratios: ratio.pairs,
-      ...(paceUs === null ? {} : { paceUs }),
-      ...(share === null ? {} : { share }),
-      doubts,
-    },
+    seed,
+    original: sideOf(plan.original, sides.original, at(trials, 0).history),
+    optimized: sideOf(plan.plan, sides.optimized, at(trials, 1).history),
+    measured: { cores, share, obstacles, notes },
   };
 }
 
-function sideDocument(side: SideResult): object {
-  const { machines, predicted, throughput, latencyMs, bottleneck, capacity } = side;
-  const { problem, ...history } = side.history;
+function sideOf(
+  { machines, predicted, roles }: Deployment,
+  measured: Measured,
+  history: HistoryVerdict | null,
+): BenchSide {
+  const times = roles.flatMap(({ name, utilization }) =>
+    utilization === undefined ? [] : [[name, (1e6 * utilization) / predicted.throughput] as const],
+  );
   return {
     machines,
-    predicted,
-    measured: {
-      throughput: throughput.median,
-      spread: throughput,
-      latencyMs,
-      bottleneck,
-      capacity,
-      nodes: side.nodes,
-      windows: side.windows.map(({ nodes: _, ...window }) => window),
-      totals: side.totals,
-      ...(side.sweep.length === 0 ? {} : { sweep: side.sweep }),
-    },
-    history: { ...history, ...(problem === null ? {} : { problem }) },
+    predicted: { ...predicted, roles: Object.fromEntries(times) },
+    measured,
+    ...(history === null ? {} : { history }),
   };
-}
-
-export interface BenchPrediction {
-  readonly mode: BenchMode;
-  readonly predicted: BothSides<Predicted>;
-  readonly paceUs: number | null;
-  readonly visits: BothSides<readonly Visits[]>;
-}
-
-export function predictionDocument(
-  setting: BenchSetting,
-  { mode, predicted, paceUs, visits }: BenchPrediction,
-): object {
-  return {
-    schema: 'compart/bench-prediction@1',
-    ...setting,
-    mode,
-    ...(paceUs === null ? {} : { paceUs }),
-    original: predicted.original,
-    optimized: predicted.optimized,
-    ratio: predicted.optimized.throughput / predicted.original.throughput,
-    messages: compareMessages(visits),
-  };
-}
-
-/** Formats one CSV row per measurement window. */
-export function benchCsv(results: readonly ModeResult[]): string {
-  const header = [
-    'mode',
-    'side',
-    'window',
-    'clients',
-    'throughput',
-    'p50Ms',
-    'p99Ms',
-    'cores',
-    'generatorCores',
-    'otherCores',
-    'busiest',
-    'busiestCpuMsPerCommand',
-    'retried',
-  ];
-  const rows = results.flatMap((result) =>
-    [result.original, result.optimized].flatMap((side) =>
-      side.windows.map((window, at) => {
-        const busiest = window.nodes.reduce((most, node) =>
-          node.cpuMsPerCommand > most.cpuMsPerCommand ? node : most,
-        );
-        return [
-          result.mode,
-          side.side,
-          at + 1,
-          result.clients[side.side],
-          window.throughput.toFixed(2),
-          window.latencyMs?.p50 ?? '',
-          window.latencyMs?.p99 ?? '',
-          window.cores.toFixed(3),
-          window.generator.toFixed(3),
-          window.others.toFixed(3),
-          busiest.name,
-          busiest.cpuMsPerCommand.toFixed(4),
-          window.retried,
-        ];
-      }),
-    ),
-  );
-  return [header, ...rows].map((row) => `${row.join(',')}\n`).join('');
 }

@@ -3,11 +3,12 @@
 import { resolve } from 'node:path';
 import type { Command } from 'commander';
 import type { Diagnostic } from '../../../base/diagnostic.ts';
-import { err, map, ok, type Result } from '../../../base/result.ts';
-import type { CostModel } from '../../../extract/cost-model.ts';
-import { type BenchMode, benchModes } from '../../../measure/mode-result.ts';
-import type { LoadSettings } from '../../../measure/mode-run.ts';
-import type { DeploymentOptions } from '../../../runtime/supervisor/deployment-options.ts';
+import { err, ok, type Result } from '../../../base/result.ts';
+import type { CapacitySettings } from '../../../measure/capacity.ts';
+import {
+  type DeploymentOptions,
+  defaultDeploymentOptions,
+} from '../../../runtime/supervisor/deployment-options.ts';
 import { type Failure, inputError } from '../../failure.ts';
 import type { PlanFlags } from '../../input/obtain-plan.ts';
 import { functionsOption, machinesOption, modelOption, setOption } from '../../options/shared.ts';
@@ -17,8 +18,10 @@ import {
   type Parsed,
   readFunctionsFlag,
   readInteger,
-  readRate,
 } from '../../options/values.ts';
+
+const defaultWindowSeconds = 3;
+const defaultRounds = 8;
 
 /** Adds the command without its action, which `program.ts` loads on demand. */
 export function defineBench(program: Command): Command {
@@ -26,96 +29,59 @@ export function defineBench(program: Command): Command {
     .command('bench')
     .summary('benchmark a plan against its original on real processes')
     .description(
-      `Runs a program and its plan alternately as real processes on this machine. Compares
-throughput, latency and CPU time with the predictions, and checks the client histories.
+      `Measures how many commands per second a program and its plan serve with one core per
+process, and checks their answers. Both run on this machine, with every process throttled to
+the same share of a core. The default run takes at most 3 minutes.
 
-  optimize bench voting.ir
-  optimize bench plan.json --mode paced --repeats 3
-  optimize bench paxos.ir --machines 16 --mode capped --plot paxos.svg`,
+  optimize bench paxos.ir
+  optimize bench voting.ir --machines 26 --repeats 20
+  optimize bench latest --plot latest.svg`,
     )
     .argument('<plan>', 'a program, a plan, or latest')
     .optionsGroup('When the input is a program:')
     .addOption(machinesOption())
     .addOption(setOption())
-    .addOption(functionsOption())
+    .addOption(modelOption())
     .optionsGroup('Processes:')
+    .addOption(functionsOption())
     .option('--engine <engine>', 'execution engine: node', 'node')
-    .option(
-      '--mode <list>',
-      'wall: unthrottled; capped: an equal CPU share per process; paced: a fixed time per message',
-      'wall,paced',
-    )
-    .option(
-      '--batching <kind>',
-      'messages per tick: tick (all that have arrived) or none (one) (default: none; paced: tick)',
-    )
+    .option('--batching <kind>', 'tick or none, as in `run`', defaultDeploymentOptions.batching)
     .option(
       '--durability <kind>',
-      'when durable facts are synced to disk: none, group or each (default: none; wall: group)',
+      'none, group or each, as in `run`',
+      defaultDeploymentOptions.durability,
     )
-    .option(
-      '--pace <us>',
-      'paced mode: microseconds per message (default: what this machine sustains)',
-    )
-    .option(
-      '--cap <percent>',
-      'capped mode: share of a core per process (default: 10, or less to fit)',
-    )
-    .addOption(modelOption('processes', 'cost model for the prediction'))
+    .option('--cap <percent>', 'share of a core per process (default: the most that fits)')
     .optionsGroup('Load:')
-    .option(
-      '--clients <n>',
-      'closed-loop clients, each with one command in flight (default: as declared)',
-    )
-    .option('--rate <n>', 'open loop: commands per second, regardless of latency')
-    .option('--duration <seconds>', 'length of a measurement window', '5')
-    .option('--warmup <seconds>', 'warm-up before each window', '2')
-    .option('--repeats <n>', 'windows per side; the sides alternate', '5')
+    .option('--clients <n>', 'closed-loop clients (default: enough to saturate each side)')
+    .option('--duration <seconds>', `length of a window (default: ${defaultWindowSeconds})`)
+    .option('--repeats <n>', `rounds of one window per side (default: up to ${defaultRounds})`)
+    .option('--warmup <seconds>', 'longest warm-up of each side', '20')
     .option('--seed <n>', 'seed of the workload', '0')
     .optionsGroup('Output:')
-    .option('--csv <file>', 'write one row per window')
-    .option(
-      '--plot <file.svg>',
-      'also measure with 1 to 256 clients, and plot latency against throughput',
-    )
-    .option('--folder <folder>', 'where to keep predictions, histories and logs')
+    .option('--plot <file.svg>', 'where to save the plot (default: in the folder)')
+    .option('--folder <folder>', 'where to keep the result, the plot and the logs')
     .option('--json', 'print JSON', false);
 }
 
 export interface BenchFlags extends PlanFlags {
   readonly engine: string;
-  readonly mode: string;
-  readonly model: string;
-  readonly batching?: string;
-  readonly durability?: string;
-  readonly pace?: string;
+  readonly batching: string;
+  readonly durability: string;
   readonly cap?: string;
   readonly clients?: string;
-  readonly rate?: string;
-  readonly duration: string;
+  readonly duration?: string;
+  readonly repeats?: string;
   readonly warmup: string;
-  readonly repeats: string;
   readonly seed: string;
-  readonly csv?: string;
   readonly plot?: string;
   readonly folder?: string;
   readonly json: boolean;
 }
 
-export interface BenchOptions extends LoadSettings {
-  readonly modes: readonly BenchMode[];
-  /** Null selects the default of each mode, as it does for `durability`. */
-  readonly batching: 'tick' | 'none' | null;
-  readonly durability: DeploymentOptions['durability'] | null;
-  readonly model: CostModel;
+export interface BenchOptions extends Omit<CapacitySettings, 'budgetMs' | 'deployment'> {
+  readonly deployment: Omit<DeploymentOptions, 'folder'>;
 }
-
-const engines = ['node'] as const;
-const durabilities = ['none', 'group', 'each'] as const;
-const batchings = ['tick', 'none'] as const;
-
-/** The client counts that `--plot` measures. */
-const plotClients: readonly number[] = [1, 4, 16, 64, 256];
 
 /** Validates the flags and reports all errors together. */
 export async function readBenchFlags(flags: BenchFlags): Promise<Result<BenchOptions, Failure>> {
@@ -125,44 +91,31 @@ export async function readBenchFlags(flags: BenchFlags): Promise<Result<BenchOpt
     errors.push(...read.error);
     return fallback;
   };
-  const integer = (flag: string, text: string, min: number, max: number): number =>
-    take(readInteger(flag, text, min, max), min);
-  const ifGiven = <T>(text: string | undefined, parse: (text: string) => Parsed<T>): T | null =>
-    take(optional(text, parse), null);
-  take(oneOf('engine', flags.engine, engines), 'node');
-  const options: Omit<BenchOptions, 'model'> = {
-    modes: take(readModes(flags.mode), []),
-    batching: ifGiven(flags.batching, (text) => oneOf('batching', text, batchings)),
-    durability: ifGiven(flags.durability, (text) => oneOf('durability', text, durabilities)),
-    paceUs: ifGiven(flags.pace, (text) => readInteger('--pace', text, 1, 1_000_000)),
-    share: ifGiven(flags.cap, (text) =>
-      map(readInteger('--cap', text, 1, 100), (percent) => percent / 100),
-    ),
-    clients: ifGiven(flags.clients, (text) => readInteger('--clients', text, 1, 100_000)),
-    perSecond: ifGiven(flags.rate, (text) => readRate('--rate', text)),
-    windowMs: integer('--duration', flags.duration, 1, 100_000) * 1000,
-    warmupMs: integer('--warmup', flags.warmup, 0, 100_000) * 1000,
-    repeats: integer('--repeats', flags.repeats, 1, 1000),
-    sweep: flags.plot === undefined ? [] : plotClients,
-    seed: integer('--seed', flags.seed, 0, 2 ** 31 - 1),
-    functions: take(await readFunctionsFlag(flags.functions), {}),
-    functionsFile: flags.functions === undefined ? null : resolve(flags.functions),
+  const integer = (flag: string, text: string | undefined, min: number, max: number) =>
+    take(
+      optional(text, (given) => readInteger(flag, given, min, max)),
+      null,
+    );
+  take(oneOf('engine', flags.engine, ['node']), 'node');
+  const percent = integer('--cap', flags.cap, 1, 100);
+  const options: BenchOptions = {
+    share: percent === null ? null : percent / 100,
+    clients: integer('--clients', flags.clients, 1, 100_000),
+    windowMs: 1000 * (integer('--duration', flags.duration, 1, 100_000) ?? defaultWindowSeconds),
+    warmupMs: 1000 * (integer('--warmup', flags.warmup, 0, 100_000) ?? 0),
+    rounds: integer('--repeats', flags.repeats, 1, 1000) ?? defaultRounds,
+    measuresLatency: true,
+    deployment: {
+      ...defaultDeploymentOptions,
+      batching: take(oneOf('batching', flags.batching, ['tick', 'none'] as const), 'tick'),
+      durability: take(
+        oneOf('durability', flags.durability, ['none', 'group', 'each'] as const),
+        'group',
+      ),
+      seed: integer('--seed', flags.seed, 0, 2 ** 31 - 1) ?? 0,
+      functions: take(await readFunctionsFlag(flags.functions), {}),
+      functionsFile: flags.functions === undefined ? null : resolve(flags.functions),
+    },
   };
-  // Imported here, because `--help` loads this module and must not load the compiler.
-  const { readModel } = await import('../../options/optimizer.ts');
-  const model = await readModel(flags.model);
-  if (model.kind === 'err') {
-    return err({ ...model.error, diagnostics: [...errors, ...model.error.diagnostics] });
-  }
-  return errors.length > 0 ? err(inputError(...errors)) : ok({ ...options, model: model.value });
-}
-
-function readModes(text: string): Parsed<readonly BenchMode[]> {
-  const modes: BenchMode[] = [];
-  for (const name of text.split(',').map((each) => each.trim())) {
-    const mode = oneOf('mode', name, benchModes);
-    if (mode.kind === 'err') return mode;
-    if (!modes.includes(mode.value)) modes.push(mode.value);
-  }
-  return ok(modes);
+  return errors.length > 0 ? err(inputError(...errors)) : ok(options);
 }

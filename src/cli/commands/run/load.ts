@@ -49,7 +49,7 @@ export async function startLoad(
     token: `load ${seed}`,
     single: batching === 'none',
     retryPolicy: { retryMs: program.workload.retryMs, timeoutMs },
-    historyFile: null,
+    records: false,
   });
   let refresh: ReturnType<typeof setInterval> | undefined;
   let isStarted = false;

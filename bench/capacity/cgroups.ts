@@ -1,11 +1,11 @@
 /**
- * CPU limits for capped mode. Each process gets its own Linux control group, limited through
+ * CPU limits that the kernel enforces. Each process gets its own Linux control group, limited through
  * `cpu.max` (cgroup v2) or `cpu.cfs_quota_us` (v1). A machine may mount both versions, so the
  * hierarchy that has the CPU controller is used.
  */
 import { existsSync, mkdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { err, ok, type Result } from '../base/result.ts';
+import { err, ok, type Result } from '../../src/base/result.ts';
 
 /** The quota period is short, so that a throttled process does not block its peers for long. */
 const periodUs = 20_000;
