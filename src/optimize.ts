@@ -20,8 +20,8 @@ import type { StepCertificate } from './certify/proof.ts';
 import type { ExternalFunctions } from './exec/functions.ts';
 import { documentOf } from './extract/build-document.ts';
 import type { CostModel } from './extract/cost-model.ts';
+import { extractWithRouteCosts } from './extract/costly-routes.ts';
 import { CERTIFICATE_CONDITION, Exclusions, requiringWitness } from './extract/exclusions.ts';
-import { extractPlan } from './extract/extract.ts';
 import { onlyIfCheaper } from './extract/if-cheaper.ts';
 import { functionKeys, instrument } from './extract/instrument.ts';
 import { factsOf, rateOf } from './extract/measured-facts.ts';
@@ -273,7 +273,7 @@ async function search(
     report(request, 'extract', `the plan for ${request.objective}`);
     const searched = { base: program, space: exclusions.spaceLeft(saturated), roots };
     const extracted = await runTimeSliced(
-      extractPlan(searched, measured, input, request),
+      extractWithRouteCosts(searched, measured, input, request),
       request.signal,
     );
     const document = documentOf(extracted, saturated, {

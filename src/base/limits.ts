@@ -19,6 +19,8 @@ export type Limits = {
   readonly payloadMax: number;
   /** Keys, clients and command weights of a workload. */
   readonly workloadMax: number;
+  /** The declared cost of one call of a function, in microseconds. */
+  readonly callCostMax: number;
 };
 
 export const defaultLimits: Limits = {
@@ -30,4 +32,5 @@ export const defaultLimits: Limits = {
   periodMsMax: 2 ** 31,
   payloadMax: 2 ** 20,
   workloadMax: 1_000_000_000,
+  callCostMax: 10_000_000,
 };

@@ -3,14 +3,16 @@
  * reveal that its processes have separate clocks (docs/certificates.md#settling).
  */
 
+import { at } from '../base/assert.ts';
 import { reachable } from '../base/graph.ts';
-import type { Clause } from '../ir/clause.ts';
+import { type Clause, isMinOrMax } from '../ir/clause.ts';
 import { eventRelations, isEventClause } from '../ir/events.ts';
 import { falsity, implies } from '../smt/build.ts';
 import { all, arbitrary } from './logic.ts';
 import { mayDerive } from './product.ts';
+import type { Premise } from './proof.ts';
 import { cutOf, type Step, subjectOf } from './rewrite.ts';
-import { namesReadBy, Tick, usesRelation } from './tick.ts';
+import { hasLattice, namesReadBy, pick, Tick, usesRelation } from './tick.ts';
 
 /**
  * Shows that no relation feeds itself across ticks without input, except by keeping its own facts.
@@ -50,11 +52,36 @@ export function settles(step: Step): void {
       goal: all(quiet.sorts(relation), (fact) =>
         implies(mayDerive(quiet.derivation(clause), fact), quiet.facts(relation)(fact)),
       ),
-      premises: () => quiet.premises(namesReadBy(clause)),
+      premises: () => [
+        ...quiet.premises(namesReadBy(clause)),
+        ...namesReadBy(clause).flatMap((name) => selection(quiet, name)),
+      ],
       // It may count down to a fixpoint.
       isSufficient: true,
     });
   }
+}
+
+/**
+ * States that a relation which only a `min` or `max` derives holds one of the values of each group.
+ * With it, `all(b) :+ best(b)` only keeps facts if `best(max<b>) :- all(b)`.
+ */
+function selection(tick: Tick, name: string): readonly Premise[] {
+  const { role } = tick;
+  const [clause, ...others] = role.clauses.filter(({ head }) => head.relation === name);
+  const isInitial = role.initial.some(({ relation }) => relation === name);
+  if (clause?.kind !== 'now' || others.length > 0 || isInitial) return [];
+  const [fold, ...more] = clause.head.args.filter((arg) => arg.kind !== 'plain');
+  if (fold?.kind !== 'aggregate' || !isMinOrMax(fold) || fold.fallback !== null) return [];
+  const derivation = tick.derivation(clause);
+  if (derivation.kind !== 'aggregate' || more.length > 0 || hasLattice(tick.columns(name)))
+    return [];
+  const { groupColumns, inputs } = derivation.aggregation;
+  const formula = all(tick.sorts(name), (fact) => {
+    const value = fact.filter((_, index) => !groupColumns.includes(index));
+    return implies(tick.facts(name)(fact), at(inputs, 0).holds(pick(fact, groupColumns), value));
+  });
+  return [{ text: `\`${name}\` holds one of its group's values`, formula, standing: 'known' }];
 }
 
 /** Matches `r(x, y) :+ r(x, y), ..`. */

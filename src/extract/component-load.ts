@@ -18,6 +18,7 @@ import { partitionsOf } from '../ir/size.ts';
 import type { KeyDistribution, LoadProfile, RoleLoad, Traffic } from '../plan/load-profile.ts';
 import type { ComponentView } from '../rewrite/component-view.ts';
 import { chargedTo, mapWork, type Work } from './cost-model.ts';
+import { functionTime, type RouteTimes } from './function-time.ts';
 import { observedChannel, observedKey } from './instrument.ts';
 
 /** A program with its load profile. */
@@ -25,11 +26,15 @@ export interface Measured {
   /** The profiled program, without the observers that `instrument` adds. */
   readonly program: Program;
   readonly profile: LoadProfile;
+  /** The cost of routes that a plan adds to the program. */
+  readonly routeTimes?: RouteTimes;
 }
 
 export interface ComponentLoad {
   /** Units of work per command. */
   readonly work: Work;
+  /** Microseconds per command in functions with a declared cost. No cost model scales it. */
+  readonly functionTime: number;
   readonly arrivals: readonly Arrival[];
 }
 
@@ -51,7 +56,7 @@ const loadsByRole = memoized(
 /** Returns the work and inbound traffic of a component. A role without a profile has none. */
 export function componentLoad(view: ComponentView, measured: Measured): ComponentLoad {
   const load = loadsByRole(measured.profile.roles).get(view.component.role);
-  if (load === undefined) return { work: mapWork(() => 0), arrivals: [] };
+  if (load === undefined) return { work: mapWork(() => 0), functionTime: 0, arrivals: [] };
   const isExternal = (role: string | undefined): boolean =>
     role !== undefined && roleNamed(measured.program, role)?.external === true;
   const received = readChannels(view).map((channel) =>
@@ -88,7 +93,7 @@ export function componentLoad(view: ComponentView, measured: Measured): Componen
       measured.profile.keys[observedKey(channel.name, of)]?.at(-1);
     return { channel: channel.name, messages: traffic.messages, keys, functions };
   });
-  return { work, arrivals };
+  return { work, functionTime: functionTime(view, load, measured.routeTimes), arrivals };
 }
 
 interface Received {

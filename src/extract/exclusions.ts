@@ -8,7 +8,7 @@ import type { Argument } from '../certify/witness.ts';
 import { type ConditionResult, no, yes } from '../prove/condition-result.ts';
 import type { Match, PassMatch, Rule } from '../rewrite/rule.ts';
 import type { Application, Saturated } from '../rewrite/saturate.ts';
-import type { PlanSpace } from './plan-table.ts';
+import { type PlanSpace, spaceWithout } from './plan-table.ts';
 
 /** The name under which the checker's refusals appear among the rejected rewrites. */
 export const CERTIFICATE_CONDITION = 'certificate';
@@ -43,13 +43,7 @@ export class Exclusions {
       application !== undefined &&
       (this.#applications.has(application) ||
         this.rejected.filter(({ rule }) => rule === application.rule.name).length >= refusalsMax);
-    return {
-      viewOf: (component) => space.viewOf(component),
-      planNodes: (plan) =>
-        space
-          .planNodes(plan)
-          .filter((each) => each.kind === 'alone' || !isExcluded(applications.get(each.node))),
-    };
+    return spaceWithout(space, (node) => isExcluded(applications.get(node)));
   }
 }
 

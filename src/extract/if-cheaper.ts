@@ -6,15 +6,15 @@
 
 import type { Result } from '../base/result.ts';
 import type { RejectedRewrite } from '../base/search-record.ts';
-import type { UncheckedPlan } from '../plan/document.ts';
+import type { Deployment, UncheckedPlan } from '../plan/document.ts';
 import type { PassStep } from '../rewrite/normalize.ts';
 import type { Rule } from '../rewrite/rule.ts';
 import type { Saturated } from '../rewrite/saturate.ts';
 import type { CostModel } from './cost-model.ts';
 import type { ExtractRequest } from './extract.ts';
 
-interface PlanOutcome {
-  readonly document: Pick<UncheckedPlan, 'plan'>;
+export interface PlanOutcome {
+  readonly document: { readonly plan: Pick<Deployment, 'machines' | 'predicted'> };
   /** False if no plan under the cap reaches the target. */
   readonly reached: boolean;
 }

@@ -27,6 +27,15 @@ export interface PlanSpace {
   readonly viewOf: (component: ClassId) => ComponentView;
 }
 
+/** Returns the space without some of its rewrites. */
+export function spaceWithout(space: PlanSpace, isExcluded: (node: NodeId) => boolean): PlanSpace {
+  return {
+    viewOf: (component) => space.viewOf(component),
+    planNodes: (plan) =>
+      space.planNodes(plan).filter((each) => each.kind === 'alone' || !isExcluded(each.node)),
+  };
+}
+
 /** A role of the base program and the class of its plans. */
 export interface PlanRoot {
   readonly role: string;
@@ -193,7 +202,7 @@ function unpartitionedLeaf(component: ClassId, context: Context): Leaf {
     view: { component: view.component, role: view.role, channels: view.program.channels },
     partitioning: null,
     load,
-    picoseconds: Math.round(timeOf(load.work, model.work) * 1e6),
+    picoseconds: Math.round((timeOf(load.work, model.work) + load.functionTime) * 1e6),
     machines: membersOf(searched.base, role) * partitionsOf(searched.base, role),
     shareOf: () => 1,
     heaviest: 0,

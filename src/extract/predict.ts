@@ -41,10 +41,8 @@ export function predict(measured: Measured, model: CostModel): Forecast {
     .map((role) => {
       const component = { role: role.name, relayed: [], observed: [], clauses: role.clauses };
       const view: ComponentView = { component, program, role };
-      return {
-        role: role.name,
-        microseconds: timeOf(componentLoad(view, measured).work, model.work),
-      };
+      const { work, functionTime } = componentLoad(view, measured);
+      return { role: role.name, microseconds: timeOf(work, model.work) + functionTime };
     });
   // The path was measured in this program, so it needs no extra hops.
   return forecast({ program, times, path: profile.path, model, senderOf: () => null });

@@ -39,8 +39,6 @@ export interface Builtin {
   readonly signatures: readonly Signature[];
   /** Functional dependencies other than the trivial one from all arguments to the result. */
   readonly dependencies: readonly Dependency[];
-  /** The cost class. `crypto` functions have their own term in the cost model. */
-  readonly cost: 'plain' | 'crypto';
   /** The description in docs/language.md. */
   readonly doc: string;
 }
@@ -69,19 +67,16 @@ export const builtins: Readonly<Record<BuiltinName, Builtin>> = {
   hash: {
     signatures: [signature({ value: 'T' }, 'int')],
     dependencies: [],
-    cost: 'crypto',
     doc: 'A deterministic digest of `value`, as an integer from 0 to 2^48 - 1. Different values may collide.',
   },
   sign: {
     signatures: [signature({ signer: 'K', value: 'T' }, 'string')],
     dependencies: [{ from: ['result'], to: ['signer', 'value'] }],
-    cost: 'crypto',
     doc: 'The signature of `value` by `signer` (usually `me`). Different signers or values give different signatures.',
   },
   verify: {
     signatures: [signature({ signer: 'K', value: 'T', signature: 'string' }, 'bool')],
     dependencies: [],
-    cost: 'crypto',
     doc: 'True if `signature` is `sign(signer, value)`.',
   },
   size: {
@@ -92,7 +87,6 @@ export const builtins: Readonly<Record<BuiltinName, Builtin>> = {
       signature({ of: 'string' }, 'int'),
     ],
     dependencies: [],
-    cost: 'plain',
     doc: 'The number of elements of a set or list, of keys of a map, or of characters of a string.',
   },
   contains: {
@@ -102,7 +96,6 @@ export const builtins: Readonly<Record<BuiltinName, Builtin>> = {
       signature({ of: { list: 'T' }, item: 'T' }, 'bool'),
     ],
     dependencies: [],
-    cost: 'plain',
     doc: 'True if `item` is an element of a set or list, or a key of a map.',
   },
   get: {
@@ -111,25 +104,21 @@ export const builtins: Readonly<Record<BuiltinName, Builtin>> = {
       signature({ of: { list: 'T' }, at: 'int', otherwise: 'T' }, 'T'),
     ],
     dependencies: [],
-    cost: 'plain',
     doc: 'The value of key `at` in a map, or the element at index `at` (from 0) of a list. Returns `otherwise` if there is none.',
   },
   first: {
     signatures: [signature({ of: { list: 'T' }, otherwise: 'T' }, 'T')],
     dependencies: [],
-    cost: 'plain',
     doc: 'The first element of a list, or `otherwise` if it is empty.',
   },
   last: {
     signatures: [signature({ of: { list: 'T' }, otherwise: 'T' }, 'T')],
     dependencies: [],
-    cost: 'plain',
     doc: 'The last element of a list, or `otherwise` if it is empty.',
   },
   union: {
     signatures: [signature({ a: { set: 'T' }, b: { set: 'T' } }, { set: 'T' }, ['a', 'b'])],
     dependencies: [],
-    cost: 'plain',
     doc: 'The union of the sets `a` and `b`.',
   },
   concat: {
@@ -138,40 +127,42 @@ export const builtins: Readonly<Record<BuiltinName, Builtin>> = {
       signature({ a: { list: 'T' }, b: { list: 'T' } }, { list: 'T' }),
     ],
     dependencies: [],
-    cost: 'plain',
     doc: 'The string or list `a` followed by `b`.',
   },
   str: {
     signatures: [signature({ value: 'T' }, 'string')],
     dependencies: [{ from: ['result'], to: ['value'] }],
-    cost: 'plain',
     doc: '`value` as a string. Different values of one type give different strings, and a string is returned unchanged.',
   },
   abs: {
     signatures: [signature({ value: 'int' }, 'int')],
     dependencies: [],
-    cost: 'plain',
     doc: 'The absolute value.',
   },
   min: {
     signatures: [signature({ a: 'T', b: 'T' }, 'T', ['a', 'b'])],
     dependencies: [],
-    cost: 'plain',
     doc: 'The smaller of `a` and `b` in the order of `<`. (The aggregate is written `min<..>`.)',
   },
   max: {
     signatures: [signature({ a: 'T', b: 'T' }, 'T', ['a', 'b'])],
     dependencies: [],
-    cost: 'plain',
     doc: 'The larger of `a` and `b` in the order of `<`. (The aggregate is written `max<..>`.)',
   },
   ordinal: {
     signatures: [signature({ member: 'id' }, 'int')],
     dependencies: [{ from: ['result'], to: ['member'] }],
-    cost: 'plain',
     doc: 'The index of a member within its role, counted from 0.',
   },
 };
+
+/**
+ * Checks whether a program may not declare a function of this name. The built-in `sign` and `verify`
+ * are symbolic stand-ins, which a program may replace with real ones.
+ */
+export function isReservedFunction(name: string): boolean {
+  return isBuiltin(name) && name !== 'sign' && name !== 'verify';
+}
 
 export function isBuiltin(name: string): name is BuiltinName {
   return Object.hasOwn(builtins, name);

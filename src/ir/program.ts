@@ -138,6 +138,8 @@ export interface FunctionDeclaration {
    * `dependencies`.
    */
   readonly body: Expression | null;
+  /** `extern cost N`: the processor time of one call, in microseconds. Only predictions use it. */
+  readonly cost?: number;
   /**
    * Dependencies over the parameter names and `result`. `result -> x` declares injectivity in `x`.
    */

@@ -65,6 +65,8 @@ export interface FunctionItem {
   readonly result: SurfaceType;
   /** Null for `extern`. */
   readonly body: Expression | null;
+  /** Microseconds per call, or null if no `cost` is given. */
+  readonly cost: number | null;
   readonly dependencies: readonly SurfaceDependency[];
   readonly span: Span;
 }

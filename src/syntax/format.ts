@@ -116,12 +116,13 @@ function itemPieces(item: PlainItem): Pieces {
   return match(item)
     .with({ kind: 'parameter' }, ({ name, definition }) => parameterPieces(name.text, definition))
     .with({ kind: 'type' }, ({ name }) => [`type ${name.text}`])
-    .with({ kind: 'function' }, ({ name, parameters, result, body, dependencies }) =>
+    .with({ kind: 'function' }, ({ name, parameters, result, body, cost, dependencies }) =>
       functionPieces({
         name: name.text,
         parameters: parameters.map(columnText),
         result: typeText(result),
         body,
+        cost,
         dependencies: dependencies.map(dependencyText),
       }),
     )

@@ -16,6 +16,7 @@ function load(commands: number, others: number): ComponentLoad {
   }
   return {
     work: NO_WORK,
+    functionTime: 0,
     arrivals: [
       { channel: 'ask', messages: 1, keys: first.distributions() },
       { channel: 'vote', messages: others, keys: second.distributions() },
@@ -43,6 +44,7 @@ test('a hot key stays on one partition', () => {
   for (let at = 0; at < 100; at++) sketch.add([at % 10 < 6 ? 'hot' : `${at}`]);
   const hot: ComponentLoad = {
     work: NO_WORK,
+    functionTime: 0,
     arrivals: [{ channel: 'put', messages: 1, keys: sketch.distributions() }],
   };
   expect(busiestShare(hot, { put: [0] })(8)).toBeCloseTo(0.6);
@@ -51,6 +53,7 @@ test('a hot key stays on one partition', () => {
 test('idle channels are ignored, and a component without traffic does not divide', () => {
   const idle: ComponentLoad = {
     work: NO_WORK,
+    functionTime: 0,
     arrivals: [{ channel: 'ask', messages: 0, keys: [] }],
   };
   expect(busiestShare(idle, { ask: [0] })(4)).toBe(1);

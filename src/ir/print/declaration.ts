@@ -29,13 +29,15 @@ export interface FunctionText {
   readonly parameters: readonly ColumnText[];
   readonly result: string;
   readonly body: Expression | null;
+  readonly cost?: number | null;
   readonly dependencies: readonly DependencyText[];
 }
 
 export function functionPieces(declaration: FunctionText): Pieces {
-  const { name, parameters, result, body, dependencies } = declaration;
+  const { name, parameters, result, body, cost = null, dependencies } = declaration;
   const head = joinIfFits(enclosed(`function ${name}(`, parameters, `): ${result}`));
-  const tail = body === null ? ['extern'] : expressionPieces(body);
+  const extern = cost === null ? 'extern' : `extern cost ${cost}`;
+  const tail = body === null ? [extern] : expressionPieces(body);
   const signature = body === null ? head : withSuffix(head, ' =');
   return [...signature, ...tail, ...dependencies];
 }

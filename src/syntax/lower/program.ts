@@ -133,8 +133,11 @@ function lowerFunction(item: FunctionItem, lowering: Lowering): FunctionDeclarat
     parameters,
     result,
     body: item.body === null ? null : resolveExpression(item.body, names),
+    ...(item.cost === null ? {} : { cost: item.cost }),
     dependencies: lowerDependencies(item.dependencies, all, lowering),
   };
+  const cost = { what: 'the cost of a call, in microseconds,', value: item.cost ?? 0 };
+  requireAtMost(cost, defaultLimits.callCostMax, item.span, lowering);
   lowering.names.spans.set(declaration, item.span);
   lowering.declarations.set(`function ${item.name.text}`, item.name.span);
   return declaration;

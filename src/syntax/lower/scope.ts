@@ -4,7 +4,7 @@
 
 import type { Diagnostic } from '../../base/diagnostic.ts';
 import type { Span } from '../../base/source.ts';
-import { isBuiltin } from '../../ir/builtins.ts';
+import { isReservedFunction } from '../../ir/builtins.ts';
 import type {
   Ast,
   ChannelItem,
@@ -65,7 +65,7 @@ export function collectScope(ast: Ast): {
         add(types, item);
         break;
       case 'function':
-        if (isBuiltin(item.name.text)) diagnostics.push(redeclaredBuiltin(item.name));
+        if (isReservedFunction(item.name.text)) diagnostics.push(redeclaredBuiltin(item.name));
         else if (add<Named>(callable, item)) functions.set(item.name.text, item);
         break;
       case 'role':

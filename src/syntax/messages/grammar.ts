@@ -27,6 +27,7 @@ export type GrammarTable = {
   IR0114: { found: string; nearest: string | null };
   IR0115: { aggregate: string };
   IR0117: object;
+  IR0118: { isExtern: boolean };
   IR0116: { word: string; nearest: string | null; known: string };
 };
 
@@ -219,6 +220,21 @@ export const grammarMessages: MessageTable<GrammarTable> = {
       label: 'expected a literal after this comma',
       help: ['remove the comma, or add a literal'],
     }),
+  },
+  IR0118: {
+    title: 'misplaced `cost`',
+    render: ({ isExtern }) =>
+      isExtern
+        ? {
+            message: '`cost` is given once, directly after `extern`',
+            help: ['write `extern cost 250 fd (..)`'],
+          }
+        : {
+            message: 'only an `extern` function declares a cost',
+            help: [
+              'remove it: a function with a body costs as much as the functions that it calls',
+            ],
+          },
   },
   IR0116: {
     title: 'unknown workload entry',

@@ -115,6 +115,20 @@ export class Cursor {
     return name;
   }
 
+  /** Consumes a number such as `250` or `0.99`. Expressions have no such literals. */
+  decimal(what: string): number | null {
+    const start = this.start();
+    if (!this.expect('int', what)) return null;
+    if (this.accept('.') && !this.expect('int', 'digits after the decimal point')) return null;
+    const span = this.spanFrom(start);
+    const text = this.text.slice(start, span.end);
+    // With more places, a small number would be printed with an exponent.
+    if (/^\d+(\.\d{1,6})?$/.test(text)) return Number(text);
+    const help = 'write at most 6 decimal places, without spaces';
+    const parameters = { expected: what, found: `\`${text}\``, help };
+    return this.report(syntaxMessages.report('IR0101', span, parameters));
+  }
+
   /** Consumes the name of a declaration, and reports an error if it is a reserved word. */
   declaredName(what: string): Name | null {
     const name = this.name(`the name of ${what}`);

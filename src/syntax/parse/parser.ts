@@ -137,14 +137,22 @@ function parseFunction(c: Cursor): FunctionItem | null {
     body = parseExpression(c);
     if (body === null) return null;
   }
+  const hasCost = body === null && c.acceptWord('cost');
+  const cost = hasCost ? c.decimal('the microseconds that one call takes') : null;
+  if (hasCost && cost === null) return null;
   const dependencies = parseDependencies(c);
   if (dependencies === null) return null;
+  if (c.isWord('cost')) {
+    const parameters = { isExtern: body === null };
+    return c.report(syntaxMessages.report('IR0118', c.currentSpan(), parameters));
+  }
   return {
     kind: 'function',
     name,
     parameters,
     result,
     body,
+    cost,
     dependencies,
     span: c.spanFrom(start),
   };

@@ -51,7 +51,11 @@ export interface LeafShape {
 
 export function leafOf({ time, machines, keys, name }: LeafShape): Leaf {
   const column = { distinct: keys ?? 1, late: 0, heaviest: 1 / (keys ?? 1) };
-  const load = { work: NO_WORK, arrivals: [{ channel: 'in', messages: 1, keys: [column] }] };
+  const load = {
+    work: NO_WORK,
+    functionTime: 0,
+    arrivals: [{ channel: 'in', messages: 1, keys: [column] }],
+  };
   const policy = { in: [0] };
   return {
     kind: 'leaf',
