@@ -5,7 +5,7 @@ import type { Expression } from '../ir/expression.ts';
 import type { Program, Role } from '../ir/program.ts';
 import { compileExpression, type ExpressionScope, type Frame } from './closures/expression.ts';
 import { type VariableTable, variableTable } from './closures/join.ts';
-import { compileKernel } from './codegen/compile-kernel.ts';
+import { compileKernel, moduleOf, type RoleSource } from './codegen/compile-kernel.ts';
 import { isPersist } from './codegen/plan/role-plan.ts';
 import { EMPTY, FactSet, type Merging } from './fact-set.ts';
 import { type ExternalFunctions, functionTable, scopeOf } from './functions.ts';
@@ -26,6 +26,8 @@ export interface CompileOptions {
   /** Whether to count the facts that each clause derives. This makes the code slower. */
   readonly measure: boolean;
   readonly limits: ExecLimits;
+  /** The result of `roleSource` for the same role and limits. It saves generating the code. */
+  readonly source?: RoleSource | undefined;
 }
 
 export const defaultCompileOptions: Omit<CompileOptions, 'members'> = {
@@ -34,6 +36,15 @@ export const defaultCompileOptions: Omit<CompileOptions, 'members'> = {
   limits: defaultExecLimits,
 };
 
+/** Generates the code of a role once for all of its processes. The code does not measure. */
+export function roleSource(program: Program, role: Role, limits: ExecLimits): RoleSource {
+  const constant = (expression: Expression): number => constantIn(program, expression);
+  const layout = layoutOf(program, role, constant);
+  const options = { limits, constant, measure: false };
+  const { text, calledFunctions } = moduleOf(program, role, layout, options);
+  return { text, calledFunctions };
+}
+
 /** Compiles a role. The program must have passed the checker. */
 export function compileRole(program: Program, role: Role, options: CompileOptions): NodeCode {
   const call = functionTable(program, options.functions);
@@ -41,14 +52,8 @@ export function compileRole(program: Program, role: Role, options: CompileOption
   const constant = (expression: Expression): number => constantIn(program, expression);
   const layout = layoutOf(program, role, constant);
   const merging = mergings(program, layout, scope);
-  const { functions, measure, limits } = options;
-  const kernel = compileKernel(program, role, layout, {
-    functions,
-    measure,
-    limits,
-    constant,
-    merging,
-  });
+  const { measure, limits } = options;
+  const kernel = compileKernel(program, role, layout, { ...options, constant, merging });
   const { plan } = kernel;
   const sends = plan.clauses.filter(({ clause }) => clause.kind === 'send');
   return {

@@ -1,4 +1,5 @@
 /** The control messages that the supervisor and a node process exchange over IPC. */
+import type { RoleSource } from '../exec/codegen/compile-kernel.ts';
 import type { Program } from '../ir/program.ts';
 import type { Address } from '../wire/stream.ts';
 import type { RuntimeLimits } from './limits.ts';
@@ -12,6 +13,8 @@ import type { ThrottleSetting } from './throttle.ts';
 export interface StartNode {
   readonly kind: 'start';
   readonly program: Program;
+  /** The code of the node's role. Generating it would be a third of the process's start-up. */
+  readonly source: RoleSource;
   /**
    * Path of the module that implements the program's external functions, or null if there is none.
    */

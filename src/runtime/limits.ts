@@ -41,12 +41,18 @@ export interface RuntimeLimits extends WireLimits {
    */
   readonly logBytesMax: number;
   /**
-   * An acknowledgement is sent after this many reliable messages, or at the next housekeeping
-   * round.
+   * An acknowledgement is sent after this many reliable messages or `ackBytes` bytes, or at the
+   * next housekeeping round.
    */
   readonly ackEvery: number;
-  /** Interval between housekeeping rounds, which send acknowledgements and check timeouts. */
+  readonly ackBytes: number;
+  /**
+   * Interval between housekeeping rounds, which send acknowledgements and check timeouts. It is
+   * long because waking up is most of what an idle process costs.
+   */
   readonly housekeepingMs: number;
+  /** Interval at which a node checks its backlogs while it applies back-pressure or stops. */
+  readonly pollMs: number;
   /** Maximum time that a stopping process waits for its pending work. */
   readonly drainMs: number;
 }
@@ -66,6 +72,8 @@ export const defaultRuntimeLimits: RuntimeLimits = {
   logHighBytes: 16 << 20,
   logBytesMax: 64 << 20,
   ackEvery: 512,
-  housekeepingMs: 50,
+  ackBytes: 64 << 10,
+  housekeepingMs: 1_000,
+  pollMs: 50,
   drainMs: 2_000,
 };

@@ -90,6 +90,7 @@ async function start(config: StartNode): Promise<void> {
   const code = compileRole(program, defined(role, 'the plan has the role of this node'), {
     ...defaultCompileOptions,
     limits: config.limits.exec,
+    source: config.source,
     functions,
     members: topology.members,
   });

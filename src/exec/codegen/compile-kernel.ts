@@ -13,11 +13,24 @@ import { planRole, type RolePlan } from './plan/role-plan.ts';
 import { GroupTable } from './runtime/group-table.ts';
 import type { Meter } from './runtime/meter.ts';
 
-export interface KernelOptions {
-  readonly functions: ExternalFunctions;
+/** The generated code of a role, as plain data that can be sent to another process. */
+export interface RoleSource {
+  /** The generated JavaScript. */
+  readonly text: string;
+  /** The names of the functions that the code calls through `CALL`, in index order. */
+  readonly calledFunctions: readonly string[];
+}
+
+export interface ModuleOptions {
   readonly measure: boolean;
   readonly limits: ExecLimits;
   readonly constant: (expression: Expression) => number;
+  /** Code that was already generated for this role with these options. */
+  readonly source?: RoleSource | undefined;
+}
+
+export interface KernelOptions extends ModuleOptions {
+  readonly functions: ExternalFunctions;
   /** By slot: how its lattice columns merge, or null if it has none. */
   readonly merging: readonly (Merging | null)[];
 }
@@ -60,11 +73,8 @@ export function compileKernel(
   };
 }
 
-interface CompiledModule {
+interface CompiledModule extends RoleSource {
   readonly plan: RolePlan;
-  readonly text: string;
-  /** The names of the functions that the code calls through `CALL`, in index order. */
-  readonly calledFunctions: readonly string[];
   readonly build: () => ReturnType<typeof instantiate>;
 }
 
@@ -78,11 +88,12 @@ const modules = new WeakMap<
   { readonly inputs: readonly unknown[]; readonly compiled: CompiledModule }[]
 >();
 
-function moduleOf(
+/** Returns the plan and the code of a role, from the cache if possible. */
+export function moduleOf(
   program: Program,
   role: Role,
   layout: Layout,
-  { limits, measure, constant }: KernelOptions,
+  { limits, measure, constant, source }: ModuleOptions,
 ): CompiledModule {
   const known = modules.get(role) ?? [];
   modules.set(role, known);
@@ -93,15 +104,19 @@ function moduleOf(
   const found = known.find((each) => each.inputs.every((input, at) => input === inputs[at]));
   if (found !== undefined) return found.compiled;
   const plan = planRole(program, role, layout, constant, measure);
-  const context = makeContext(plan, limits, measure);
-  const text = emitModule(context);
+  const { text, calledFunctions } = source ?? emitSource(plan, limits, measure);
   // Parse lazily: some callers only read the code.
   let built: ReturnType<typeof instantiate> | null = null;
   const build = (): ReturnType<typeof instantiate> => {
     built ??= instantiate(text);
     return built;
   };
-  const compiled = { plan, text, calledFunctions: context.functions.calledFunctions, build };
+  const compiled = { plan, text, calledFunctions, build };
   known.push({ inputs, compiled });
   return compiled;
+}
+
+function emitSource(plan: RolePlan, limits: ExecLimits, measure: boolean): RoleSource {
+  const context = makeContext(plan, limits, measure);
+  return { text: emitModule(context), calledFunctions: context.functions.calledFunctions };
 }

@@ -141,10 +141,11 @@ function assembleModule(context: ModuleContext, classes: Lines, body: Lines): st
     "'use strict';",
     ...comment(`role ${context.plan.role.name}`),
     ...classes,
-    `return ({ ${environmentNames.join(', ')} }) => {`,
+    // V8 compiles a function in parentheses at once, instead of parsing it twice.
+    `return (function ({ ${environmentNames.join(', ')} }) {`,
     // V8 checks for the temporal dead zone at each use of a captured `let`, but not of a `var`.
     ...body.map((line) => line.replace(/^let /, 'var ')),
-    '};',
+    '});',
     '',
   ].join('\n');
 }

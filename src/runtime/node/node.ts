@@ -91,6 +91,7 @@ export class Node {
   #isScheduled = false;
   #phase: 'waiting' | 'running' | 'stopping' | 'ended' = 'waiting';
   #idleRounds = 0;
+  #isPolling = false;
   #onStopped: (() => void) | null = null;
 
   constructor(options: NodeOptions) {
@@ -175,7 +176,8 @@ export class Node {
     this.#timers.stop();
     this.#inbound.pauseReading('clients');
     this.#options.clock.after(this.#options.limits.drainMs, () => this.#end());
-    if (!wasRunning) this.#end();
+    if (wasRunning) this.#poll();
+    else this.#end();
   }
 
   status(): NodeStatus {
@@ -323,10 +325,22 @@ export class Node {
       (this.#inbox.size + this.#held.length) / limits.inboxHigh,
       (log?.log.pendingBytes ?? 0) / limits.logHighBytes,
     );
-    if (waiting > 4) this.#inbound.pauseReading('all');
-    else if (waiting > 1 || queued > limits.queueHighBytes || this.#phase === 'stopping') {
-      this.#inbound.pauseReading('clients');
-    } else this.#inbound.pauseReading('none');
+    const isHigh = waiting > 1 || queued > limits.queueHighBytes || this.#phase === 'stopping';
+    this.#inbound.pauseReading(waiting > 4 ? 'all' : isHigh ? 'clients' : 'none');
+    if (isHigh) this.#poll();
+  }
+
+  /** Checks the backlogs again soon, because they shrink without any event at this node. */
+  #poll(): void {
+    if (this.#isPolling) return;
+    this.#isPolling = true;
+    this.#options.clock.after(this.#options.limits.pollMs, () => {
+      this.#isPolling = false;
+      if (this.#isEnded()) return;
+      this.#applyBackPressure();
+      if (this.#phase === 'stopping' && this.#isDrained()) this.#idleRounds += 1;
+      if (this.#idleRounds > 2) this.#end();
+    });
   }
 
   #housekeep(): void {
@@ -334,10 +348,6 @@ export class Node {
     this.#inbound.housekeep();
     for (const link of this.#peerLinks) link.housekeep();
     this.#applyBackPressure();
-    if (this.#phase === 'stopping' && this.#isDrained()) {
-      this.#idleRounds += 1;
-      if (this.#idleRounds > 2) this.#end();
-    }
     this.#options.clock.after(this.#options.limits.housekeepingMs, () => this.#housekeep());
   }
 

@@ -22,12 +22,16 @@ export interface ChildOptions {
   readonly execArgv: readonly string[] | null;
 }
 
-/**
- * Pins V8's young generation at its maximum size, in MiB. By default it shrinks whenever the
- * process is idle and regrows only as fast as objects survive. A leader then collects seven times
- * as often, and objects that wait for a watermark are copied twice.
- */
-const youngGenerationFlag = '--min-semi-space-size=16';
+/** Settings of V8's garbage collector. Sizes are in MiB. */
+const collectorFlags = [
+  // By default the young generation shrinks whenever the process is idle, and regrows only as fast
+  // as objects survive. A leader then collects seven times as often, and objects that wait for a
+  // watermark are copied twice.
+  '--min-semi-space-size=16',
+  // Start-up leaves little garbage, so full collections during and after it would be wasted.
+  '--initial-old-space-size=32',
+  '--no-memory-reducer-for-small-heaps',
+];
 
 export class NodeChild {
   readonly #process: ChildProcess;
@@ -35,11 +39,14 @@ export class NodeChild {
   /** Forks the process. Throws the system error if that fails. */
   constructor(options: ChildOptions, events: ChildEvents) {
     const log = openSync(options.logFile, 'a');
+    // With this variable, Node.js parses all root certificates at start-up. Nodes use none.
+    const { NODE_EXTRA_CA_CERTS: _, ...env } = process.env;
     try {
       this.#process = fork(options.entry ?? NODE_ENTRY, [NODE_FLAG], {
         stdio: ['ignore', log, log, 'ipc'],
         serialization: 'advanced',
-        execArgv: [youngGenerationFlag, ...(options.execArgv ?? process.execArgv)],
+        env,
+        execArgv: [...collectorFlags, ...(options.execArgv ?? process.execArgv)],
       });
     } finally {
       closeSync(log);

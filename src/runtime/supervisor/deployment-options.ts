@@ -30,8 +30,8 @@ export interface DeploymentOptions {
   /** Deadline for all processes to start and connect. */
   readonly startMs: number;
   /**
-   * A process is killed if it does not listen this long after a restart, or if it belongs to a
-   * member with several processes and reports nothing for this long.
+   * A process is killed if it does not listen this long after a restart (longer after repeated
+   * ones), or if it belongs to a member with several processes and reports nothing for this long.
    */
   readonly leaseMs: number;
   /** Time between the request to stop and SIGKILL. */
@@ -76,7 +76,7 @@ export const defaultDeploymentOptions: Omit<DeploymentOptions, 'folder'> = {
   startMs: 60_000,
   leaseMs: 15_000,
   graceMs: 5_000,
-  statusMs: 500,
+  statusMs: 1_000,
   entry: null,
   execArgv: null,
   onEvent: () => undefined,

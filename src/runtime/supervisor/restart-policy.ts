@@ -61,6 +61,25 @@ export function decideRestart(exit: ProcessExit, options: RestartOptions): Resta
   return { kind: 'restart-member', backoffMs: backoff(exit.memberRestarts, options) };
 }
 
+/**
+ * Returns true if a process ran long enough to reset the restart counts. `upSince` is null if it
+ * never listened. The time for which it hung before it was killed does not count.
+ */
+export function wasHealthy(
+  { upSince, lastMessageAt }: { readonly upSince: number | null; readonly lastMessageAt: number },
+  { healthyMs }: RestartOptions,
+): boolean {
+  return upSince !== null && lastMessageAt - upSince > healthyMs;
+}
+
+/**
+ * Returns the time that a process gets to listen after `restarts` consecutive restarts. It doubles
+ * up to 16 times `firstMs`, because on a starved machine every attempt would miss a fixed deadline.
+ */
+export function listenDeadlineMs(restarts: number, firstMs: number): number {
+  return firstMs * 2 ** Math.min(Math.max(0, restarts - 1), 4);
+}
+
 function backoff(restarts: number, { backoffMs, backoffMaxMs }: RestartOptions): number {
   return Math.min(backoffMaxMs, backoffMs * 2 ** Math.min(restarts, 20));
 }

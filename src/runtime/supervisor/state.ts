@@ -34,7 +34,8 @@ export interface NodeRecord {
   hasStarted: boolean;
   status: ProcessStatus | null;
   lastMessageAt: number;
-  upSince: number;
+  /** When the current process began to listen, or null if it has not. */
+  upSince: number | null;
   failure: FailureKind | null;
   failureText: string | null;
   restarts: number;
@@ -71,7 +72,7 @@ export function newNodeRecord(identity: TopologyNode, hasData: boolean): NodeRec
     hasStarted: false,
     status: null,
     lastMessageAt: 0,
-    upSince: 0,
+    upSince: null,
     failure: null,
     failureText: null,
     restarts: 0,

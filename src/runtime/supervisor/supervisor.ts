@@ -4,8 +4,10 @@
  */
 import { rmSync } from 'node:fs';
 import { defined } from '../../base/assert.ts';
+import { roleSource } from '../../exec/compile.ts';
 import { type Topology, topologyOf } from '../../exec/topology.ts';
 import type { Program } from '../../ir/program.ts';
+import { roleNamed } from '../../ir/schema.ts';
 import type { Address } from '../../wire/stream.ts';
 import type { FailureKind, FromNode } from '../control.ts';
 import { planHash } from '../plan-hash.ts';
@@ -14,7 +16,7 @@ import { systemClock } from '../transport/sockets.ts';
 import { NodeChild } from './child.ts';
 import { DeploymentFolder } from './deployment-folder.ts';
 import type { DeploymentOptions } from './deployment-options.ts';
-import { decideRestart } from './restart-policy.ts';
+import { decideRestart, listenDeadlineMs, wasHealthy } from './restart-policy.ts';
 import {
   type MemberRecord,
   type NodeRecord,
@@ -176,6 +178,7 @@ export class Supervisor {
     record.isConnected = false;
     record.hasStarted = false;
     record.status = null;
+    record.upSince = null;
     record.lastMessageAt = systemClock.now();
     try {
       const logFile = this.#folder.logFile(identity);
@@ -197,7 +200,8 @@ export class Supervisor {
     }
     // During startup, `start` applies one deadline to all processes.
     if (this.#phase === 'starting') return;
-    this.#schedule(this.#options.leaseMs, () => {
+    const restarts = record.soloRestarts + this.#memberOf(record).restarts;
+    this.#schedule(listenDeadlineMs(restarts, this.#options.leaseMs), () => {
       if (record.phase === 'starting' && record.life === life) record.child?.kill();
     });
   }
@@ -205,11 +209,14 @@ export class Supervisor {
   #sendStart(record: NodeRecord, child: NodeChild, life: number): void {
     const { identity } = record;
     const options = this.#options;
+    const { program } = this.topology;
+    const role = defined(roleNamed(program, identity.role), 'the plan has this role');
     const address = this.#addressFor(record);
     if (address.kind === 'unix') rmSync(address.path, { force: true });
     child.send({
       kind: 'start',
-      program: this.topology.program,
+      program,
+      source: roleSource(program, role, options.limits.exec),
       functionsFile: options.functionsFile,
       plan: this.plan,
       clients: options.clients,
@@ -281,8 +288,11 @@ export class Supervisor {
     record.phase = 'up';
     record.upSince = systemClock.now();
     const { addresses } = this;
-    for (const { child, identity } of this.#records) {
-      child?.send({ kind: 'peers', addresses: this.#options.seenBy(identity.index, addresses) });
+    // At the first start, one announcement to each process is enough.
+    if (this.#phase !== 'starting' || addresses.every((address) => address !== null)) {
+      for (const { child, identity } of this.#records) {
+        child?.send({ kind: 'peers', addresses: this.#options.seenBy(identity.index, addresses) });
+      }
     }
     if (message.cut !== null) this.#emit('up', record, `discarded a torn write: ${message.cut}`);
     if (this.#phase !== 'running') return;
@@ -333,7 +343,7 @@ export class Supervisor {
 
   #applyRestartPolicy(record: NodeRecord, member: MemberRecord): void {
     const { restart, restartsAlone, portBase } = this.#options;
-    if (systemClock.now() - record.upSince > restart.healthyMs && record.upSince > 0) {
+    if (wasHealthy(record, restart)) {
       record.soloRestarts = 0;
       member.restarts = 0;
     }

@@ -76,6 +76,8 @@ interface Connection {
    */
   progressAt: number;
   framesAtProgress: number;
+  /** Bytes read since the last acknowledgement. */
+  unacknowledgedBytes: number;
   isPaused: boolean;
   cancelHandshakeTimeout: () => void;
 }
@@ -112,6 +114,7 @@ export class InboundConnections {
       admitted: [],
       progressAt: clock.now(),
       framesAtProgress: 0,
+      unacknowledgedBytes: 0,
       isPaused: false,
       cancelHandshakeTimeout: () => undefined,
     };
@@ -206,6 +209,11 @@ export class InboundConnections {
     if (!this.#connections.has(connection)) return;
     try {
       connection.frames.push(chunk, (tag, payload) => this.#handleFrame(connection, tag, payload));
+      const { peer } = connection;
+      connection.unacknowledgedBytes += chunk.length;
+      if (peer.kind === 'node' && connection.unacknowledgedBytes >= this.#options.limits.ackBytes) {
+        this.#acknowledge(connection, peer.sender);
+      }
     } catch (thrown) {
       if (!(thrown instanceof WireFault)) throw thrown;
       this.#options.counters.malformed += 1;
@@ -277,12 +285,13 @@ export class InboundConnections {
     sender.acknowledged = sender.received;
   }
 
-  #acknowledge({ stream }: Connection, sender: Sender): void {
+  #acknowledge(connection: Connection, sender: Sender): void {
     if (sender.received === sender.acknowledged) return;
+    connection.unacknowledgedBytes = 0;
     sender.acknowledged = sender.received;
     const ack = new ByteWriter();
     writeSequenceFrame(ack, TAG.ack, sender.received);
-    stream.write(ack.written());
+    connection.stream.write(ack.written());
   }
 
   #handleHello(connection: Connection, hello: Hello): boolean {

@@ -241,8 +241,8 @@ const bounds: readonly Mutant[] = [
     name: 'back-pressure is off',
     file: 'src/runtime/node/node.ts',
     edits: edit(
-      "if (waiting > 4) this.#inbound.pauseReading('all');\n    else if (waiting > 1",
-      "if (waiting > 1e9) this.#inbound.pauseReading('all');\n    else if (waiting > 1e9",
+      "this.#inbound.pauseReading(waiting > 4 ? 'all' : isHigh ? 'clients' : 'none');",
+      "this.#inbound.pauseReading('none');",
     ),
     test: 'back-pressure keeps excess requests at the clients',
     testFile: unit('node'),
@@ -298,7 +298,7 @@ const bounds: readonly Mutant[] = [
   {
     name: 'a stopping node does not drain',
     file: 'src/runtime/node/node.ts',
-    edits: edit('if (!wasRunning) this.#end();', 'if (wasRunning || !wasRunning) this.#end();'),
+    edits: edit('if (wasRunning) this.#poll();', 'if (wasRunning) this.#end();'),
     test: 'a stopping node answers earlier requests',
     testFile: unit('node'),
   },

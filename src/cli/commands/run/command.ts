@@ -25,7 +25,7 @@ import { type RunLoad, startLoad } from './load.ts';
 import { type RunFlags, type RunOptions, readRunFlags } from './options.ts';
 import { RunView, repaint, runDocument, startedLines } from './view.ts';
 
-const repaintMs = 500;
+const repaintMs = 1_000;
 const lineMs = 2_000;
 
 export async function runCommand(
