@@ -6,11 +6,12 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { recordInputs } from '../../bench/recorded-inputs.ts';
 import { shippedText } from '../../bench/shipped.ts';
+import { Machine } from '../../src/exec/machine.ts';
 import type { NodeInput } from '../../src/exec/node-state.ts';
 import { loadProgram } from '../../src/syntax/load.ts';
 import { soak } from '../support/tiers.ts';
 import { codeOf, programOf } from './role-runner.ts';
-import { compareFastPath } from './support/compare-fast-path.ts';
+import { compareFastPath, settle } from './support/compare-fast-path.ts';
 import {
   type ChannelInput,
   compareWithReference,
@@ -48,6 +49,11 @@ const extras = [
   'seen@o(x) :~ later(x), other(o)',
   'seen@o(k) :~ counted(k), other(o)',
   'seen@o(x) :~ forget(x), !held(x), other(o)',
+  'later(x) :+ run(x, _)',
+  'counted(x) :+ run(x, _), later(x)',
+  'counted(6 / x) :+ run(x, _)',
+  'seen@o(s) :~ run(x, s), other(o)',
+  'first@o(s) :~ next(s), other(o)',
 ];
 
 test('the fast path agrees with full ticks on a log executed slot by slot', soak, () => {
@@ -73,6 +79,21 @@ test.each<[string, readonly string[], readonly ChannelInput[]]>([
       ['entry', 0, 0],
       ['pause', 0],
     ],
+  ],
+  [
+    'consecutive buffered slots derive the same message',
+    ['later(0) :- run(_, _)', 'seen@o(x) :~ later(x), other(o)'],
+    parseInputs('entry 2 2, entry 1 1, entry 0 0'),
+  ],
+  [
+    'a buffered slot reads a fact that its tick does not carry',
+    ['later(x) :+ run(x, _)', 'counted(s) :+ run(_, s), later(s)', 'persist counted'],
+    parseInputs('entry 3 2, entry 2 1, entry 1 0'),
+  ],
+  [
+    'a buffered slot fails',
+    ['counted(6 / x) :+ run(x, _)'],
+    parseInputs('entry 0 2, entry 2 1, entry 1 0'),
   ],
   [
     'a fact is derived first from a message and then from the state',
@@ -115,6 +136,15 @@ test.each<[string, readonly string[], readonly ChannelInput[]]>([
 ])('%s', (_, extra, inputs) => {
   const code = codeOf(programOf(logOf(extra.join('\n  '))), 'n');
   expect(compareFastPath(code, 0, messages(inputs))).toBeGreaterThan(0);
+});
+
+test('buffered slots are executed without full ticks', () => {
+  const code = codeOf(programOf(logOf('')), 'n');
+  const inputs = messages([5, 3, 1, 4, 2, 0].map((slot) => ['entry', slot, slot]));
+  compareFastPath(code, 0, inputs);
+  const machine = new Machine(code, 0);
+  settle(machine, []);
+  expect([machine.runFastPath(inputs, 0), machine.settled]).toEqual([inputs.length, true]);
 });
 
 /** A role that keeps facts until a bound passes them. */

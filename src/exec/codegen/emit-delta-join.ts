@@ -12,11 +12,12 @@ import { type Expression, variablesOf } from '../../ir/expression.ts';
 import type { AbsentGoal, Goal, MatchGoal } from '../goal.ts';
 import { carriedGoal } from './carry-clause.ts';
 import { JoinWriter, type Mode, type MovedBound } from './join-writer.ts';
-import { block, range } from './js-source.ts';
+import { block, type Lines, range } from './js-source.ts';
 import { joinOrder, type ModuleContext } from './module-context.ts';
 import { boundTestsOf, isComparison } from './plan/bounds.ts';
 import type { ClausePlan } from './plan/clause-plan.ts';
 import { isEmptyWhenIdle } from './plan/idle-tick.ts';
+import type { Table } from './storage/table.ts';
 
 /**
  * Builds the delta join for goal `at` of a clause. It loops over `each` changed record `e`, or
@@ -51,14 +52,29 @@ export function deltaJoin(
   const alwaysHolds = (other: Goal): boolean =>
     start === 'one' && other.kind === 'absent' && isEmptyWhenIdle(context.plan, other.slot);
   const others = plan.goals.filter((other) => other !== goal && !alwaysHolds(other));
-  if (hasTests && shared.length === 0 && start === 'each') {
+  if (hasTests && shared.length === 0) {
     const tests = goal.tests.map((expression): Goal => ({ kind: 'test', expression }));
-    writer.moved = boundOf(context, others, goal, tests);
+    const bound = boundOf(context, others, goal, tests);
+    const isSingle = bound !== null && start === 'one';
+    writer.moved = isSingle ? { ...bound, between: emitUpToOtherBound(table, bound.by) } : bound;
   }
   joinOthers(context, plan, writer, { changed: goal, goals: [...others, ...extra] });
   // A negation with tests may flip for many solutions. Each is examined once.
   if (hasTests) writer.absentChange(goal);
   return writer;
+}
+
+/**
+ * Emits the range of facts that the insertion or deletion of the one bound `e` can affect. If
+ * another bound stays, as when a register is replaced, they lie between the two.
+ */
+function emitUpToOtherBound(table: Table, by: number): Lines {
+  const [own, other] = [table.column('e', by), table.column('r', by)];
+  const widen = `if (${other} < low) low = ${other}; else high = ${other};`;
+  return [
+    `let low = ${own}, high = low, count = 1;`,
+    `${table.probe('r', [], []).head} if (r.o === 1 && r.n === 1) { ${widen} count = 0; break; }`,
+  ];
 }
 
 /**

@@ -84,17 +84,20 @@ export function emitSendOnInsert(
   const held = defined(context.held.get(plan.index), 'a send clause over state');
   const texts = plan.head.row.map((expression) => writer.expression(expression));
   const values = texts.map((_, at) => `d${at}`);
-  const [destination, ...fact] = values;
   const meter = context.measure ? [`METER.row(${plan.index}, sg, ${list(values)});`] : [];
   // The previous tick may have sent the message for a local fact of the fast path.
-  const wasSent = `wasSent(sentLastTick(), CLAUSES[${plan.index}], ${destination}, ${list(fact)})`;
-  const tests = ['sg === 1', isNew(values), `(sentLastTick().length === 0 || !${wasSent})`];
+  const tests = ['sg === 1', isNew(values), `!(${emitWasSent(plan, values)})`];
   return writer.text([
     `const ${texts.map((text, at) => `d${at} = ${text}`).join(', ')};`,
     ...meter,
     `CHANGED = true; F_${held.id} = T;`,
     `if (${tests.filter((test) => test !== 'true').join(' && ')}) ${emitSend(context, plan, true, values)}`,
   ]);
+}
+
+/** Emits the condition that the clause sent this message in the previous tick of the fast path. */
+export function emitWasSent({ index }: ClausePlan, [to, ...fact]: readonly string[]): string {
+  return `sentLastTick().length !== 0 && wasSent(sentLastTick(), CLAUSES[${index}], ${to}, ${list(fact)})`;
 }
 
 /**

@@ -18,7 +18,7 @@ function textsOf(outbox: readonly Outgoing[]): readonly string[] {
 /**
  * Ticks until the machine is settled. Returns null if a tick fails or the machine never settles.
  */
-function settle(
+export function settle(
   machine: Machine,
   inbox: readonly NodeInput[],
   onTick: () => void = () => undefined,
@@ -34,6 +34,13 @@ function settle(
     input = [];
   }
   return null;
+}
+
+/** Merges the ticks that sent the first `count` messages, as idle steps do in their outbox. */
+function mergeFirstTicks(ticks: Sent, count: number): Sent {
+  const [first = [], second, ...rest] = ticks;
+  if (first.length >= count || second === undefined) return ticks;
+  return mergeFirstTicks([[...first, ...second].sort(), ...rest], count);
 }
 
 /** Replays disk changes as recovery does, with removals before additions. */
@@ -105,13 +112,15 @@ export function compareFastPath(
       return taken;
     }
     let sent: Sent | null;
+    let merged = expected;
     if (fast.runFastPath([input], 0) === 1) {
       taken += 1;
       const before = textsOf(fast.fastPathOutbox);
       const rest = fast.settled ? [textsOf(fast.sent)] : settle(fast, []);
       sent = [before, ...(rest ?? [])].filter((texts) => texts.length > 0);
+      merged = mergeFirstTicks(expected, before.length);
     } else sent = settle(fast, [input]);
-    expect([input, sent]).toEqual([input, expected]);
+    expect([input, sent]).toEqual([input, merged]);
     expect([input, stateKey(fast.save())]).toEqual([input, stateKey(full.save())]);
     all.push(...expected.flat());
   }

@@ -19,7 +19,13 @@ import { block, type Lines, list, range } from '../js-source.ts';
 import { type ModuleContext, supportOf } from '../module-context.ts';
 import { boundTestsOf } from '../plan/bounds.ts';
 import type { ClausePlan } from '../plan/clause-plan.ts';
-import { carriersOf, countGoalsOn, idleClauses, isEmptyWhenIdle } from '../plan/idle-tick.ts';
+import {
+  carriersOf,
+  countGoalsOn,
+  idleClauses,
+  isEmptyWhenIdle,
+  registerConditions,
+} from '../plan/idle-tick.ts';
 import { isPartial } from '../plan/partial.ts';
 import { isRegisterClause } from '../plan/transient.ts';
 import {
@@ -156,7 +162,7 @@ export class DeltaPropagator {
       if (table.options.carry === 'none') {
         return [...text, ...(this.#isBound(slot) ? emitResolveBatch(table) : emitResolve(table))];
       }
-      const dropUncarried = this.#mayLoseFacts(slot) ? this.#emitDropUncarried(slot, table) : [];
+      const dropUncarried = this.mayLoseFacts(slot) ? this.#emitDropUncarried(slot, table) : [];
       return [
         ...text,
         ...this.#emitCarry(slot, table),
@@ -167,8 +173,8 @@ export class DeltaPropagator {
   }
 
   /**
-   * Emits code that resolves the touched relations in dependency order and drops the facts that are
-   * not carried. It sets `TICK_OPEN` if work remains for a full tick or one of `reasons` holds.
+   * Emits code that resolves the touched relations in dependency order. It sets `TICK_OPEN` if work
+   * remains for a full tick or one of `reasons` holds.
    */
   emitFinish(words: readonly number[], reasons: readonly string[]): Lines {
     const { strata } = this.#context.plan;
@@ -177,7 +183,7 @@ export class DeltaPropagator {
     const derived = slots
       .filter((slot) => this.#table(slot).options.carry === 'none')
       .sort((a, b) => order.indexOf(a) - order.indexOf(b));
-    const carried = slots.filter((slot) => this.#mayLoseFacts(slot));
+    const carried = slots.filter((slot) => this.mayLoseFacts(slot));
     const others = emitMaskedWords(
       'D',
       words,
@@ -196,15 +202,15 @@ export class DeltaPropagator {
         const { id, isTouched } = this.#table(slot);
         return `if (${isTouched} && (${[...blocked(slot), `needs_tick_${id}()`].join(' || ')})) TICK_OPEN = true;`;
       }),
-      // If a full tick follows, it must still see these facts.
-      ...block(
-        'if (!TICK_OPEN)',
-        carried.map((slot) => {
-          const { id, isTouched } = this.#table(slot);
-          return `if (${isTouched}) drop_uncarried_${id}();`;
-        }),
-      ),
     ];
+  }
+
+  /** Emits code that deletes the facts that are not carried. No full tick may need them. */
+  emitDrops(): Lines {
+    return [...this.#texts.keys()].flatMap((slot) => {
+      const { id, isTouched } = this.#table(slot);
+      return this.mayLoseFacts(slot) ? [`if (${isTouched}) drop_uncarried_${id}();`] : [];
+    });
   }
 
   #table(slot: number): Table {
@@ -356,7 +362,8 @@ export class DeltaPropagator {
     ]);
   }
 
-  #mayLoseFacts(slot: number): boolean {
+  /** Whether propagation can leave facts of the slot that hold but are not carried. */
+  mayLoseFacts(slot: number): boolean {
     return this.#table(slot).options.carry === 'next' && !this.#registers.has(slot);
   }
 
@@ -410,7 +417,8 @@ export class DeltaPropagator {
         ? reader.goals.filter((goal) => 'slot' in goal && goal.slot === slot).length === 1
         : isKnownFromState(this.#context, reader) ||
           (reader.clause.kind === 'now' && this.#table(reader.slot).options.virtualCount !== null);
-    return !isNegated && !plan.layout.stable.has(slot) && this.#readers(slot).every(isIgnored);
+    const isRead = isNegated || registerConditions(plan).includes(slot);
+    return !isRead && !plan.layout.stable.has(slot) && this.#readers(slot).every(isIgnored);
   }
 }
 

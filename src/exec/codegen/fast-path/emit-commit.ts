@@ -25,12 +25,16 @@ export interface Changes {
   readonly retractions: readonly Retraction[];
 }
 
-/** Emits the end of the first tick and the propagation of its changes. */
+/**
+ * Emits the end of the first tick and the propagation of its changes. `lastly` runs in the first
+ * tick, once nothing can bail out.
+ */
 export function emitCommit(
   context: ModuleContext,
   propagator: DeltaPropagator,
   all: Changes,
   sweeps: readonly Sweep[],
+  lastly: Lines,
 ): Lines {
   const blocked = all.insertions.flatMap(({ slot, when }) => {
     const reasons = propagator.blockers(slot, pendingInsertionsOf(all.insertions));
@@ -59,7 +63,7 @@ export function emitCommit(
     ]);
   });
   const swept = sweeps.flatMap((sweep) => emitSweep(context, sweep));
-  return [...blocked, ...unswept, ...conflicts, 'commitTick();', ...swept, ...changes];
+  return [...blocked, ...unswept, ...conflicts, ...lastly, 'commitTick();', ...swept, ...changes];
 }
 
 /**

@@ -41,16 +41,25 @@ const noFastPaths: FastPathCode = {
   ],
 };
 
-const endFunction: Lines = block('function endFastPath()', [
-  'if (TAKEN === 0) return 0;',
-  // Discard the messages of an input that bailed out.
-  'if (OUT.length > DONE) OUT.length = DONE;',
-  'if (DUPLICATES.length !== 0) DUPLICATES = [];',
-  'sentLastTick(); SENT = OUT; OUT = SINCE === SENT.length ? [] : SENT.splice(SINCE); SINCE = 0;',
-  'if (CUT === -1) CUT = SENT.length;',
-  'OLDER = written();',
-  'return TAKEN;',
-]);
+/**
+ * The number of idle steps after one input, as a fraction of `settleTicksMax`. Full ticks take over
+ * afterwards, because only they detect a process that never settles.
+ */
+const idleStepShare = 1 / 16;
+
+function emitEnd({ out }: ModuleContext): Lines {
+  const forgetSenders = Array.from(out.values(), ({ id }) => `BT_${id} = -1;`).join(' ');
+  return block('function endFastPath()', [
+    'if (TAKEN === 0) return 0;',
+    // Discard the messages of a function that bailed out. A full tick may derive them again.
+    `if (OUT.length > DONE) { OUT.length = DONE; ${forgetSenders} }`,
+    'if (DUPLICATES.length !== 0) DUPLICATES = [];',
+    'sentLastTick(); SENT = OUT; OUT = SINCE === SENT.length ? [] : SENT.splice(SINCE); SINCE = 0;',
+    'if (CUT === -1) CUT = SENT.length;',
+    'OLDER = written();',
+    'return TAKEN;',
+  ]);
+}
 
 /**
  * Emits the fast paths of a role. They are stubs if the code measures, or if an idle tick may carry
@@ -69,6 +78,7 @@ export function emitFastPaths(context: ModuleContext): FastPathCode {
   const messages = Array.from(layout.channels, handlerOf);
   const timers = Array.from(layout.timers, ([name, { slot }]) => handlerOf([name, slot]));
   const idleTest = emitDerivesWhenIdle(context);
+  const idleStep = idleTest.length > 0 ? new FastPathWriter(context, propagator, null).emit() : [];
   const registers = [...kept].map((slot) => {
     const table = context.join.tableOf(slot);
     return { table, all: table.probe('r', [], []).head };
@@ -80,13 +90,32 @@ export function emitFastPaths(context: ModuleContext): FastPathCode {
   return {
     declared: () => [
       ...idleTest,
+      ...idleStep,
       ...[...messages, ...timers].flatMap(({ text }) => text),
       ...propagator.emitFunctions(),
     ],
     dispatcher: (tables) => {
       const words = range(wordCount(tables));
       const isTouched = `(${words.map((at) => `D${at}`).join(' | ')}) !== 0`;
-      const reasons = [...conditions, ...(idleTest.length > 0 ? ['derivesWhenIdle()'] : [])];
+      const markWrite =
+        layout.stable.size > 0 ? ['if (WROTE === true && CUT === -1) CUT = SINCE;'] : [];
+      const finish = ['finishPropagation();', 'if (TICK_OPEN === false) dropUncarried();'];
+      const isMoved = registers.map(({ table }) => `F_${table.id} === T`).join(' || ') || 'false';
+      const stepsMax = Math.floor(Math.min(context.limits.settleTicksMax * idleStepShare, 2 ** 20));
+      const finishWithIdleSteps = [
+        'finishPropagation();',
+        ...block(`for (let left = ${stepsMax}; TICK_OPEN === false; left--)`, [
+          'if (derivesWhenIdle() === false) { dropUncarried(); break; }',
+          // A failed step must leave the tick open, and it may fail by throwing.
+          'TICK_OPEN = true; COMMITTED = false; DONE = OUT.length;',
+          'if (left <= 0 || DONE !== SINCE) break;',
+          'if (idleStep() === false) return;',
+          ...markWrite,
+          // Otherwise the next step might derive the same facts for ever.
+          `if (!(${isMoved})) left = 0;`,
+          'finishPropagation();',
+        ]),
+      ];
       // Registers are carried again by every tick, which does not count as pending work.
       const left = emitMaskedWords(
         'A',
@@ -106,7 +135,8 @@ export function emitFastPaths(context: ModuleContext): FastPathCode {
           'LAST_SENT = null; BEFORE = SINCE; SINCE = OUT.length;',
           'if (DUPLICATES.length !== 0) { LAST_SENT = sentLastTick().concat(DUPLICATES); DUPLICATES = []; }',
         ]),
-        ...block('function finishPropagation()', propagator.emitFinish(words, reasons)),
+        ...block('function finishPropagation()', propagator.emitFinish(words, conditions)),
+        ...block('function dropUncarried()', propagator.emitDrops()),
         ...emitDispatch(messages, timers),
         // V8 does not know that the flags are booleans, and `=== true` is cheaper than a truthiness
         // test.
@@ -122,15 +152,17 @@ export function emitFastPaths(context: ModuleContext): FastPathCode {
           'CUT = -1;',
           ...block('for (let at = from, end = inputs.length; take(inputs[at]) === true; )', [
             'TAKEN = ++at - from;',
-            ...(layout.stable.size > 0 ? ['if (WROTE === true && CUT === -1) CUT = SINCE;'] : []),
-            reasons.length > 0 ? 'finishPropagation();' : `if (${isTouched}) finishPropagation();`,
+            ...markWrite,
+            ...(idleTest.length > 0
+              ? finishWithIdleSteps
+              : block(`if (${[isTouched, ...conditions].join(' || ')})`, finish)),
             ...emitOutboxSort(context),
             'COMMITTED = false; DONE = OUT.length;',
             'if (TICK_OPEN === true || at === end) return;',
             'T += 1; SINCE = DONE;',
           ]),
         ]),
-        ...endFunction,
+        ...emitEnd(context),
       ];
     },
   };

@@ -6,6 +6,10 @@
  * lives in local variables instead of a table. The commit phase (emit-commit.ts) then applies the
  * changes that the second tick starts from. If the input does more than that, the function returns
  * false before it has changed anything.
+ *
+ * The idle step is the same function without an input. Its first tick is the second tick of the
+ * previous function, in which transient clauses fire on the stored state: a replica executes the
+ * next slot that it had buffered.
  */
 
 import { defined } from '../../../base/assert.ts';
@@ -16,7 +20,7 @@ import { groupColumns } from '../aggregate/emit-groups.ts';
 import { hasGroupRecords } from '../aggregate/group-kind.ts';
 import { ownGoal } from '../carry-clause.ts';
 import { emitCanFire } from '../emit-clause.ts';
-import { directSend, isKnownFromState } from '../emit-send.ts';
+import { directSend, emitWasSent, isKnownFromState } from '../emit-send.ts';
 import {
   emitCountLookup,
   emitJoinFunction,
@@ -27,7 +31,7 @@ import {
 import { comment, identifier, indent, type Lines, range } from '../js-source.ts';
 import { emitSend, type ModuleContext } from '../module-context.ts';
 import type { ClausePlan } from '../plan/clause-plan.ts';
-import { isEmptyWhenIdle } from '../plan/idle-tick.ts';
+import { idleClauses, isEmptyWhenIdle } from '../plan/idle-tick.ts';
 import { isPartial } from '../plan/partial.ts';
 import { countsSolutions, solutionsDiffer } from '../plan/solutions.ts';
 import type { DeltaPropagator } from './delta-propagator.ts';
@@ -37,11 +41,13 @@ import { Extrema } from './extrema.ts';
 import { bailOut, Locals } from './locals.ts';
 import { sweepsOf } from './sweep.ts';
 
-/** Writes the fast-path function for the input of one slot. */
+/** Writes the fast-path function for the input of one slot, or the idle step if that is null. */
 export class FastPathWriter {
   readonly #context: ModuleContext;
   readonly #propagator: DeltaPropagator;
-  readonly #slot: number;
+  readonly #slot: number | null;
+  /** The clauses that fire without a local fact. Only the idle step has any. */
+  readonly #idle: readonly ClausePlan[];
   /** By slot: the fact that the first tick has in addition to the stored state. */
   readonly #localFacts = new Map<number, LocalFact>();
   /** By slot of a global extremum: the variable that holds the replaced record. */
@@ -53,24 +59,27 @@ export class FastPathWriter {
   readonly #insertions: Insertion[] = [];
   readonly #retractions: Retraction[] = [];
 
-  constructor(context: ModuleContext, propagator: DeltaPropagator, slot: number) {
+  constructor(context: ModuleContext, propagator: DeltaPropagator, slot: number | null) {
     this.#context = context;
     this.#extrema = new Extrema(context);
     this.#propagator = propagator;
     this.#slot = slot;
-    const arity = context.plan.layout.columns[slot]?.length ?? 0;
+    this.#idle = slot === null ? idleClauses(context.plan, 'now') : [];
+    const arity = slot === null ? 0 : (context.plan.layout.columns[slot]?.length ?? 0);
     this.#parameters = range(arity).map((column) => `c${column}`);
     this.#locals = new Locals(this.#parameters);
   }
 
   /** The name of the generated function. */
   get name(): string {
+    if (this.#slot === null) return 'idleStep';
     return identifier('fast_', this.#slot, this.#context.plan.layout.names[this.#slot] ?? '');
   }
 
   emit(): Lines {
     const { plan } = this.#context;
-    this.#localFacts.set(this.#slot, { when: 'true', values: this.#parameters });
+    const input = this.#slot;
+    if (input !== null) this.#localFacts.set(input, { when: 'true', values: this.#parameters });
     for (const stratum of plan.strata) {
       for (const clause of stratum.clauses) {
         if (stratum.recursive) this.#bailOutIfReached(clause, ` && ${this.#canFire(clause)}`);
@@ -85,10 +94,10 @@ export class FastPathWriter {
     const sends = plan.clauses.filter(
       (each) => each.clause.kind === 'send' && this.#readsLocalFact(each),
     );
-    const sweeps = sweepsOf(this.#context, this.#slot).filter(
+    const sweeps = (input === null ? [] : sweepsOf(this.#context, input)).filter(
       ({ keeps }) =>
         this.#propagator.canSweep(keeps) &&
-        keeps.reads.every((slot) => slot === this.#slot || !this.#localFacts.has(slot)),
+        keeps.reads.every((slot) => slot === input || !this.#localFacts.has(slot)),
     );
     const swept = sweeps.flatMap(({ keeps, marks }) => [keeps, marks]);
     const next = plan.clauses.filter(
@@ -102,19 +111,36 @@ export class FastPathWriter {
     }));
     return emitJoinFunction(this.name, this.#parameters.join(', '), this.#context.join, [
       ...this.#locals.text,
+      ...(input === null ? this.#bailOutIfExpiring(next) : []),
       ...this.#lines,
       ...emitCommit(
         this.#context,
         this.#propagator,
         { insertions, retractions: this.#retractions },
         sweeps,
+        input === null ? ['dropUncarried();'] : [],
       ),
       'return true;',
     ]);
   }
 
-  /** Whether the clause reads a fact derived from the input. */
-  #readsLocalFact({ reads, strategy }: ClausePlan): boolean {
+  /**
+   * The idle step still sees the facts that its tick does not carry, and deletes them just before
+   * it commits. The `:+` clauses that it evaluates must not read or derive their relations.
+   */
+  #bailOutIfExpiring(next: readonly ClausePlan[]): Lines {
+    const slots = next.flatMap((each) =>
+      this.#readsLocalFact(each) ? [each.slot, ...each.reads] : [],
+    );
+    return [...new Set(slots)]
+      .filter((slot) => this.#propagator.mayLoseFacts(slot))
+      .map((slot) => `if (${this.#context.join.tableOf(slot).isTouched}) ${bailOut}`);
+  }
+
+  /** Whether the clause reads a fact that only the first tick has, or fires without one. */
+  #readsLocalFact(plan: ClausePlan): boolean {
+    const { reads, strategy } = plan;
+    if (this.#idle.includes(plan)) return true;
     return strategy !== 'view' && reads.some((slot) => this.#localFacts.has(slot));
   }
 
@@ -123,6 +149,7 @@ export class FastPathWriter {
    */
   #bailOutIfReached(clause: ClausePlan, extra = ''): void {
     if (!this.#readsLocalFact(clause)) return;
+    if (this.#idle.includes(clause)) this.#add(clause, [bailOut]);
     for (const slot of clause.reads) {
       const when = this.#localFacts.get(slot)?.when;
       if (when !== undefined) this.#add(clause, [`if (${when}${extra}) ${bailOut}`]);
@@ -265,7 +292,7 @@ export class FastPathWriter {
     found: (writer: JoinWriter) => Lines,
     isRedundant: (modes: readonly Mode[]) => boolean = () => false,
   ): Lines {
-    return this.#versions(plan.goals).flatMap((modes) => {
+    return this.#versions(plan).flatMap((modes) => {
       if (isRedundant(modes)) return [];
       // Nothing has changed yet, so a failed operation leaves the input to a full tick.
       const writer = new JoinWriter({ ...this.#context.join, onFailure: null });
@@ -274,8 +301,8 @@ export class FastPathWriter {
     });
   }
 
-  /** Lists the ways to assign a source to each goal such that at least one reads a local fact. */
-  #versions(goals: readonly Goal[]): readonly (readonly Mode[])[] {
+  /** Lists the ways to assign a source to each goal that give solutions beyond the stored ones. */
+  #versions({ goals }: Pick<ClausePlan, 'goals'>): readonly (readonly Mode[])[] {
     let versions: readonly (readonly Mode[])[] = [[]];
     for (const goal of goals) {
       const modes: Mode[] = [];
@@ -284,6 +311,7 @@ export class FastPathWriter {
       if (local !== undefined) modes.push(local);
       versions = versions.flatMap((version) => modes.map((mode) => [...version, mode]));
     }
+    if (this.#idle.some((each) => each.goals === goals)) return versions;
     return versions.filter((version) => version.some((mode) => typeof mode === 'object'));
   }
 
@@ -344,11 +372,14 @@ export class FastPathWriter {
   #messages(plan: ClausePlan, sends: readonly ClausePlan[]): Lines {
     const isNew = plan.strategy === 'event' || isKnownFromState(this.#context, plan);
     if (!isNew || plan.head.shape !== 'plain') return this.#solutions(plan, () => [bailOut]);
-    const sole = directSend(this.#context, plan, sends);
+    const isIdle = this.#slot === null;
+    const sole = isIdle ? null : directSend(this.#context, plan, sends);
     if (sole !== null) return this.#solutions(sole, sole.found);
     return this.#solutions(plan, (writer) => {
       const values = plan.head.row.map((expression) => writer.expression(expression));
-      return [emitSend(this.#context, plan, solutionsDiffer(plan), values)];
+      // A message that the previous tick derived too is not new.
+      const repeated = isIdle ? [`if (${emitWasSent(plan, values)}) ${bailOut}`] : [];
+      return [...repeated, emitSend(this.#context, plan, solutionsDiffer(plan), values)];
     });
   }
 
