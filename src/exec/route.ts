@@ -12,7 +12,7 @@ import { type Fact, keyOfFact } from './value.ts';
 /** Returns the partition, from 0, that receives a message with this key. */
 export function partitionOf(values: Fact, partitions: number): number {
   if (partitions === 1) return 0;
-  const [only] = values;
+  const only = values[0];
   if (values.length === 1 && typeof only === 'number') return floorModulo(only, partitions);
   return routeHash(values) % partitions;
 }

@@ -18,7 +18,7 @@ import { EMPTY } from './fact-set.ts';
 import { EvaluationAbort, type RuntimeFault } from './fault.ts';
 import { type ExternalFunctions, functionTable, scopeOf } from './functions.ts';
 import { partitionOf } from './route.ts';
-import type { Fact } from './value.ts';
+import type { Fact, Value } from './value.ts';
 
 /** One process of a running program. */
 export interface TopologyNode {
@@ -244,6 +244,12 @@ function compilePartitionKey(
   channel: Channel,
   functions: ExternalFunctions,
 ): (fact: Fact) => Fact | null {
+  const [only, ...others] = channel.route;
+  const at = channel.columns.findIndex(
+    ({ name }) => only?.kind === 'variable' && name === only.name,
+  );
+  // Most keys are one column. V8 can then inline the whole router and allocate nothing.
+  if (at !== -1 && others.length === 0) return (fact) => [fact[at] as Value];
   const table = variableTable();
   for (const column of channel.columns) table.at(column.name);
   const scope = scopeOf(program, table.at, functionTable(program, functions));

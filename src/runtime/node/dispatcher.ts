@@ -28,14 +28,28 @@ export interface DispatcherOptions {
   readonly toSelf: (channel: string, fact: Fact) => void;
 }
 
+/** Frames that are encoded once and then handed to some links together. */
+interface Lane {
+  readonly frames: ByteWriter;
+  count: number;
+  readonly links: readonly Link[];
+}
+
 /** The precomputed data for sending on one channel. */
 interface ChannelRoute {
   readonly codec: ChannelCodec;
   readonly router: Router;
+  readonly members: number;
   /**
-   * The link to each member, if a broadcast can send the same bytes on all of them; otherwise null.
+   * By node: the lane to that partition of every member. Null if a broadcast cannot
+   * send the same bytes to all of them.
    */
-  readonly broadcastLinks: readonly Link[] | null;
+  readonly broadcastLanes: readonly (Lane | undefined)[] | null;
+  /**
+   * By node: the lane to it. Null unless the channel is reliable: a link then keeps a copy of the
+   * frames, which costs far less for many at once.
+   */
+  readonly reliableLanes: readonly (Lane | undefined)[] | null;
 }
 
 export class Dispatcher {
@@ -44,13 +58,17 @@ export class Dispatcher {
   /** Caches the last lookup, because messages usually come in runs on one channel. */
   #lastRoute: ChannelRoute | null = null;
   #lastChannel = '';
-  readonly #broadcasts = new ByteWriter();
+  /** The lanes that hold frames. */
+  readonly #filled: Lane[] = [];
   /** Index in the outbox of the message being sent. */
   #at = 0;
 
   constructor(options: DispatcherOptions) {
     this.#options = options;
-    this.#routes = new Map(options.codecs.map((codec) => [codec.name, routeOf(options, codec)]));
+    const buffers: (ByteWriter | undefined)[] = [];
+    this.#routes = new Map(
+      options.codecs.map((codec) => [codec.name, routeOf(options, codec, buffers)]),
+    );
   }
 
   /**
@@ -78,11 +96,10 @@ export class Dispatcher {
     this.#lastChannel = channel;
     const route = this.#lastRoute;
     if (route === null) return `\`${channel}\` is not a channel of the plan`;
-    const { codec, broadcastLinks } = route;
-    if (broadcastLinks !== null && isBroadcast(outbox, this.#at, channel, broadcastLinks.length)) {
-      this.#broadcast(outbox, codec, broadcastLinks);
+    const { codec, members, broadcastLanes, reliableLanes } = route;
+    if (broadcastLanes !== null && this.#sendRun(outbox, route, broadcastLanes, members))
       return null;
-    }
+    if (reliableLanes !== null && this.#sendRun(outbox, route, reliableLanes, 1)) return null;
     const to = route.router(destination, fact);
     if (typeof to !== 'number') return to.message;
     if (to === TO_CLIENT) {
@@ -101,23 +118,37 @@ export class Dispatcher {
     return null;
   }
 
-  /** Encodes consecutive broadcasts on one channel once, and copies the bytes to each link. */
-  #broadcast(
+  /**
+   * Sends consecutive messages of one channel through lanes, `width` messages per frame: one, or a
+   * broadcast. Returns false if the first message does not qualify.
+   */
+  #sendRun(
     outbox: readonly Outgoing[],
-    codec: ChannelCodec,
-    broadcastLinks: readonly Link[],
-  ): void {
-    const frames = this.#broadcasts;
+    { codec, router, members, broadcastLanes }: ChannelRoute,
+    lanes: readonly (Lane | undefined)[],
+    width: number,
+  ): boolean {
     const options = { client: null, bytesMax: this.#options.limits.frameBytesMax };
-    let count = 0;
-    do {
-      writeMessage(frames, codec, (outbox[this.#at] as Outgoing).fact, options);
-      count += 1;
-      this.#at += broadcastLinks.length;
-    } while (isBroadcast(outbox, this.#at, codec.name, broadcastLinks.length));
-    const bytes = frames.written();
-    for (const link of broadcastLinks) link.sendFrames(codec, bytes, count);
-    frames.reset();
+    const filled = this.#filled;
+    for (; this.#at < outbox.length; this.#at += width) {
+      const { channel, destination, fact } = outbox[this.#at] as Outgoing;
+      if (channel !== codec.name) break;
+      const isShared = broadcastLanes !== null && isBroadcast(outbox, this.#at, channel, members);
+      if (isShared !== width > 1) break;
+      const to = router(destination, fact);
+      const lane = typeof to === 'number' ? lanes[to] : undefined;
+      if (lane === undefined) break;
+      writeMessage(lane.frames, codec, fact, options);
+      if (lane.count++ === 0) filled.push(lane);
+    }
+    const isSent = filled.length > 0;
+    for (let lane = filled.pop(); lane !== undefined; lane = filled.pop()) {
+      const bytes = lane.frames.written();
+      for (const link of lane.links) link.sendFrames(codec, bytes, lane.count);
+      lane.frames.reset();
+      lane.count = 0;
+    }
+    return isSent;
   }
 }
 
@@ -139,20 +170,33 @@ function isBroadcast(
   return true;
 }
 
+/** `buffers` has one writer per node, which all channels share. */
 function routeOf(
   { topology, links, batching }: DispatcherOptions,
   codec: ChannelCodec,
+  buffers: (ByteWriter | undefined)[],
 ): ChannelRoute {
   const { name, to } = codec.info.channel;
-  const nodes = topology.nodes.filter(({ role }) => role === to);
-  const broadcastLinks = nodes.flatMap(({ index, part }) =>
-    part === 0 ? (links[index] ?? []) : [],
-  );
-  // False if the role is partitioned or this node is one of its members.
-  const hasLinkPerMember = broadcastLinks.length === nodes.length && broadcastLinks.length > 1;
+  const members = topology.members(to);
+  const receivers = topology.nodes.filter(({ role }) => role === to);
+  const lanesTo = (group: (node: TopologyNode) => readonly TopologyNode[]): (Lane | undefined)[] =>
+    topology.nodes.map((node) => {
+      const its = node.role === to ? group(node).flatMap(({ index }) => links[index] ?? []) : [];
+      if (its.length === 0) return undefined;
+      const frames = buffers[node.index] ?? new ByteWriter();
+      buffers[node.index] = frames;
+      return { frames, count: 0, links: its };
+    });
+  // False if this node is one of the receivers.
+  const hasAllLinks = receivers.every(({ index }) => links[index] !== null);
+  const canBroadcast = batching === 'tick' && hasAllLinks && receivers.length > 0 && members > 1;
   return {
     codec,
     router: topology.router(name),
-    broadcastLinks: hasLinkPerMember && batching === 'tick' ? broadcastLinks : null,
+    members,
+    broadcastLanes: canBroadcast
+      ? lanesTo(({ part }) => receivers.filter((each) => each.part === part))
+      : null,
+    reliableLanes: batching === 'tick' && codec.info.sequenced ? lanesTo((node) => [node]) : null,
   };
 }
