@@ -9,6 +9,7 @@ import { compileKernel, moduleOf, type RoleSource } from './codegen/compile-kern
 import { isPersist } from './codegen/plan/role-plan.ts';
 import { EMPTY, FactSet, type Merging } from './fact-set.ts';
 import { type ExternalFunctions, functionTable, scopeOf } from './functions.ts';
+import { withoutLatchGuards } from './latches.ts';
 import { type Merge, mergingOf } from './lattice.ts';
 import { type Layout, layoutOf } from './layout.ts';
 import {
@@ -83,6 +84,21 @@ export function compileRole(program: Program, role: Role, options: CompileOption
       isPersist(clause) ? [{ slot, index }] : [],
     ),
     watched: plan.watched,
+    latched: latchedCode(program, role, layout, options),
+  };
+}
+
+function latchedCode(
+  program: Program,
+  role: Role,
+  layout: Layout,
+  options: CompileOptions,
+): NodeCode['latched'] {
+  const special = options.measure ? null : withoutLatchGuards(role);
+  if (special === null) return null;
+  return {
+    slots: special.latches.map((name) => defined(layout.slotOf.get(name), 'a latch is a relation')),
+    compile: () => compileRole(program, special.role, { ...options, source: undefined }),
   };
 }
 

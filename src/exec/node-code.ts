@@ -60,6 +60,8 @@ export interface NodeCode {
   readonly persists: readonly { readonly slot: number; readonly index: number }[];
   /** The slots of the stable views that are materialized. */
   readonly watched: ReadonlySet<number>;
+  /** Faster code with the same states, for once all `slots` are carried (latches.ts), or null. */
+  readonly latched: { readonly slots: readonly number[]; readonly compile: () => NodeCode } | null;
 }
 
 /**

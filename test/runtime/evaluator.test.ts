@@ -1,5 +1,8 @@
 /** The ticks, messages and durable changes that the evaluator reports for a batch. */
 import { expect, test } from 'vitest';
+import { defined } from '../../src/base/assert.ts';
+import type { NodeCode } from '../../src/exec/node-code.ts';
+import type { NodeInput } from '../../src/exec/node-state.ts';
 import { CompiledEvaluator } from '../../src/runtime/node/evaluator.ts';
 import { codeOf, message, printOutgoing, roleOf } from '../exec/role-runner.ts';
 
@@ -42,4 +45,36 @@ test('the first tick is logged even if it changes nothing', () => {
   const written = (): number =>
     machine.evaluate([]).ticks.filter(({ changes }) => changes !== null).length;
   expect([written(), written()]).toEqual([1, 0]);
+});
+
+test('a busy process drops its latch guards, and keeps its state and its sent messages', () => {
+  const guarded = roleOf(`
+    relation started()
+    relation kept(x: int)
+    relation old(x: int)
+    started() :- ping(0)
+    persist started
+    kept(x) :- in(x, _)
+    old(x) :- kept(x), started(), x < 0
+    persist kept(x) until old(x)
+    out@p(x, 0) :~ kept(x), started(), left(p)`);
+  const code = codeOf(guarded, 'n');
+  let compiled = 0;
+  const { slots, compile } = defined(code.latched, 'the role has a latch');
+  const counted = (): NodeCode => {
+    compiled += 1;
+    return compile();
+  };
+  const machine = new CompiledEvaluator({ ...code, latched: { slots, compile: counted } }, 0, null);
+  const sent = (...inputs: readonly NodeInput[]): readonly string[] =>
+    machine.evaluate(inputs).ticks.flatMap(({ outbox }) => outbox.map(printOutgoing));
+  sent();
+  const many = Array.from({ length: 5000 }, () => message('in', 1, 0));
+  expect([sent(...many), sent(...many), compiled]).toEqual([[], [], 0]);
+  expect(sent(message('ping', 0))).toEqual(['out@0(1, 0)']);
+  expect([sent(...many, message('in', 2, 0)), sent(...many), compiled]).toEqual([
+    ['out@0(2, 0)'],
+    [],
+    1,
+  ]);
 });

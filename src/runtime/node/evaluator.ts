@@ -53,10 +53,18 @@ export type EvaluatorFactory = (
 /** A full tick costs at least as much as this many fast-path ticks. */
 const fullTickCost = 8;
 
+/**
+ * A process handles this many inputs before it compiles specialized code, so that start-up does not
+ * pay for it. The state that must be moved is still small then.
+ */
+const coldInputs = 2048;
+
 /** Runs the compiled code of a role. */
 export class CompiledEvaluator implements BatchEvaluator {
   readonly code: NodeCode;
-  readonly #machine: Machine;
+  #machine: Machine;
+  /** The number of inputs left until the code may be specialized. */
+  #coldInputs = coldInputs;
   /** The number of inputs that share the next full tick. */
   #fullTickSize = 1;
   /** Timeouts that started since the last call of `newlyArmed`. */
@@ -84,6 +92,7 @@ export class CompiledEvaluator implements BatchEvaluator {
    * keeps happening, exponentially more inputs share each full tick.
    */
   evaluate(inputs: readonly NodeInput[]): BatchOutcome {
+    this.#specialize(inputs.length);
     const machine = this.#machine;
     const ticks: TickOutcome[] = [];
     let fault = inputs.length === 0 ? this.#settle([], ticks) : null;
@@ -105,6 +114,18 @@ export class CompiledEvaluator implements BatchEvaluator {
     }
     this.#hasLoggedTick = true;
     return { ticks, fault };
+  }
+
+  /** Moves the state to the code without latch guards, once they hold and the process is busy. */
+  #specialize(inputs: number): void {
+    const machine = this.#machine;
+    const { latched } = machine.code;
+    if (latched === null) return;
+    this.#coldInputs -= inputs;
+    if (this.#coldInputs > 0 || !machine.settled) return;
+    if (latched.slots.some((slot) => machine.carriedCount(slot) === 0)) return;
+    this.#machine = new Machine(latched.compile(), machine.me);
+    this.#machine.load(machine.save());
   }
 
   /**
