@@ -4,8 +4,9 @@
  *     load -> measure -> saturate -> measure the cuts -> extract -> certify
  *
  * The search is repeated without each applied pass that is marked `if-cheaper`, and the better plan
- * is kept. Only that plan is certified. If the checker refuses one of its steps, the step is
- * excluded and the next best plan is extracted.
+ * is kept. With `routeClients`, it also runs with and without redirecting clients, because a relay
+ * may still be the better choice. Only the best plan is certified. If the checker refuses one of its
+ * steps, the step is excluded and the next best plan is extracted.
  */
 
 import { at, defined, invariant } from './base/assert.ts';
@@ -19,10 +20,11 @@ import { certifyLink, linksOf, withCertificate } from './certify/chain.ts';
 import type { StepCertificate } from './certify/proof.ts';
 import type { ExternalFunctions } from './exec/functions.ts';
 import { documentOf } from './extract/build-document.ts';
+import { predictClientRouting } from './extract/client-routing.ts';
 import type { CostModel } from './extract/cost-model.ts';
 import { extractWithRouteCosts } from './extract/costly-routes.ts';
 import { CERTIFICATE_CONDITION, Exclusions, requiringWitness } from './extract/exclusions.ts';
-import { onlyIfCheaper } from './extract/if-cheaper.ts';
+import { isBetter, onlyIfCheaper } from './extract/if-cheaper.ts';
 import { functionKeys, instrument } from './extract/instrument.ts';
 import { factsOf, rateOf } from './extract/measured-facts.ts';
 import { stepsOf } from './extract/place.ts';
@@ -30,7 +32,7 @@ import { checkedPrediction } from './extract/predict.ts';
 import type { Program } from './ir/program.ts';
 import { machinesOf } from './ir/size.ts';
 import { planProblems } from './plan/check.ts';
-import type { Objective, PlanDocument, UncheckedPlan } from './plan/document.ts';
+import type { FrontierPoint, Objective, PlanDocument, UncheckedPlan } from './plan/document.ts';
 import { checkLaws } from './prove/lattice-laws.ts';
 import type { Rule } from './rewrite/rule.ts';
 import {
@@ -64,6 +66,11 @@ export interface OptimizeRequest {
   readonly functions: ExternalFunctions;
   /** Leaves out every rewrite that the checker does not certify. */
   readonly certifiedOnly?: boolean;
+  /**
+   * Allows plans in which clients address components and partitions themselves. If the plan does,
+   * it has `cost.routeClients`, and its certificate lists the routes as assumptions.
+   */
+  readonly routeClients?: boolean;
   /** Aborting it ends the job with the best plan so far. Unchecked steps are `uncertified`. */
   readonly signal?: AbortSignal;
   /** Aborting it ends only the search. The best plan so far is still certified. */
@@ -133,6 +140,8 @@ interface Candidate {
   readonly reached: boolean;
   /** The refinements of the plan, which follow the passes in its trace. */
   readonly refinements: readonly Application[];
+  /** Predicts the best plan of the same search if clients routed their own messages. */
+  readonly ifClientsRouted: () => Promise<FrontierPoint | null>;
 }
 
 /** Extracts the best plan of a finished search. */
@@ -151,20 +160,11 @@ async function bestCheckedPlan(
     signal: AbortSignal.any([signal, searchSignal].filter((each) => each !== undefined)),
   };
   const exclusions = new Exclusions();
-  const searches = new Map<string, Result<Extractor, readonly Diagnostic[]>>();
-  const bestWith = async (
-    rules: readonly Rule[],
-  ): Promise<Result<Candidate, readonly Diagnostic[]>> => {
-    const key = rules.map(({ name }) => name).join();
-    const searched = searches.get(key) ?? (await search(input, { ...request, rules }, solver));
-    searches.set(key, searched);
-    return searched.kind === 'err' ? searched : ok(await searched.value(exclusions));
-  };
+  const bestCandidate = candidateFinder(input, request, solver);
   for (;;) {
-    const rules = exclusions.rulesLeft(request.rules);
-    const found = await bestWith(rules);
+    const found = await bestCandidate(exclusions);
     if (found.kind === 'err') return found;
-    const best = await onlyIfCheaper(found.value, { ...request, rules }, bestWith);
+    const best = found.value;
     const { trace } = best.document;
     report(request, 'certify', counted(trace.length, 'rewrite'));
     // After an interrupt, a plan without rewrites is the last resort, so it is always checked.
@@ -192,11 +192,12 @@ async function bestCheckedPlan(
     const { after } = at(links, links.length - 1);
     const isRefuted = results.some(({ status }) => status === 'refuted');
     invariant(after.kind === 'ok' && !isRefuted, 'printing a program keeps its meaning');
-    const [problem] = planProblems(input.program, after.value);
+    const [problem] = planProblems(input.program, after.value, best.document.cost.routeClients);
     invariant(problem === undefined, problem ?? '');
     const { declined, search: stopped } = best.document;
     const plan: UncheckedPlan = {
       ...best.document,
+      ...(await routingHint(best, request)),
       declined: [...exclusions.rejected, ...declined],
       search: signal?.aborted === true ? { ...stopped, stop: 'interrupted' } : stopped,
     };
@@ -204,6 +205,45 @@ async function bestCheckedPlan(
     const { saturated, reached } = best;
     return ok({ document, saturated, reached, certificates: results });
   }
+}
+
+/** Returns the field that tells a user without `routeClients` what that option would gain. */
+async function routingHint(
+  best: Candidate,
+  { routeClients, signal }: OptimizeRequest,
+): Promise<Pick<PlanDocument, 'ifClientsRouted'>> {
+  if (routeClients === true || signal?.aborted === true) return {};
+  const ifClientsRouted = await best.ifClientsRouted();
+  return ifClientsRouted === null ? {} : { ifClientsRouted };
+}
+
+/** Returns a function that finds the best plan without the excluded steps. It reuses searches. */
+function candidateFinder(
+  input: Input,
+  request: OptimizeRequest,
+  solver: Solver,
+): (exclusions: Exclusions) => Promise<Result<Candidate, readonly Diagnostic[]>> {
+  const searches = new Map<string, Result<Extractor, readonly Diagnostic[]>>();
+  const best = async (exclusions: Exclusions, routeClients: boolean) => {
+    const bestWith = async (rules: readonly Rule[]) => {
+      const key = [routeClients, ...rules.map(({ name }) => name)].join();
+      const searched =
+        searches.get(key) ?? (await search(input, { ...request, rules, routeClients }, solver));
+      searches.set(key, searched);
+      return searched.kind === 'err' ? searched : ok(await searched.value(exclusions));
+    };
+    const rules = exclusions.rulesLeft(request.rules);
+    const found = await bestWith(rules);
+    if (found.kind === 'err') return found;
+    return ok(await onlyIfCheaper(found.value, { ...request, rules }, bestWith));
+  };
+  return async (exclusions) => {
+    if (request.routeClients !== true) return best(exclusions, false);
+    const routed = await best(exclusions, true);
+    if (routed.kind === 'err' || request.signal?.aborted === true) return routed;
+    const fixed = await best(exclusions, false);
+    return fixed.kind === 'ok' && !isBetter(routed.value, fixed.value, request) ? fixed : routed;
+  };
 }
 
 /**
@@ -237,6 +277,7 @@ async function search(
     rules: request.rules,
     solver,
     limits: request.limits,
+    routeClients: request.routeClients ?? false,
     rate: (role, clause) => rateOf(original, role, clause),
     facts: {
       ...factsOf(original),
@@ -256,7 +297,8 @@ async function search(
   report(request, 'measure', counted(forwards.length + constructions.length, 'possible cut'));
   const { program, steps } = saturated.normalized;
   const keys = functionKeys(saturated.applications.values());
-  const observed = instrument(program, forwards, constructions, saturated.space.introduced, keys);
+  const { introduced } = saturated.space;
+  const observed = instrument(program, forwards, constructions, introduced, keys);
   const cuts = forwards.length + constructions.length + keys.length;
   const isAsWritten = cuts === 0 && steps.length === 0;
   const profile = isAsWritten ? ok(original) : await measureWorkload(observed, request);
@@ -286,6 +328,11 @@ async function search(
     const refinements = stepsOf(extracted.forest).map(({ node }) =>
       defined(saturated.applications.get(node), 'every step has an application'),
     );
-    return { document, saturated, reached: extracted.reached, refinements };
+    const ifClientsRouted = (): Promise<FrontierPoint | null> =>
+      runTimeSliced(
+        predictClientRouting(extracted, { ...searched, introduced }, measured, input),
+        request.signal,
+      );
+    return { document, saturated, reached: extracted.reached, refinements, ifClientsRouted };
   });
 }

@@ -5,6 +5,7 @@
 
 import { canonicalJson } from '../base/digest.ts';
 import { atomOf } from '../ir/clause.ts';
+import { printExpression } from '../ir/print/expression.ts';
 import type { Channel, Invariant, Program, Role } from '../ir/program.ts';
 import { baseRole, channelNamed, roleNamed } from '../ir/schema.ts';
 import { membersOf, partitionsOf } from '../ir/size.ts';
@@ -145,10 +146,15 @@ function checkChannel(step: Step, name: string, accounted: Accounted): void {
   );
   const isSameRoute = routeOf(before, old) === routeOf(after, kept);
   demand(isSameRoute || accounted.partitioned === kept.to, `the route of \`${name}\` changed`);
-  demand(
-    roleNamed(before, old.from)?.external !== true || (isSameRoute && kept.to === old.to),
-    `clients send \`${name}\` and cannot be redirected`,
-  );
+  if (roleNamed(before, old.from)?.external !== true) return;
+  if (isSameRoute && kept.to === old.to) return;
+  // The arguments hold for any sender that follows the plan's text, which a client need not do.
+  demand(step.witness.routeClients, `clients send \`${name}\` and cannot be redirected`);
+  // A later step may rename the receiver, so the assumption does not name it.
+  if (kept.to !== old.to)
+    step.proof.assume(`clients send \`${name}\` to the component that reads it`);
+  if (isSameRoute || kept.route.length === 0) return;
+  step.proof.assume(`clients route \`${name}\` by ${kept.route.map(printExpression).join(', ')}`);
 }
 
 function flagsOf({ flags }: Channel): string {

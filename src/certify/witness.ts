@@ -389,6 +389,8 @@ export interface Witness {
   readonly subject: string | null;
   readonly argument: Argument;
   readonly inferred?: Inferred;
+  /** Allows the step to redirect clients. The certificate then lists each redirect. */
+  readonly routeClients?: true;
 }
 
 const column = z.int().nonnegative();
@@ -403,6 +405,7 @@ const witness = z.object({
   subject: name.nullable(),
   argument,
   inferred: inferred.exactOptional(),
+  routeClients: z.literal(true).exactOptional(),
 });
 
 /** Reads a witness from a plan document. The error names the first field that is wrong. */

@@ -17,6 +17,7 @@ import {
   machinesOption,
   modelOption,
   repeatable,
+  routeClientsOption,
   setOption,
   verboseOption,
 } from './options/shared.ts';
@@ -111,6 +112,7 @@ only where its side conditions hold.
     .optionsGroup('What to optimize:')
     .option('-c, --cost <objective>', 'throughput, latency, machines or dollars', 'throughput')
     .addOption(machinesOption())
+    .addOption(routeClientsOption())
     .option('--target <rate>', 'commands per second to reach with the fewest machines')
     .addOption(setOption())
     .option(
@@ -163,6 +165,7 @@ predicted effect.
     .option('--json', 'print JSON', false)
     .optionsGroup('When the input is a program:')
     .addOption(machinesOption())
+    .addOption(routeClientsOption())
     .addOption(setOption())
     .addOption(functionsOption())
     .action(async (file, flags) => {
@@ -272,6 +275,7 @@ invariants of a program for every run and any number of nodes.
     .option('--json', 'print JSON', false)
     .optionsGroup('When the input is a program:')
     .addOption(machinesOption())
+    .addOption(routeClientsOption())
     .addOption(setOption())
     .addOption(functionsOption())
     .action(async (file, flags) => {

@@ -82,6 +82,7 @@ export function documentOf(
     model: table.model.name,
     ...(extracted.isCapped ? { machinesMax: extracted.machinesMax } : {}),
     ...(request.target === null ? {} : { target: request.target }),
+    ...(saturated.space.introduced.routeClients === true ? { routeClients: true } : {}),
   };
   return {
     schema: PLAN_SCHEMA,

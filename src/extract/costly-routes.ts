@@ -56,7 +56,7 @@ export function* extractWithRouteCosts(
 }
 
 /** Returns the machines and predictions of an extracted plan, without building its document. */
-function outcomeOf({ table, forest, path, reached }: Extracted): PlanOutcome {
+export function outcomeOf({ table, forest, path, reached }: Extracted): PlanOutcome {
   const placed = placeForest(table, forest);
   const { machines, prediction } = predictPlacement(table.searched.base, placed, path, table.model);
   return { reached, document: { plan: { machines, predicted: prediction } } };

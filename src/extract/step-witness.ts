@@ -37,5 +37,11 @@ export function refinementWitness(
   const [subject, argument] = [at(before, position), rule.witness(match)];
   const isKeyed = 'keys' in argument && Object.keys(argument.keys).length > 0;
   const inferred = isKeyed ? inferredAbout(program, subject) : null;
-  return { subject, roles: Object.fromEntries(roles), argument, ...(inferred && { inferred }) };
+  return {
+    subject,
+    roles: Object.fromEntries(roles),
+    argument,
+    ...(inferred && { inferred }),
+    ...(match.site.routeClients === true ? { routeClients: true } : {}),
+  };
 }

@@ -32,7 +32,7 @@ export function checkDocument(
   use: PlanUse = 'trusted',
 ): readonly Diagnostic[] {
   const check = use === 'to-verify' ? structureProblems : planProblems;
-  const problems = check(original, plan).map((problem) =>
+  const problems = check(original, plan, document.cost.routeClients).map((problem) =>
     codecMessages.report('PL0106', undefined, { file, problem }),
   );
   if (problems.length > 0) return problems;

@@ -10,19 +10,34 @@ import type { Parameter, Program, Role } from '../ir/program.ts';
 import { baseRole, channelExposing } from '../ir/schema.ts';
 import { membersOf, partitionsOf } from '../ir/size.ts';
 
-/** Returns a phrase for each problem, or an empty list if the plan is well formed. */
-export function planProblems(base: Program, plan: Program): readonly string[] {
-  return [...structureProblems(base, plan), ...missingSends(base, plan), ...splitRelations(plan)];
+/**
+ * Returns a phrase for each problem, or an empty list if the plan is well formed. `routeClients`
+ * allows it to redirect clients within a member.
+ */
+export function planProblems(
+  base: Program,
+  plan: Program,
+  routeClients = false,
+): readonly string[] {
+  return [
+    ...structureProblems(base, plan, routeClients),
+    ...missingSends(base, plan),
+    ...splitRelations(plan),
+  ];
 }
 
 /**
  * Returns only the problems that prevent verification. Errors in clauses are left to the refinement
  * checker.
  */
-export function structureProblems(base: Program, plan: Program): readonly string[] {
+export function structureProblems(
+  base: Program,
+  plan: Program,
+  routeClients = false,
+): readonly string[] {
   return [
     ...changedDeclarations(base, plan),
-    ...changedChannels(base, plan),
+    ...changedChannels(base, plan, routeClients),
     ...missingRoles(base, plan),
     ...partitioningProblems(base, plan),
   ];
@@ -72,7 +87,7 @@ function isSame(a: unknown, b: unknown): boolean {
  * Channels must keep their flags. A client channel must also keep its columns, and its receiver if
  * clients send it. An internal channel may lose columns, or become a relation of its receiver.
  */
-function changedChannels(base: Program, plan: Program): readonly string[] {
+function changedChannels(base: Program, plan: Program, routeClients: boolean): readonly string[] {
   const external = new Set(base.roles.filter((role) => role.external).map((role) => role.name));
   const planned = byName(plan.channels);
   return base.channels.flatMap((channel) => {
@@ -88,7 +103,10 @@ function changedChannels(base: Program, plan: Program): readonly string[] {
     if (!isSame([inPlan.columns, inPlan.flags], [isInner ? known : columns, flags])) {
       return [`channel \`${name}\` has different columns or flags`];
     }
-    return external.has(from) && inPlan.to !== to
+    const isRedirected = routeClients
+      ? baseRole(plan, inPlan.to) !== baseRole(base, to)
+      : inPlan.to !== to;
+    return external.has(from) && isRedirected
       ? [`clients send \`${name}\` to \`${to}\`, not to \`${inPlan.to}\``]
       : [];
   });

@@ -119,6 +119,7 @@ const cost = z.object({
   model: z.string(),
   machinesMax: count.exactOptional(),
   target: amount.exactOptional(),
+  routeClients: z.literal(true).exactOptional(),
 });
 
 const schema: z.ZodType<PlanDocument> = z.object({
@@ -137,6 +138,7 @@ const schema: z.ZodType<PlanDocument> = z.object({
   original: deployment,
   plan: deployment.extend({ channels: z.array(channel) }),
   runnerUp: runnerUp.exactOptional(),
+  ifClientsRouted: frontierPoint.exactOptional(),
   frontier: z.array(frontierPoint),
   trace: z.array(step),
   declined: z.array(declined),

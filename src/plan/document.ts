@@ -33,6 +33,11 @@ export interface PlanDocument {
   readonly plan: Deployment & { readonly channels: readonly PlanChannel[] };
   /** The second-best plan. Absent if no other plan was found. */
   readonly runnerUp?: RunnerUp;
+  /**
+   * The best plan if clients routed their own messages. It is an uncertified prediction, and is
+   * present only if its gain over `plan` exceeds the model's tolerance.
+   */
+  readonly ifClientsRouted?: FrontierPoint;
   /** The Pareto front of machines against throughput, by ascending machines. */
   readonly frontier: readonly FrontierPoint[];
   /** The rewrites that lead from the original to the plan, in order. */
@@ -91,6 +96,8 @@ export interface CostRequest {
   readonly machinesMax?: number;
   /** The required throughput, in commands per second. */
   readonly target?: number;
+  /** Present if clients must follow the receivers and routes of the plan's channels. */
+  readonly routeClients?: true;
 }
 
 /** The cost model's predictions for a deployment. */

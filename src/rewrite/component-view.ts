@@ -31,10 +31,12 @@ export interface Introduced {
   readonly relations: ReadonlyMap<string, Relation>;
   /** Parameters for process counts, whose values are known only in a plan. */
   readonly parameters?: readonly string[];
+  /** True if rewrites may give the channels that clients send a new receiver and a route. */
+  readonly routeClients?: boolean;
 }
 
 /** A component, the program in which it stands for its role, and that role. */
-export interface ComponentView {
+export interface ComponentView extends Pick<Introduced, 'routeClients'> {
   readonly component: RoleComponent;
   readonly program: Program;
   readonly role: Role;
@@ -65,6 +67,7 @@ export function viewComponent(
   return {
     component,
     role,
+    ...(introduced.routeClients === true ? { routeClients: true } : {}),
     program: {
       ...base,
       parameters: parametersOf(base, introduced),
@@ -98,8 +101,12 @@ function parametersOf(base: Program, { parameters = [] }: Introduced): readonly 
   return [...base.parameters, ...parameters.map(processCountParameter)];
 }
 
-/** Returns the channels that the component reads from external roles, which no plan can change. */
+/**
+ * Returns the channels that the component reads from external roles at a fixed address. There are
+ * none if clients route their own messages.
+ */
 export function externalInputs(view: ComponentView): readonly string[] {
+  if (view.routeClients === true) return [];
   const external = new Set(
     view.program.roles.filter((role) => role.external).map((role) => role.name),
   );

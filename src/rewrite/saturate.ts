@@ -73,6 +73,8 @@ export interface SaturateOptions {
   readonly rate: (role: string, clauseId: string) => number;
   /** Measurements for the passes. The default is `NO_FACTS`. */
   readonly facts?: ProgramFacts;
+  /** Lets refinements redirect the channels that clients send. */
+  readonly routeClients?: boolean;
   readonly signal?: AbortSignal;
   readonly onProgress?: (progress: Progress) => void;
 }
@@ -157,7 +159,11 @@ class Search {
   constructor(start: Start, options: SaturateOptions) {
     const { normalized, dependencies } = start;
     this.#start = start;
-    this.#space = new SearchSpace(normalized.program, provenanceOf(dependencies));
+    this.#space = new SearchSpace(
+      normalized.program,
+      provenanceOf(dependencies),
+      options.routeClients,
+    );
     this.#programSize = normalized.program.roles.flatMap((role) => role.clauses).length;
     this.#rate = rateAfter(normalized, options);
     for (const { rule } of normalized.steps) this.#count(rule.name, 1);

@@ -82,8 +82,10 @@ export class SearchSpace {
   readonly #clauses = new Map<NodeId, Clause>();
   readonly #taken: Set<string>;
   readonly #staticNames: ReadonlySet<string>;
+  readonly #routeClients: boolean;
 
-  constructor(base: Program, declared: DependencyProvenance = asDeclared) {
+  constructor(base: Program, declared: DependencyProvenance = asDeclared, routeClients = false) {
+    this.#routeClients = routeClients;
     this.base = base;
     this.declared = declared;
     this.#staticNames = staticNames(base);
@@ -95,6 +97,7 @@ export class SearchSpace {
       channels: this.#channels,
       relations: this.#relations,
       parameters: this.#parameters,
+      routeClients: this.#routeClients,
     };
   }
 

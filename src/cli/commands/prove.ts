@@ -93,9 +93,10 @@ export async function proveCommand(
   return results.find((each) => each.interrupted !== null)?.interrupted ?? statuses[verdict];
 }
 
-function givenPlanFlags({ machines, set, functions }: PlanFlags): readonly string[] {
+function givenPlanFlags({ machines, routeClients, set, functions }: PlanFlags): readonly string[] {
   return [
     ...(machines === undefined ? [] : [`--machines ${machines}`]),
+    ...(routeClients === true ? ['--route-clients'] : []),
     ...set.map((each) => `--set ${each}`),
     ...(functions === undefined ? [] : [`--functions ${functions}`]),
   ];
@@ -104,10 +105,10 @@ function givenPlanFlags({ machines, set, functions }: PlanFlags): readonly strin
 async function proveInvariants(
   context: Context,
   file: string,
-  { machines, functions, set }: PlanFlags,
+  { set, ...others }: PlanFlags,
 ): Promise<Result<ModeResult, Failure>> {
-  if (machines !== undefined || functions !== undefined) {
-    const flag = machines === undefined ? '--functions' : '--machines';
+  const flag = givenPlanFlags({ ...others, set: [] })[0]?.split(' ')[0];
+  if (flag !== undefined) {
     return err(inputError(commandMessages.report('CF0022', undefined, { flag })));
   }
   const settings = readSettings(set);

@@ -19,13 +19,13 @@ export interface ObtainedPlan {
 }
 
 /** The flags that configure optimizing a program. Only `functions` also applies to a plan. */
-export type PlanFlags = Pick<JobFlags, 'set' | 'machines' | 'functions' | 'model'>;
+export type PlanFlags = Pick<JobFlags, 'set' | 'machines' | 'functions' | 'model' | 'routeClients'>;
 
 /** Reads a plan or optimizes a program. `--set` and `--machines` are errors for a plan. */
 export async function obtainPlan(
   context: Context,
   file: string,
-  { set, machines, functions, model }: PlanFlags,
+  { set, machines, functions, model, routeClients = false }: PlanFlags,
 ): Promise<Result<ObtainedPlan, Failure>> {
   const read = await readPlanOrProgram(file);
   if (read.kind === 'err') return read;
@@ -33,12 +33,14 @@ export async function obtainPlan(
     const fixed = rejectPlanFlags(file, set, machines);
     if (fixed !== null) return err(fixed);
     if (model !== undefined) return err(fixedBy(file, 'cost model', `--model ${model}`));
+    if (routeClients) return err(fixedBy(file, 'routes', '--route-clients'));
     return ok({ plan: read.value.plan, finished: null, interrupted: null });
   }
   if (read.value.isShipped) noteShipped(context.terminal, file);
   const job = await readJob({
     ...defaultJobFlags,
     set,
+    routeClients,
     ...(machines === undefined ? {} : { machines }),
     ...(model === undefined ? {} : { model }),
     ...(functions === undefined ? {} : { functions }),

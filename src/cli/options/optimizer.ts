@@ -39,6 +39,7 @@ export interface JobFlags extends LimitFlags {
   readonly seed: string;
   readonly limitMs?: string;
   readonly certifiedOnly?: boolean;
+  readonly routeClients?: boolean;
 }
 
 export const defaultJobFlags: JobFlags = {
@@ -97,6 +98,7 @@ export async function readJob(flags: JobFlags): Promise<Result<Job, Failure>> {
     target: target.value,
     limitMs: limitMs.value,
     certifiedOnly: flags.certifiedOnly ?? false,
+    routeClients: flags.routeClients ?? false,
     functions: functions.value,
     model: model.value,
   });

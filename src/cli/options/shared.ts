@@ -28,6 +28,13 @@ export function machinesOption(): Option {
   return new Option('--machines <n>', text);
 }
 
+export function routeClientsOption(): Option {
+  return new Option(
+    '--route-clients',
+    'let clients address partitions themselves, without a relay',
+  );
+}
+
 export function verboseOption(details: string): Option {
   return new Option('-v, --verbose', `also print ${details}`).default(false);
 }

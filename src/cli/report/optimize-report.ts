@@ -71,6 +71,7 @@ export function optimizeReport(
       ...certificateLines(document, columns, verbose),
       ...limit(field('Bug', refutedRewriteTexts(document), columns), 3).map(style.error),
       ...(verbose ? searchLines(document, columns) : []),
+      ...limit(field('Clients', clientTexts(document), columns), 4),
       ...machineLines(document, context, columns),
       ...closingLines(context, columns),
     ],
@@ -273,6 +274,24 @@ function rewritesText({ trace, declined }: PlanDocument, verbose: boolean): stri
   const details = verbose && declined.length > 0 ? `: ${verdicts}` : '';
   const hint = declined.length === 0 ? '' : ' (`trace --declined` says why)';
   return `${trace.length} applied, ${declined.length} rejected${details}${hint}`;
+}
+
+/** States the routes that clients must know, or else the gain if they routed their own messages. */
+function clientTexts({ cost, original, plan, ifClientsRouted }: PlanDocument): readonly string[] {
+  if (ifClientsRouted !== undefined) {
+    const { machines, throughput } = ifClientsRouted;
+    const gain = (throughput / original.predicted.throughput).toFixed(2);
+    return [`with --route-clients: ${gain}x predicted on ${counted(machines, 'machine')}`];
+  }
+  if (cost.routeClients !== true) return [];
+  const roles = new Set(plan.roles.map(({ name }) => name));
+  const routes = plan.channels
+    .filter(({ from }) => !roles.has(from))
+    .map(
+      ({ name, to, route }) =>
+        `${name} to ${to}${route.replace(/^member(, )?/, (_, key) => (key ? ' by ' : ''))}`,
+    );
+  return [`must know the routes: ${routes.join('; ')}`];
 }
 
 function searchLines(document: PlanDocument, columns: number): readonly string[] {

@@ -24,7 +24,9 @@ function checkCommand(command: WorkloadCommand, context: Context): void {
   const { diagnostics } = context;
   const send = clientChannel(command.send, 'from', context);
   if (send !== null) {
-    if (send.to !== command.to && context.scope.roles.has(command.to)) {
+    // A plan may move the channel to another component of the role, and keeps the workload.
+    const memberOf = (role: string): string => roleNamed(context.program, role)?.of ?? role;
+    if (memberOf(send.to) !== memberOf(command.to) && context.scope.roles.has(command.to)) {
       const parameters = { name: send.name, to: send.to, given: command.to };
       diagnostics.push(syntaxMessages.report('IR0607', spanOf(context, command.send), parameters));
     }

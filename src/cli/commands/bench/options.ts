@@ -11,7 +11,13 @@ import {
 } from '../../../runtime/supervisor/deployment-options.ts';
 import { type Failure, inputError } from '../../failure.ts';
 import type { PlanFlags } from '../../input/obtain-plan.ts';
-import { functionsOption, machinesOption, modelOption, setOption } from '../../options/shared.ts';
+import {
+  functionsOption,
+  machinesOption,
+  modelOption,
+  routeClientsOption,
+  setOption,
+} from '../../options/shared.ts';
 import {
   oneOf,
   optional,
@@ -40,6 +46,7 @@ the same share of a core. The default run takes at most 3 minutes.
     .argument('<plan>', 'a program, a plan, or latest')
     .optionsGroup('When the input is a program:')
     .addOption(machinesOption())
+    .addOption(routeClientsOption())
     .addOption(setOption())
     .addOption(modelOption())
     .optionsGroup('Processes:')
