@@ -19,6 +19,8 @@ export type Limits = {
   readonly payloadMax: number;
   /** Keys, clients and command weights of a workload. */
   readonly workloadMax: number;
+  /** The exponent of a Zipf distribution. At 10, one key already gets 99.9 % of the commands. */
+  readonly zipfMax: number;
   /** The declared cost of one call of a function, in microseconds. */
   readonly callCostMax: number;
 };
@@ -32,5 +34,6 @@ export const defaultLimits: Limits = {
   periodMsMax: 2 ** 31,
   payloadMax: 2 ** 20,
   workloadMax: 1_000_000_000,
+  zipfMax: 10,
   callCostMax: 10_000_000,
 };

@@ -69,15 +69,18 @@ function smallest(
   return share;
 }
 
+/** A value is hot if it is this many times as frequent as the average one, which chance rarely is. */
+const hotFactor = 5;
+
 /**
- * Returns the busiest partition's share for one column. Values that are always fresh (command ids,
- * slots) divide evenly in the long run. Otherwise the values are a fixed set, and the busiest
- * partition has either the most values or the most frequent one.
+ * Returns the busiest partition's share for one column. The partition of a hot value also gets its
+ * part of the others. Values that are mostly new (command ids, slots, many keys) divide evenly, as
+ * long as there are enough of them. Otherwise the values are a fixed set, and the busiest partition
+ * has either the most values or the most frequent one.
  */
 function columnShare(column: KeyDistribution, processes: number): number {
-  const alwaysNew = column.distinct > 1 && column.late * 3 >= column.distinct;
-  const even = 1 / column.distinct;
-  if (alwaysNew && column.heaviest < 10 * even) return 1 / processes;
-  const largestBucket = Math.ceil(column.distinct / processes) / column.distinct;
-  return Math.max(largestBucket, column.heaviest);
+  const { distinct, late, heaviest, population = Number.POSITIVE_INFINITY } = column;
+  if (heaviest * distinct >= hotFactor) return heaviest + (1 - heaviest) / processes;
+  if (distinct > 1 && late * 3 >= distinct) return 1 / Math.min(processes, population);
+  return Math.max(Math.ceil(distinct / processes) / distinct, heaviest);
 }

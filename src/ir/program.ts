@@ -199,6 +199,8 @@ export interface Workload {
   readonly commands: readonly WorkloadCommand[];
   /** The number of distinct values that `key` takes. */
   readonly keys: number;
+  /** `zipf s`: key i is drawn in proportion to 1 / (i + 1)^s. Absent for uniform keys. */
+  readonly zipf?: number;
   readonly clients: number;
   /**
    * Milliseconds without a reply before a client resends its command to the next member. Null
@@ -216,6 +218,8 @@ export interface Workload {
 export interface WorkloadCommand {
   readonly send: Atom;
   readonly to: string;
+  /** `to any role`: each command goes to a random member. Otherwise all clients use one member. */
+  readonly toAny?: true;
   /**
    * The reply that completes the command. `me` and `id` are as in `send`; other arguments are `_`.
    */

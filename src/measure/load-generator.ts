@@ -246,7 +246,7 @@ export class LoadGenerator {
   }
 
   #issue(client: Client, command: Command, intended: number): void {
-    const member = this.#target % Math.max(1, command.members);
+    const member = command.member ?? this.#target % Math.max(1, command.members);
     const open = { command, intended, sentAt: 0, member, attempts: 1, answer: null, repliedBy: [] };
     client.open = open;
     this.#open += 1;

@@ -63,6 +63,11 @@ export interface KeyDistribution {
    * of `distinct` if values are always fresh.
    */
   readonly late: number;
+  /**
+   * An estimate of how many values there are, including those that did not occur. Absent if too few
+   * values of the first half of the messages recur in the second.
+   */
+  readonly population?: number;
   /** The share of messages that carried the most frequent value, from 0 to 1. */
   readonly heaviest: number;
 }

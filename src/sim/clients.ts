@@ -35,7 +35,10 @@ export class Clients {
   readonly #options: ClientOptions;
   #prng: Prng;
   readonly #pending = new Map<number, PendingCommand>();
-  /** The member that each client sends to. It changes only on a retry or with `targetAll`. */
+  /**
+   * The member that each client sends to, unless a command has its own. It changes only on a retry
+   * or with `targetAll`.
+   */
   readonly #target = new Map<number, number>();
   readonly #history: ClientEvent[] = [];
   #issued = 0;
@@ -68,9 +71,9 @@ export class Clients {
     return [...this.#pending.values()].map(({ command }) => command.id).sort((a, b) => a - b);
   }
 
-  /** The number of members of the largest role that receives commands. */
+  /** The number of members of the largest role that clients pick one member of. */
   get membersMax(): number {
-    const commands = this.#program.workload?.commands ?? [];
+    const commands = this.#program.workload?.commands.filter(({ toAny }) => !toAny) ?? [];
     const members = commands.map(({ to }) => memberCount(this.#program, to, this.#options.clients));
     return Math.max(0, ...members);
   }
@@ -111,7 +114,8 @@ export class Clients {
   retry(client: number, id: number, now: number): ClientMessage | null {
     const pending = this.#pending.get(client);
     if (pending === undefined || pending.command.id !== id) return null;
-    this.#target.set(client, (this.#targetOf(client) + 1) % pending.command.members);
+    const { member, members } = pending.command;
+    if (member === null) this.#target.set(client, (this.#targetOf(client) + 1) % members);
     return this.#send(client, now);
   }
 
@@ -143,8 +147,9 @@ export class Clients {
     const pending = this.#pending.get(client);
     if (pending === undefined) return null;
     pending.attempt += 1;
-    const { channel, fact, id, members } = pending.command;
-    const destination = this.#targetOf(client) % members;
+    const { channel, fact, id, member, members } = pending.command;
+    const target = member === null ? this.#targetOf(client) : member + pending.attempt - 1;
+    const destination = target % members;
     this.#history.push({
       kind: 'send',
       client,

@@ -19,6 +19,8 @@ export interface Command {
   readonly fact: Fact;
   /** The number of members of the receiving role. */
   readonly members: number;
+  /** The member that gets the first attempt, or null for the one that the client uses anyway. */
+  readonly member: number | null;
   readonly isAnswer: (channel: string, fact: Fact) => boolean;
 }
 
@@ -37,7 +39,25 @@ export function withFewerKeys(program: Program, keysMax: number): Program {
   return { ...program, workload: { ...workload, keys: Math.min(workload.keys, keysMax) } };
 }
 
-/** Draws a command by weight, with a uniform key. Returns null if the workload has no commands. */
+/**
+ * Draws one of `keys` keys, uniformly or from a Zipf distribution in which key 0 is the most frequent.
+ * The latter uses rejection-inversion, which needs no table (Hörmann and Derflinger, 1996).
+ */
+export function drawKey(keys: number, zipf: number | undefined, prng: Prng): number {
+  if (zipf === undefined) return prng.below(keys);
+  const q = 1 - zipf;
+  // The integral of x^-zipf from 1, and its inverse.
+  const area = (x: number): number => (q === 0 ? Math.log(x) : Math.expm1(q * Math.log(x)) / q);
+  const inverse = (y: number): number => Math.exp(q === 0 ? y : Math.log1p(q * y) / q);
+  const [low, high] = [area(1.5) - 1, area(keys + 0.5)];
+  for (;;) {
+    const y = low + (prng.below(2 ** 48) / 2 ** 48) * (high - low);
+    const rank = Math.min(Math.max(Math.round(inverse(y)), 1), keys);
+    if (y >= area(rank + 0.5) - rank ** -zipf) return rank - 1;
+  }
+}
+
+/** Draws a command by weight, with its key. Returns null if the workload has no commands. */
 export function drawCommand(program: Program, draw: DrawContext): Command | null {
   const { workload } = program;
   if (workload === null) return null;
@@ -49,7 +69,7 @@ export function drawCommand(program: Program, draw: DrawContext): Command | null
     return rest < 0;
   });
   const kind = defined(drawn, 'the weights add up to the total');
-  const key = draw.prng.below(Math.max(workload.keys, 1));
+  const key = drawKey(Math.max(workload.keys, 1), workload.zipf, draw.prng);
   return commandOf(program, kind, draw, key);
 }
 
@@ -82,12 +102,14 @@ function commandOf(
       ? null
       : evaluateArgument(program, arg, columnTypes(program, until)[index], draw, key),
   );
+  const members = draw.members(kind.to);
   return {
     client: draw.client,
     id: draw.id,
     channel: send.relation,
     fact,
-    members: draw.members(kind.to),
+    members,
+    member: kind.toAny === true ? draw.prng.below(members) : null,
     isAnswer: (channel, answer) =>
       channel === until.relation &&
       expected.every(

@@ -140,6 +140,7 @@ export type WorkloadEntry =
       readonly kind: 'issue';
       readonly send: Atom;
       readonly to: Name;
+      readonly toAny: boolean;
       readonly until: Atom;
       /** Null if omitted, which means 1. */
       readonly weight: number | null;
@@ -148,6 +149,8 @@ export type WorkloadEntry =
   | {
       readonly kind: 'keys' | 'clients' | 'retry';
       readonly value: number;
+      /** The exponent after `keys N zipf`. */
+      readonly zipf?: number;
       readonly span: Span;
     };
 

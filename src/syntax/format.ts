@@ -17,6 +17,7 @@ import {
   rulePieces,
 } from '../ir/print/clause.ts';
 import {
+  amountText,
   channelPieces,
   commandPieces,
   factText,
@@ -228,9 +229,15 @@ function writeLiteral(literal: Literal, isLast: boolean, clause: Span, layout: L
 }
 
 function entryPieces(entry: WorkloadEntry): Pieces {
-  if (entry.kind !== 'issue') return [`${entry.kind} ${entry.value}`];
-  const { send, to, until, weight } = entry;
-  return commandPieces({ send: printAtom(send), to: to.text, until: printAtom(until), weight });
+  if (entry.kind !== 'issue') return [amountText(entry.kind, entry.value, entry.zipf)];
+  const { send, to, toAny, until, weight } = entry;
+  return commandPieces({
+    send: printAtom(send),
+    to: to.text,
+    toAny,
+    until: printAtom(until),
+    weight,
+  });
 }
 
 function columnText(column: SurfaceColumn): string {

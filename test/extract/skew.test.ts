@@ -47,7 +47,7 @@ test('a hot key stays on one partition', () => {
     functionTime: 0,
     arrivals: [{ channel: 'put', messages: 1, keys: sketch.distributions() }],
   };
-  expect(busiestShare(hot, { put: [0] })(8)).toBeCloseTo(0.6);
+  expect(busiestShare(hot, { put: [0] })(8)).toBeCloseTo(0.6 + 0.4 / 8);
 });
 
 test('idle channels are ignored, and a component without traffic does not divide', () => {

@@ -40,7 +40,13 @@ interface Sent {
   readonly channel?: string;
 }
 
-function setUp(options: { readonly retryMs?: number | null; readonly timeoutMs?: number } = {}): {
+function setUp(
+  options: {
+    readonly retryMs?: number | null;
+    readonly timeoutMs?: number;
+    readonly text?: string;
+  } = {},
+): {
   readonly generator: LoadGenerator;
   readonly recorder: Recorder;
   readonly sent: Sent[];
@@ -48,7 +54,7 @@ function setUp(options: { readonly retryMs?: number | null; readonly timeoutMs?:
   readonly advance: (ms: number) => void;
   readonly answer: (sent: Sent | undefined, value?: string, node?: number) => void;
 } {
-  const loaded = loadProgram({ name: 'store.ir', text });
+  const loaded = loadProgram({ name: 'store.ir', text: options.text ?? text });
   if (loaded.kind === 'err') throw new Error(JSON.stringify(loaded.error));
   const { program } = loaded.value;
   const sent: Sent[] = [];
@@ -99,6 +105,16 @@ test('a closed loop keeps one command outstanding per client and measures latenc
   for (const each of sent) answer(each);
   expect(sent).toHaveLength(4);
   expect(generator.isDrained).toBe(true);
+});
+
+test('commands to any member are spread, and the others go to the target', () => {
+  const spread = text.replace('key) to server', 'key) to any server');
+  const { generator, sent, answer } = setUp({ text: spread });
+  generator.start({ kind: 'closed', clients: 1, commands: 40 });
+  for (const each of sent) answer(each);
+  const members = (name: string): Set<number> =>
+    new Set(sent.filter(({ channel }) => channel === name).map(({ member }) => member));
+  expect([members('put'), members('get')]).toEqual([new Set([0]), new Set([0, 1])]);
 });
 
 test('a closed loop with a command limit ends by itself', () => {

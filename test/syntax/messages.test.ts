@@ -115,6 +115,8 @@ const rows: readonly Row[] = [
   ],
   ['IR0606', 'c', 'workload {\n issue c(1) to a until c(_)\n}\n~ r(x) :+ r(x)'],
   ['IR0607', 'c(1)', client('issue c(1) to b until d(_)')],
+  ['IR0614', 'keys 9 zipf 11', client('issue c(1) to a until d(_)\n keys 9 zipf 11')],
+  ['IR0101', 'zipf', client('issue c(1) to a until d(_)\n clients 9 zipf 1')],
   ['IR0608', 'keys 0', client('issue c(1) to a until d(_)\n keys 0')],
   ['IR0609', 'd', client('issue d(1) to a until d(_)')],
   ['IR0610', 'workload {', client('keys 3')],

@@ -129,14 +129,20 @@ export function operationPieces(operation: OperationText): Pieces {
 export interface CommandText {
   readonly send: string;
   readonly to: string;
+  readonly toAny: boolean;
   readonly until: string;
   readonly weight: number | null;
 }
 
 export function commandPieces(command: CommandText): Pieces {
-  const { send, to, until, weight } = command;
-  const pieces = [`issue ${send}`, `to ${to}`, `until ${until}`];
+  const { send, to, toAny, until, weight } = command;
+  const pieces = [`issue ${send}`, toAny ? `to any ${to}` : `to ${to}`, `until ${until}`];
   return weight === null ? pieces : [...pieces, `weight ${weight}`];
+}
+
+/** Prints a workload entry such as `clients 64` or `keys 100 zipf 0.99`. */
+export function amountText(name: string, value: number, zipf?: number): string {
+  return zipf === undefined ? `${name} ${value}` : `${name} ${value} zipf ${zipf}`;
 }
 
 function after(start: string, pieces: Pieces): Pieces {

@@ -20,6 +20,7 @@ import type {
 import { type Column, printType } from '../type.ts';
 import { bodyPieces, clausePieces, printAtom } from './clause.ts';
 import {
+  amountText,
   channelPieces,
   commandPieces,
   factText,
@@ -175,14 +176,16 @@ function workloadLines(workload: Workload): readonly string[] {
       commandPieces({
         send: printAtom(command.send),
         to: command.to,
+        toAny: command.toAny === true,
         until: printAtom(command.until),
         weight: command.weight === 1 ? null : command.weight,
       }),
       2,
     ),
   );
+  const { keys, zipf } = workload;
   const amounts = [
-    ...(workload.keys === 1 ? [] : [`  keys ${workload.keys}`]),
+    ...(keys === 1 && zipf === undefined ? [] : [`  ${amountText('keys', keys, zipf)}`]),
     ...(workload.clients === 1 ? [] : [`  clients ${workload.clients}`]),
     ...(workload.retryMs === null ? [] : [`  retry ${workload.retryMs}`]),
   ];

@@ -27,6 +27,12 @@ interface MeasureOptions {
  */
 const measuredClausesMax = 40_000;
 
+/**
+ * The commands to count if the busiest member or key is a matter of chance. The share of one member
+ * in three then has a relative standard error of 6 %.
+ */
+const sampledCommands = 600;
+
 /** The most clauses in one role. Compiling a role cannot be interrupted. */
 export const measuredRoleClausesMax = 5_000;
 
@@ -43,16 +49,18 @@ export async function measureWorkload(
   const sizes = roles.map((role) => role.clauses.length);
   const clauses = sizes.reduce((sum, size) => sum + size, 0);
   const isTooLong = clauses > measuredClausesMax || Math.max(...sizes) > measuredRoleClausesMax;
-  const options = { ...defaultLoadOptions, seed, functions };
+  const isUneven = workload.zipf !== undefined || workload.commands.some(({ toAny }) => toAny);
+  const commands = isUneven ? sampledCommands : defaultLoadOptions.commands;
+  const options = { ...defaultLoadOptions, commands, seed, functions };
   if (isTooLong) return ok(nominalLoad(program, options.commands));
   const profile = await runTimeSliced(measureLoadTimeSliced(program, options), signal);
   if (profile.kind === 'err') {
     const fault = describeLoadFault(profile.error);
     return err([planMessages.report('PL0002', undefined, { program: name, fault })]);
   }
-  const { commands, answered } = profile.value;
+  const { answered } = profile.value;
   // The run ends at an unanswered command, so its counts would not be costs per command.
-  if (answered === commands) return profile;
+  if (answered === profile.value.commands) return profile;
   return err([planMessages.report('PL0003', undefined, { program: name, answered })]);
 }
 

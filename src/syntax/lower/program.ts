@@ -236,13 +236,14 @@ function lowerHistory(item: HistoryItem, lowering: Lowering): HistorySpecificati
 
 function lowerWorkload(item: WorkloadItem, lowering: Lowering): Workload {
   const amounts = { keys: 1, clients: 1, retry: 0 };
+  let zipf = 0;
   const seen = new Map<string, Span>();
   const commands: Workload['commands'][number][] = [];
   for (const entry of item.entries) {
     if (entry.kind === 'issue') {
-      const { send, to, until, weight, span } = entry;
+      const { send, to, toAny, until, weight, span } = entry;
       requireRole(to, lowering);
-      const command = { send, to: to.text, until, weight: weight ?? 1 };
+      const command = { send, to: to.text, ...(toAny && { toAny }), until, weight: weight ?? 1 };
       lowering.names.spans.set(command, span);
       commands.push(command);
       continue;
@@ -259,11 +260,20 @@ function lowerWorkload(item: WorkloadItem, lowering: Lowering): Workload {
     }
     const max = entry.kind === 'retry' ? defaultLimits.periodMsMax : defaultLimits.workloadMax;
     requireAtMost({ what: `\`${entry.kind}\``, value: entry.value }, max, entry.span, lowering);
+    const exponent = { what: 'the exponent of `zipf`', value: entry.zipf ?? 0 };
+    requireAtMost(exponent, defaultLimits.zipfMax, entry.span, lowering);
+    zipf = entry.zipf ?? zipf;
     seen.set(entry.kind, entry.span);
     amounts[entry.kind] = entry.value;
   }
   const { keys, clients, retry } = amounts;
-  const workload: Workload = { commands, keys, clients, retryMs: retry === 0 ? null : retry };
+  const workload: Workload = {
+    commands,
+    keys,
+    ...(zipf > 0 && { zipf }),
+    clients,
+    retryMs: retry === 0 ? null : retry,
+  };
   lowering.names.spans.set(workload, item.header);
   return workload;
 }

@@ -104,8 +104,13 @@ function parseEntry(c: Cursor): WorkloadEntry | null {
   if (word === 'keys' || word === 'clients' || word === 'retry') {
     c.advance();
     const value = parseInteger(c);
-    return value === null ? null : { kind: word, value, span: c.spanFrom(start) };
+    if (value === null) return null;
+    if (word !== 'keys' || !c.acceptWord('zipf'))
+      return { kind: word, value, span: c.spanFrom(start) };
+    const zipf = c.decimal('the exponent of the distribution');
+    return zipf === null ? null : { kind: word, value, zipf, span: c.spanFrom(start) };
   }
+  if (word === 'zipf') return c.unexpected('a workload entry', 'write `keys 100 zipf 0.99`');
   if (c.kind() !== 'name') return c.unexpected('a workload entry');
   const nearest = nearestName(word, entryWords) ?? null;
   const known = entryWords.map((entry) => `\`${entry}\``).join(', ');
@@ -115,13 +120,15 @@ function parseEntry(c: Cursor): WorkloadEntry | null {
 function parseIssue(c: Cursor, start: number): WorkloadEntry | null {
   const send = parseAtom(c, 'the channel of the command');
   if (send === null || !c.expectWord('to')) return null;
+  // In `to any until ..`, the role is named `any`.
+  const toAny = !c.isWord('until', 1) && c.acceptWord('any');
   const to = c.name('the role that receives the command');
   if (to === null || !c.expectWord('until')) return null;
   const until = parseAtom(c, 'the channel of the reply');
   if (until === null) return null;
   const weight = c.acceptWord('weight') ? parseInteger(c) : undefined;
   if (weight === null) return null;
-  return { kind: 'issue', send, to, until, weight: weight ?? null, span: c.spanFrom(start) };
+  return { kind: 'issue', send, to, toAny, until, weight: weight ?? null, span: c.spanFrom(start) };
 }
 
 function parseInteger(c: Cursor): number | null {

@@ -9,7 +9,7 @@ import type { Prng } from '../../base/prng.ts';
 import { memberCount } from '../../exec/topology.ts';
 import type { Fact } from '../../exec/value.ts';
 import type { Channel, Program } from '../../ir/program.ts';
-import { commandOn } from '../../sim/workload.ts';
+import { commandOn, drawKey } from '../../sim/workload.ts';
 import {
   type BoundaryValues,
   clientChannels,
@@ -148,7 +148,8 @@ function drawCommands(
     const clashes = (other: ScriptedCommand): boolean =>
       other.channel === channel.name && conflicts(channel, other.fact, command.fact);
     if (commands.some(clashes)) continue;
-    const member = spreads ? prng.below(memberCount(program, channel.to, scriptClients)) : 0;
+    const members = memberCount(program, channel.to, scriptClients);
+    const member = command.member ?? (spreads ? prng.below(members) : 0);
     const restartAfter = restarting.includes(at) ? prng.below(prng.pick([4, 24])) : null;
     commands.push({ ...command, member, restartAfter });
   }
@@ -212,7 +213,7 @@ function drawCommand(
   { program, prng, clients, keys, boundary, source }: CommandDraw,
   channel: Channel,
   id: number,
-): Omit<ScriptedCommand, 'member' | 'restartAfter'> {
+): Omit<ScriptedCommand, 'member' | 'restartAfter'> & Pick<ClientCommand, 'member'> {
   const members = (role: string): number => memberCount(program, role, scriptClients);
   const client = prng.below(Math.min(clients, members(channel.from)));
   const { workload } = program;
@@ -221,12 +222,17 @@ function drawCommand(
     const fact = generatedFact(program, channel, { client, clients: scriptClients, id }, () =>
       prng.chance(boundary) ? source : numbered(prng.chance(0.7) ? prng.below(keys) : id),
     );
-    return { client, channel: channel.name, fact, isAnswer: null };
+    return { client, channel: channel.name, fact, isAnswer: null, member: null };
   }
   const template = prng.pick(templates);
   const only = { ...program, workload: { ...workload, commands: [template] } };
-  const drawn = commandOn(only, channel.name, prng.below(keys), { client, id, prng, members });
-  const { fact: declared, isAnswer } = defined(drawn, 'the template is for this channel');
+  const drawn = commandOn(only, channel.name, drawKey(keys, workload.zipf, prng), {
+    client,
+    id,
+    prng,
+    members,
+  });
+  const { fact: declared, isAnswer, member } = defined(drawn, 'the template is for this channel');
   const fact = declared.map((value, at) => {
     const arg = template.send.args[at];
     // The response is recognized by the sender and the id, so they stay.
@@ -235,5 +241,5 @@ function drawCommand(
     const { type } = defined(channel.columns[at], 'the arity was checked');
     return valueOfType(program, type, source, scriptClients);
   });
-  return { client, channel: channel.name, fact, isAnswer };
+  return { client, channel: channel.name, fact, isAnswer, member };
 }
