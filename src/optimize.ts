@@ -242,7 +242,11 @@ function candidateFinder(
     const routed = await best(exclusions, true);
     if (routed.kind === 'err' || request.signal?.aborted === true) return routed;
     const fixed = await best(exclusions, false);
-    return fixed.kind === 'ok' && !isBetter(routed.value, fixed.value, request) ? fixed : routed;
+    if (fixed.kind === 'err' || isBetter(routed.value, fixed.value, request)) return routed;
+    // In a tie, clients need not learn routes. If neither plan has any, the routed search has the
+    // better reasons for its rejections.
+    const needsRoutes = routed.value.document.cost.routeClients === true;
+    return needsRoutes || isBetter(fixed.value, routed.value, request) ? fixed : routed;
   };
 }
 

@@ -4,11 +4,12 @@
  */
 
 import { defined } from '../base/assert.ts';
-import { sha256 } from '../base/digest.ts';
+import { canonicalJson, sha256 } from '../base/digest.ts';
 import type { Source } from '../base/source.ts';
 import { runToCompletion } from '../base/time-slice.ts';
 import { printProgram } from '../ir/print/program.ts';
 import type { Program } from '../ir/program.ts';
+import { roleNamed } from '../ir/schema.ts';
 import { describeChannels, describeRoles } from '../plan/describe.ts';
 import {
   type BrokenDependencyText,
@@ -82,7 +83,9 @@ export function documentOf(
     model: table.model.name,
     ...(extracted.isCapped ? { machinesMax: extracted.machinesMax } : {}),
     ...(request.target === null ? {} : { target: request.target }),
-    ...(saturated.space.introduced.routeClients === true ? { routeClients: true } : {}),
+    ...(saturated.space.introduced.routeClients === true && redirectsClients(base, plan.program)
+      ? { routeClients: true }
+      : {}),
   };
   return {
     schema: PLAN_SCHEMA,
@@ -105,6 +108,16 @@ export function documentOf(
     ...(run.brokenDependencies.length === 0 ? {} : { brokenDependencies: run.brokenDependencies }),
     search: searchReportOf(extracted, saturated, run),
   };
+}
+
+function redirectsClients(base: Program, plan: Program): boolean {
+  const addresses = (program: Program): string =>
+    canonicalJson(
+      program.channels
+        .filter(({ from }) => roleNamed(program, from)?.external)
+        .map(({ to, route }) => [to, route]),
+    );
+  return addresses(base) !== addresses(plan);
 }
 
 /** Reports how the search ended, including what the profiler and the extraction cut off. */

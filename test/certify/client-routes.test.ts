@@ -6,7 +6,9 @@ import { at } from '../../src/base/assert.ts';
 import type { Source } from '../../src/base/source.ts';
 import { certifyLink, linksOf } from '../../src/certify/chain.ts';
 import type { StepCertificate } from '../../src/certify/proof.ts';
+import { singleSteps } from '../../src/extract/single-steps.ts';
 import {
+  defaultRules,
   type OptimizeOptions,
   optimize,
   type PlanDocument,
@@ -14,11 +16,14 @@ import {
   simulate,
   verify,
 } from '../../src/index.ts';
+import { saturate, searchLimits } from '../../src/rewrite/saturate.ts';
 import { createSolver } from '../../src/smt/solver.ts';
 import { freshFolder, run, runProcess } from '../cli/support.ts';
 import { tinyScope } from '../rules/support/apply-rules.ts';
 import { shippedSource } from '../support/protocols.ts';
 import { soak } from '../support/tiers.ts';
+import { load } from '../verify/support.ts';
+import { certify as certifyStep, differenceOf } from './support/steps.ts';
 
 async function planOf(source: Source, options: OptimizeOptions): Promise<PlanDocument> {
   const result = await optimize(source, options);
@@ -82,6 +87,38 @@ test('the reports name the gain of the flag, and then the routes', soak, async (
   expect(routed.out).toContain('must know the routes: put to server by k mod 8');
   expect(routed.out).not.toContain('with --route-clients');
 });
+
+test('the flag adds no route that does not pay', soak, async () => {
+  const { cost, declined } = await planOf(shippedSource('tickets'), { routeClients: true });
+  expect(cost.routeClients).toBeUndefined();
+  expect(declined.filter(({ reason }) => reason.includes('redirected'))).toEqual([]);
+});
+
+const blockedByClients = defaultRules.flatMap((rule) =>
+  rule.kind === 'refinement'
+    ? rule.examples.rejects
+        .filter(({ condition }) => condition === 'redirectable')
+        .map(({ program }) => ({ name: rule.name, rule, program }))
+    : [],
+);
+
+test.for(blockedByClients)(
+  '$name is certified where it must redirect clients',
+  soak,
+  async ({ rule, program }) => {
+    const base = load(program);
+    const limits = { ...searchLimits, componentsMax: base.roles.length };
+    const search = { rules: [rule], solver, limits, rate: () => 1, routeClients: true };
+    const assumed: string[] = [];
+    for (const step of singleSteps(await saturate(base, search))) {
+      const { status, problems, assumptions } = await certifyStep(step, solver);
+      expect([status, problems]).toEqual(['certified', []]);
+      expect(differenceOf(step.before, step.after)).toBeNull();
+      assumed.push(...assumptions);
+    }
+    expect(assumed).toContainEqual(expect.stringMatching(/^clients /));
+  },
+);
 
 /** Two services at one address. Neither can be partitioned, because each keeps one maximum. */
 const twoServices = `

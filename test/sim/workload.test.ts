@@ -82,7 +82,7 @@ test('three members are predicted to be nearly three times as fast as one', asyn
 
 test('skew and the number of keys limit the gain of partitioning', async () => {
   const gain = async (declared: string, partitions: number): Promise<number> => {
-    const keys = (await measured(replicas('replica', declared))).profile.keys['get'] ?? [];
+    const { get: keys = [] } = (await measured(replicas('replica', declared))).profile.keys;
     const load = {
       work: NO_WORK,
       functionTime: 0,

@@ -203,7 +203,7 @@ export function isDeltaChannel(channel: string): boolean {
  * duplicate, because two batches are applied in two ticks.
  */
 export function deltasAsMessages(
-  { component: original, role, program }: ComponentView,
+  { component: original, role, program, ...view }: ComponentView,
   moved: readonly Clause[],
   crossing: ReadonlySet<string>,
 ): ComponentView {
@@ -238,5 +238,5 @@ export function deltasAsMessages(
     roles: program.roles.map((each) => (each.name === role.name ? own : each)),
     channels: [...program.channels, ...deltas],
   };
-  return { component: { ...original, clauses }, role: own, program: whole };
+  return { ...view, component: { ...original, clauses }, role: own, program: whole };
 }

@@ -350,7 +350,7 @@ export function partitionedView(view: ComponentView, split: Split): ComponentVie
     ...view.program,
     roles: view.program.roles.map((each) => (each.name === role.name ? role : each)),
   };
-  return { component: { ...view.component, clauses }, role, program };
+  return { ...view, component: { ...view.component, clauses }, role, program };
 }
 
 /** Builds the clause that collects a partition's input facts for a sum. */
