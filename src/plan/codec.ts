@@ -138,12 +138,12 @@ const schema: z.ZodType<PlanDocument> = z.object({
   original: deployment,
   plan: deployment.extend({ channels: z.array(channel) }),
   runnerUp: runnerUp.exactOptional(),
-  ifClientsRouted: frontierPoint.exactOptional(),
   frontier: z.array(frontierPoint),
   trace: z.array(step),
   declined: z.array(declined),
   brokenDependencies: z.array(brokenDependency).exactOptional(),
   search,
+  ifClientsRouted: frontierPoint.exactOptional(),
   certificate,
 });
 

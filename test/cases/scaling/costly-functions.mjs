@@ -3,7 +3,7 @@
 
 import { pbkdf2Sync } from 'node:crypto';
 
-const rounds = 480;
+const rounds = 440;
 
 function stretch(text, salt) {
   return pbkdf2Sync(text, salt, rounds, 8, 'sha256').toString('hex');
