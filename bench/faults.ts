@@ -6,12 +6,14 @@
  *     npx tsx bench/faults.ts campaign [--json] [--commands N] [--seconds S] [--seed N]
  *       [--clients N] [--only FAULT] [FILE.ir..]
  *     npx tsx bench/faults.ts overload [--json] [--factor N]
+ *     npm run build && npx tsx bench/faults.ts robustness FILE.ir|PLAN.json..
  *
  * - `kill` applies each mutant whose name contains a NAME (by default all) to a copy of the
  *   project, and runs its killing test. A mutant counts as caught only if that test passes without
  *   it.
  * - `campaign` runs each program under faults until N commands are acknowledged or S seconds pass.
  * - `overload` offers N times the peak throughput.
+ * - `robustness` compares programs by start-up and idle cost, goodput under overload, and outages.
  */
 import { parseArgs } from 'node:util';
 import { type Mutant, mutants } from '../test/runtime/faults/mutants.ts';
@@ -23,6 +25,8 @@ import {
 import type { Overload } from '../test/runtime/faults/overload.ts';
 import { type Campaign, campaign } from './faults/campaign.ts';
 import { overloads } from './faults/overloads.ts';
+import { robustness } from './faults/robustness.ts';
+import { headerLines, tableLine } from './markdown-table.ts';
 
 interface Row {
   readonly bug: string;
@@ -134,6 +138,14 @@ function overloadLine({
   ].join(', ');
 }
 
+async function reportRobustness(files: readonly string[]): Promise<void> {
+  const columns: ReadonlyMap<string, string>[] = [];
+  for (const file of files) columns.push(await robustness(file));
+  const labels = new Set(columns.toReversed().flatMap((column) => [...column.keys()]));
+  const rows = [...labels].map((label) => [label, ...columns.map((each) => each.get(label) ?? '')]);
+  console.log([headerLines(['', ...files]), ...rows.map(tableLine)].join('\n'));
+}
+
 interface Flags {
   readonly commands: number;
   readonly seconds: number;
@@ -167,7 +179,8 @@ else if (command === 'campaign') {
   };
   process.exitCode = (await campaigns(files, flags, values.json)) ? 0 : 1;
 } else if (command === 'overload') await reportOverload(Number(values.factor), values.json);
+else if (command === 'robustness') await reportRobustness(names);
 else {
-  console.error('usage: npx tsx bench/faults.ts kill [NAME..] | campaign [FILE.ir..] | overload');
+  console.error('usage: npx tsx bench/faults.ts kill|campaign|overload|robustness [ARGUMENT..]');
   process.exitCode = 2;
 }

@@ -109,7 +109,10 @@ const banned: readonly { readonly use: string; readonly allowed: readonly string
       'src/measure/load-process.ts',
     ],
   },
-  { use: 'process.env', allowed: ['src/cli/', 'bench/', 'test/'] },
+  {
+    use: 'process.env',
+    allowed: ['src/cli/', 'src/runtime/supervisor/child.ts', 'bench/', 'test/'],
+  },
   {
     use: 'process.argv',
     allowed: ['src/cli/', 'src/api/verify-worker.ts', 'bench/', ...runtimeEdge],

@@ -95,7 +95,9 @@ async function serveFrames(program: Program, plan: string): Promise<void> {
     limits: defaultRuntimeLimits,
     clock: systemClock,
     counters: newCounters(),
-    onMessage: (channel, fact) => {
+    onMessage: () => undefined,
+    onSignal: () => undefined,
+    onRequest: (channel, fact) => {
       if (channel === 'ping') inbound.sendToClient(pong, Number(fact[0]), fact.slice(1));
       if (isFlushing) return;
       isFlushing = true;

@@ -53,6 +53,16 @@ export interface RuntimeLimits extends WireLimits {
   readonly housekeepingMs: number;
   /** Interval at which a node checks its backlogs while it applies back-pressure or stops. */
   readonly pollMs: number;
+  /** Interval between pings to the other processes of a member. */
+  readonly pingMs: number;
+  /** A member pauses if a ping or its answer is this late. */
+  readonly pongMs: number;
+  /** The time within which the deployment should finish one quota of client requests. */
+  readonly admissionMs: number;
+  /** The first and smallest quota, in requests. The largest is `inboxHigh`. */
+  readonly quotaMin: number;
+  /** The node stops reading from clients while this many bytes of requests wait for admission. */
+  readonly waitingHighBytes: number;
   /** Maximum time that a stopping process waits for its pending work. */
   readonly drainMs: number;
 }
@@ -75,5 +85,10 @@ export const defaultRuntimeLimits: RuntimeLimits = {
   ackBytes: 64 << 10,
   housekeepingMs: 1_000,
   pollMs: 50,
+  pingMs: 200,
+  pongMs: 250,
+  admissionMs: 200,
+  quotaMin: 32,
+  waitingHighBytes: 16 << 20,
   drainMs: 2_000,
 };

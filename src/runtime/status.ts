@@ -21,6 +21,10 @@ export interface Counters {
   resent: number;
   /** Replies dropped because their client was not connected. */
   unknownClient: number;
+  /** Client requests dropped because they waited too long for admission. */
+  shed: number;
+  /** Times that the process paused because a sibling did not respond. */
+  pauses: number;
   ticks: number;
   /** Timer and expiry events. */
   timers: number;
@@ -45,6 +49,8 @@ export function newCounters(): Counters {
     lostWithPeer: 0,
     resent: 0,
     unknownClient: 0,
+    shed: 0,
+    pauses: 0,
     ticks: 0,
     timers: 0,
     reconnects: 0,
@@ -58,7 +64,7 @@ export function newCounters(): Counters {
 /** A snapshot of the counters and queues of a node. */
 export interface NodeStatus {
   readonly counters: Counters;
-  /** Inputs that wait for a tick. */
+  /** Inputs that wait for admission or for a tick. */
   readonly inbox: number;
   /** Bytes queued for peers and clients. */
   readonly queued: number;

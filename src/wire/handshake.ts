@@ -3,16 +3,27 @@
  *
  * The connecting side sends `hello`. The node replies with `welcome`, or with `refused` and closes
  * the connection. These three frames carry JSON of at most `handshakeBytesMax` bytes. Between
- * nodes, `resume` and `ack` then carry sequence numbers of reliable messages.
+ * nodes, `resume` and `ack` then carry sequence numbers of reliable messages. `signals.ts` has the
+ * other control frames.
  */
 import type { ByteReader } from './byte-reader.ts';
 import type { ByteWriter } from './byte-writer.ts';
 import { WireFault } from './wire-fault.ts';
 
-export const PROTOCOL_VERSION = 1;
+export const PROTOCOL_VERSION = 2;
 
 /** Tags of the control frames. */
-export const TAG = { hello: 0, welcome: 1, refused: 2, resume: 3, ack: 4 } as const;
+export const TAG = {
+  hello: 0,
+  welcome: 1,
+  refused: 2,
+  resume: 3,
+  ack: 4,
+  ping: 5,
+  pong: 6,
+  probe: 7,
+  echo: 8,
+} as const;
 /** A message on the channel with index n has the tag `CHANNEL_0 + n`. */
 export const CHANNEL_0 = 16;
 

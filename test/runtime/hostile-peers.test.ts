@@ -10,7 +10,7 @@ import type { Fact } from '../../src/exec/value.ts';
 import type { Link } from '../../src/runtime/transport/link.ts';
 import { ByteWriter } from '../../src/wire/byte-writer.ts';
 import { FrameReader } from '../../src/wire/frame-reader.ts';
-import { CHANNEL_0, TAG, writeSequenceFrame } from '../../src/wire/handshake.ts';
+import { CHANNEL_0, PROTOCOL_VERSION, TAG, writeSequenceFrame } from '../../src/wire/handshake.ts';
 import type { Stream } from '../../src/wire/stream.ts';
 import { MemoryNetwork, TestClock } from './support/memory-network.ts';
 import { codec, limits, linkOn, plan, Receiver } from './support/receiver.ts';
@@ -76,7 +76,7 @@ describe('hostile and misconfigured peers', () => {
   const client = { kind: 'client', role: 'client', first: 0, count: 4, token: 'a' };
 
   function hello(changes: object, from: object = node): Buffer {
-    const body = { compart: 1, plan, from, to: 'sink', ...changes };
+    const body = { compart: PROTOCOL_VERSION, plan, from, to: 'sink', ...changes };
     return frame(TAG.hello, Buffer.from(JSON.stringify(body)));
   }
 
@@ -92,7 +92,7 @@ describe('hostile and misconfigured peers', () => {
   };
 
   test.each([
-    ['another version', hello({ compart: 2 }), 'protocol-version'],
+    ['another version', hello({ compart: PROTOCOL_VERSION + 1 }), 'protocol-version'],
     ['another plan', hello({ plan: 'other' }), 'plan-hash'],
     ['another node', hello({ to: 'source:0' }), 'wrong-node'],
     ['an unknown member', hello({}, { ...node, member: 2 }), 'unknown-sender'],
@@ -137,6 +137,9 @@ describe('hostile and misconfigured peers', () => {
     ['a client on a node channel', [hello({}, client), message('sure', [1])]],
     ['a truncated fact', [hello({}), resume(1), frame(CHANNEL_0 + 1, Buffer.alloc(3))]],
     ['a fact with trailing bytes', [hello({}), resume(1), frame(CHANNEL_0 + 1, Buffer.alloc(9))]],
+    ['a ping from another member', [hello({}), resume(1), frame(TAG.ping, u32(1))]],
+    ['a probe of an unknown node', [hello({}), resume(1), frame(TAG.probe, Buffer.alloc(28, 1))]],
+    ['a probe from a client', [hello({}, client), frame(TAG.probe, Buffer.alloc(28))]],
     ['an oversized frame', [hello({}), resume(1), u32(201)]],
     ['a negative sequence number', [hello({}), resume(-1)]],
   ] as const)('%s closes only that connection', (_, chunks) => {

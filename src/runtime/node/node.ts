@@ -9,9 +9,10 @@ import type { Prng } from '../../base/prng.ts';
 import { describeFault } from '../../exec/fault.ts';
 import type { NodeCode } from '../../exec/node-code.ts';
 import type { NodeInput, Outgoing } from '../../exec/node-state.ts';
-import { peersOf, type Topology, type TopologyNode } from '../../exec/topology.ts';
+import type { Topology, TopologyNode } from '../../exec/topology.ts';
 import type { Fact } from '../../exec/value.ts';
 import { programCodecs } from '../../wire/program-codecs.ts';
+import type { Ping, Probe, Reply } from '../../wire/signals.ts';
 import type { Address, Clock, Dial, Stream, StreamEvents } from '../../wire/stream.ts';
 import type { RuntimeLimits } from '../limits.ts';
 import type { OpenLog } from '../log/durable-log.ts';
@@ -19,6 +20,7 @@ import type { NodeStatus } from '../status.ts';
 import { type Counters, newCounters } from '../status.ts';
 import { InboundConnections } from '../transport/inbound.ts';
 import { Link } from '../transport/link.ts';
+import { Admission } from './admission.ts';
 import { type Batching, Dispatcher } from './dispatcher.ts';
 import {
   type ArmedFact,
@@ -26,8 +28,10 @@ import {
   CompiledEvaluator,
   type EvaluatorFactory,
 } from './evaluator.ts';
-import { Inbox } from './inbox.ts';
+import { linkedNodes, MemberLease } from './member-lease.ts';
+import { Queue } from './queue.ts';
 import { Timers } from './timers.ts';
+import { type OnWaveDone, Waves } from './waves.ts';
 
 /** The reason why a node stopped itself. */
 export type FatalKind =
@@ -69,6 +73,13 @@ interface HeldMessages {
   /** The messages may leave once this tick is durable. */
   readonly tick: number;
   readonly outbox: readonly Outgoing[];
+  readonly onSent?: () => void;
+}
+
+/** A call that is due when `inputs` inputs have been evaluated, and their messages have left. */
+interface Marker {
+  readonly inputs: number;
+  readonly call: () => void;
 }
 
 /** With `batching: none`, the number of inputs evaluated before yielding to the network. */
@@ -84,7 +95,11 @@ export class Node {
   readonly #links: readonly (Link | null)[];
   readonly #peerLinks: readonly Link[];
   readonly #dispatcher: Dispatcher;
-  readonly #inbox = new Inbox();
+  readonly #inbox = new Queue<NodeInput>();
+  readonly #markers = new Queue<Marker>();
+  readonly #lease: MemberLease;
+  readonly #waves: Waves;
+  readonly #admission: Admission;
   readonly #sharesMember: boolean;
   #expired: ArmedFact[] = [];
   #held: HeldMessages[] = [];
@@ -92,6 +107,10 @@ export class Node {
   #phase: 'waiting' | 'running' | 'stopping' | 'ended' = 'waiting';
   #idleRounds = 0;
   #isPolling = false;
+  #wasPaused = false;
+  #lastWave = 0;
+  /** The number of flushes at the previous ping, or null if the log was idle then. */
+  #flushesAtPing: number | null = null;
   #onStopped: (() => void) | null = null;
 
   constructor(options: NodeOptions) {
@@ -103,7 +122,10 @@ export class Node {
       options.makeEvaluator?.(code, identity.member, recovered) ??
       new CompiledEvaluator(code, identity.member, recovered);
     this.#timers = new Timers(code, clock, options.prng.split(), {
-      onTimer: (timer) => this.#enqueue({ kind: 'timer', timer }),
+      onTimer: (timer) => {
+        // Queued timer events would make every timeout expire at once after the pause.
+        if (!this.#lease.isPaused) this.#enqueue({ kind: 'timer', timer });
+      },
       onExpired: (expired) => {
         this.#expired.push(...expired);
         this.#schedule();
@@ -117,8 +139,11 @@ export class Node {
       codecs,
       counters: this.#counters,
       onMessage,
+      onRequest: (channel, fact, bytes) =>
+        this.#admission.offer({ kind: 'message', channel, fact }, bytes),
+      onSignal: (signal, reply) => this.#handleSignal(signal, reply),
     });
-    const peers = new Set(peersOf(topology, identity).map(({ index }) => index));
+    const peers = new Set(linkedNodes(topology, identity).map(({ index }) => index));
     this.#links = topology.nodes.map((each) => (peers.has(each.index) ? this.#linkTo(each) : null));
     this.#peerLinks = this.#links.filter((link) => link !== null);
     this.#dispatcher = new Dispatcher({
@@ -127,6 +152,32 @@ export class Node {
       links: this.#links,
       clients: this.#inbound,
       toSelf: onMessage,
+    });
+    this.#waves = new Waves(
+      topology.nodes.flatMap((to) => {
+        const link = this.#links[to.index] ?? null;
+        return link === null ? [] : [{ to, link }];
+      }),
+      this.#counters,
+    );
+    const hasReplies = [...topology.channels.values()].some(({ toClients }) => toClients);
+    this.#lease = new MemberLease({
+      ...options,
+      send: (node, ping) => this.#links[node]?.signal(ping),
+      isStalled: () => this.#isDiskStalled(),
+      onRenewed: () => this.#schedule(),
+    });
+    this.#admission = new Admission({
+      ...options,
+      counters: this.#counters,
+      admit: (request) => this.#enqueue(request),
+      measure: (requests, onDone) => {
+        this.#lastWave += 1;
+        const id = { origin: identity.index, life: options.life, number: this.#lastWave };
+        this.#probe({ kind: 'probe', ...id, depth: 0, requests }, (hasReplied) =>
+          onDone(hasReplied || !hasReplies),
+        );
+      },
     });
     log?.log.start({
       onFlushed: (tick) => this.#release(tick),
@@ -160,6 +211,7 @@ export class Node {
     this.#evaluate([]);
     this.#flush();
     this.#timers.start();
+    this.#lease.start();
     this.#housekeep();
     this.#schedule();
   }
@@ -174,6 +226,8 @@ export class Node {
     this.#onStopped = onStopped;
     this.#phase = 'stopping';
     this.#timers.stop();
+    this.#lease.stop();
+    this.#schedule();
     this.#inbound.pauseReading('clients');
     this.#options.clock.after(this.#options.limits.drainMs, () => this.#end());
     if (wasRunning) this.#poll();
@@ -184,7 +238,7 @@ export class Node {
     const { log } = this.#options;
     return {
       counters: this.#counters,
-      inbox: this.#inbox.size,
+      inbox: this.#inbox.size + this.#admission.waiting,
       queued: this.#peerLinks.reduce((sum, link) => sum + link.queued, this.#inbound.queued),
       held: this.#held.reduce((sum, { outbox }) => sum + outbox.length, 0),
       flushes: log?.log.flushes ?? 0,
@@ -205,7 +259,47 @@ export class Node {
       onChange: () => {
         if (this.isConnected) this.#options.onConnected();
       },
+      onReply: (reply) => {
+        if (reply.kind === 'echo') this.#waves.handleEcho(identity, reply);
+        else {
+          this.#lease.handlePong(identity.index);
+          this.#waves.handlePong(identity);
+        }
+      },
     });
+  }
+
+  #handleSignal(signal: Ping | Probe, reply: (reply: Reply) => void): void {
+    const isRunning =
+      signal.kind === 'ping' ? this.#lease.handlePing(signal) : !this.#lease.isPaused;
+    if (isRunning) reply({ kind: 'pong' });
+    if (signal.kind === 'ping') return;
+    this.#probe(signal, (hasReplied) => reply({ ...signal, kind: 'echo', hasReplied }));
+  }
+
+  /** Passes a probe on behind the messages that the inputs received so far will cause. */
+  #probe(probe: Probe, onDone: OnWaveDone): void {
+    const inputs = this.#inbox.taken + this.#inbox.size;
+    this.#markers.push({ inputs, call: () => this.#waves.handleProbe(probe, onDone) });
+    this.#schedule();
+  }
+
+  #passMarkers(): void {
+    for (let next = this.#markers.first; next !== undefined; next = this.#markers.first) {
+      if (next.inputs > this.#inbox.taken) return;
+      this.#markers.shift();
+      const last = this.#held.at(-1);
+      if (last === undefined) next.call();
+      else this.#held.push({ tick: last.tick, outbox: [], onSent: next.call });
+    }
+  }
+
+  /** Returns true if one flush has lasted since the previous call. It holds up all messages. */
+  #isDiskStalled(): boolean {
+    const log = this.#options.log?.log;
+    const before = this.#flushesAtPing;
+    this.#flushesAtPing = log === undefined || log.isIdle ? null : log.flushes;
+    return before !== null && before === this.#flushesAtPing;
   }
 
   #enqueue(input: NodeInput): void {
@@ -222,6 +316,13 @@ export class Node {
   #processInbox(): void {
     this.#isScheduled = false;
     if (this.#phase === 'ended') return;
+    const { isPaused } = this.#lease;
+    if (isPaused && !this.#wasPaused) this.#counters.pauses += 1;
+    this.#wasPaused = isPaused;
+    if (isPaused) {
+      this.#applyBackPressure();
+      return;
+    }
     this.#idleRounds = 0;
     // Expiries get their own tick, because a message in the same tick could delete the fact.
     if (this.#expired.length > 0) this.#expire();
@@ -237,6 +338,7 @@ export class Node {
       this.#evaluate(batch);
       if (this.#isEnded()) return;
     }
+    this.#passMarkers();
     this.#flush();
     this.#applyBackPressure();
     if (this.#inbox.size > 0 || this.#expired.length > 0) this.#schedule();
@@ -291,11 +393,12 @@ export class Node {
   #release(tick: number): void {
     if (this.#isEnded() || this.#held.length === 0) return;
     let count = 0;
-    for (const { tick: needed, outbox } of this.#held) {
+    for (const { tick: needed, outbox, onSent } of this.#held) {
       if (needed > tick) break;
       count += 1;
       this.#sendAll(outbox);
       if (this.#isEnded()) return;
+      onSent?.();
     }
     this.#held.splice(0, count);
     this.#flush();
@@ -325,8 +428,16 @@ export class Node {
       (this.#inbox.size + this.#held.length) / limits.inboxHigh,
       (log?.log.pendingBytes ?? 0) / limits.logHighBytes,
     );
-    const isHigh = waiting > 1 || queued > limits.queueHighBytes || this.#phase === 'stopping';
-    this.#inbound.pauseReading(waiting > 4 ? 'all' : isHigh ? 'clients' : 'none');
+    const { isPaused } = this.#lease;
+    const isHigh =
+      waiting > 1 ||
+      this.#admission.isFull ||
+      this.#peerLinks.some((link) => link.backlog > limits.queueHighBytes) ||
+      isPaused ||
+      this.#phase === 'stopping';
+    // The exception is the inbox of a paused node, which waits for a ping.
+    const all = isPaused ? 'outsiders' : 'all';
+    this.#inbound.pauseReading(waiting > 4 ? all : isHigh ? 'clients' : 'none');
     if (isHigh) this.#poll();
   }
 
@@ -354,7 +465,8 @@ export class Node {
   #isDrained(): boolean {
     const isDurable = this.#options.log?.log.isIdle !== false && this.#held.length === 0;
     const isSent = this.#peerLinks.every((link) => link.isDrained) && this.#inbound.queued === 0;
-    return isDurable && isSent && this.#inbox.size === 0 && this.#expired.length === 0;
+    const inputs = this.#admission.waiting + this.#inbox.size + this.#expired.length;
+    return isDurable && isSent && inputs === 0;
   }
 
   #end(): void {
@@ -373,6 +485,7 @@ export class Node {
   #close(): void {
     this.#phase = 'ended';
     this.#timers.stop();
+    this.#lease.stop();
     for (const link of this.#peerLinks) link.close();
     this.#inbound.close();
   }

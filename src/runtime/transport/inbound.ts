@@ -27,6 +27,7 @@ import {
   writeSequenceFrame,
 } from '../../wire/handshake.ts';
 import type { ChannelCodec } from '../../wire/program-codecs.ts';
+import { type Ping, type Probe, type Reply, readSignal, writeSignal } from '../../wire/signals.ts';
 import type { Clock, Stream, StreamEvents } from '../../wire/stream.ts';
 import { WireFault } from '../../wire/wire-fault.ts';
 import type { RuntimeLimits } from '../limits.ts';
@@ -44,11 +45,18 @@ export interface InboundOptions {
   readonly clock: Clock;
   readonly counters: Counters;
   readonly onMessage: (channel: string, fact: Fact) => void;
+  /** Called instead of `onMessage` for a message from a client, with its encoded size. */
+  readonly onRequest: (channel: string, fact: Fact, bytes: number) => void;
+  readonly onSignal: (signal: Ping | Probe, reply: (reply: Reply) => void) => void;
   readonly logLine: (text: string) => void;
 }
 
+/** The peers that a node does not read from. `outsiders` are all but those of its own member. */
+export type PausedPeers = 'none' | 'clients' | 'outsiders' | 'all';
+
 /** The state of one sending process, which survives reconnections. */
 interface Sender {
+  readonly isSibling: boolean;
   life: number;
   incarnation: number;
   /** Sequence number of the last reliable message received from this process. */
@@ -89,7 +97,7 @@ export class InboundConnections {
   /** Keyed by node name. */
   readonly #senders = new Map<string, Sender>();
   #ports: readonly ClientPort[] = [];
-  #paused: 'none' | 'clients' | 'all' = 'none';
+  #paused: PausedPeers = 'none';
 
   constructor(options: InboundOptions) {
     this.#options = options;
@@ -156,7 +164,7 @@ export class InboundConnections {
   }
 
   /** Applies back-pressure: stops reading from these peers and resumes reading from all others. */
-  pauseReading(peers: 'none' | 'clients' | 'all'): void {
+  pauseReading(peers: PausedPeers): void {
     if (peers === this.#paused) return;
     this.#paused = peers;
     for (const connection of this.#connections) this.#applyPause(connection);
@@ -187,8 +195,13 @@ export class InboundConnections {
   }
 
   #applyPause(connection: Connection): void {
-    const isClient = connection.peer.kind === 'client';
-    const shouldPause = this.#paused === 'all' || (this.#paused === 'clients' && isClient);
+    const { peer } = connection;
+    // A peer that has not introduced itself may be a sibling.
+    const isOutsider = 'sender' in peer && !peer.sender.isSibling;
+    const shouldPause =
+      this.#paused === 'all' ||
+      (this.#paused === 'outsiders' && isOutsider) ||
+      (this.#paused !== 'none' && peer.kind === 'client');
     if (shouldPause === connection.isPaused) return;
     connection.isPaused = shouldPause;
     if (shouldPause) connection.stream.pause();
@@ -236,6 +249,10 @@ export class InboundConnections {
     const { counters, limits } = this.#options;
     switch (peer.kind) {
       case 'node':
+        if (tag < CHANNEL_0) {
+          this.#handleSignal(connection, peer.sender, readSignal(tag, payload));
+          return true;
+        }
         if (this.#deliver(connection, tag, payload).sequenced) peer.sender.received += 1;
         counters.received += 1;
         if (peer.sender.received - peer.sender.acknowledged >= limits.ackEvery) {
@@ -257,13 +274,27 @@ export class InboundConnections {
     }
   }
 
+  #handleSignal({ stream }: Connection, sender: Sender, signal: Ping | Probe): void {
+    const { topology, onSignal } = this.#options;
+    const isValid =
+      signal.kind === 'ping' ? sender.isSibling : signal.origin < topology.nodes.length;
+    if (!isValid) throw new WireFault('bad-value');
+    onSignal(signal, (reply) => {
+      const frame = new ByteWriter();
+      writeSignal(frame, reply);
+      stream.write(frame.written());
+    });
+  }
+
   /** Decodes and delivers a message, and returns its channel. */
-  #deliver({ admitted }: Connection, tag: number, payload: ByteReader): TopologyChannel {
+  #deliver({ admitted, peer }: Connection, tag: number, payload: ByteReader): TopologyChannel {
     const found = admitted[tag - CHANNEL_0];
     if (found === undefined) throw new WireFault('unknown-tag');
+    const bytes = payload.end - payload.at;
     const fact = found.codec.decode(payload);
     payload.finish();
-    this.#options.onMessage(found.name, fact);
+    if (peer.kind === 'node') this.#options.onMessage(found.name, fact);
+    else this.#options.onRequest(found.name, fact, bytes);
     return found.info;
   }
 
@@ -340,6 +371,7 @@ export class InboundConnections {
       previous !== undefined && previous.life === from.life
         ? previous
         : {
+            isSibling,
             life: from.life,
             incarnation: from.incarnation,
             received: 0,
@@ -351,6 +383,7 @@ export class InboundConnections {
     this.#admit(connection, [from.role, baseRole(topology.program, from.role)]);
     connection.peer = { kind: 'resuming', sender };
     this.#welcome(connection, sender.received);
+    this.#applyPause(connection);
     return true;
   }
 

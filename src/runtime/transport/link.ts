@@ -24,6 +24,7 @@ import {
 } from '../../wire/handshake.ts';
 import { redialDelayMs } from '../../wire/limits.ts';
 import { type ChannelCodec, writeMessage } from '../../wire/program-codecs.ts';
+import { type Ping, type Probe, type Reply, readReply, writeSignal } from '../../wire/signals.ts';
 import type { Address, Clock, Dial, Stream } from '../../wire/stream.ts';
 import { WireFault } from '../../wire/wire-fault.ts';
 import type { RuntimeLimits } from '../limits.ts';
@@ -42,6 +43,7 @@ export interface LinkOptions {
   readonly prng: Prng;
   /** Called when the link opens or is lost. */
   readonly onChange: () => void;
+  readonly onReply: (reply: Reply) => void;
   /** Writes a line to the node's diagnostic log. */
   readonly logLine: (text: string) => void;
 }
@@ -75,6 +77,10 @@ export class Link {
   #written = 0;
   #drained = 0;
   #drainedAt = 0;
+  /** True if the peer read nothing between the last two housekeeping rounds. */
+  #isStuck = false;
+  /** The total size of the messages sent. */
+  sentBytes = 0;
 
   constructor(options: LinkOptions) {
     this.#options = options;
@@ -87,6 +93,14 @@ export class Link {
   /** Bytes that are unsent or unacknowledged. */
   get queued(): number {
     return this.#out.at + Math.max(this.#stream?.queued() ?? 0, this.#unacked.bytes);
+  }
+
+  /**
+   * The part of `queued` that justifies slowing down clients. Lossy messages for a peer that has
+   * stopped reading do not, because the protocol may well do without that peer.
+   */
+  get backlog(): number {
+    return this.#isStuck ? this.#unacked.bytes : this.queued;
   }
 
   /**
@@ -121,6 +135,13 @@ export class Link {
     this.#recordWritten(channel, start, count);
   }
 
+  /** Sends a signal behind the buffered messages, or drops it if the link is not open. */
+  signal(signal: Ping | Probe): void {
+    if (this.#state !== 'open') return;
+    writeSignal(this.#out, signal);
+    this.flush();
+  }
+
   /** Writes the buffered messages to the network. */
   flush(): void {
     if (this.#out.at === 0) return;
@@ -138,7 +159,8 @@ export class Link {
     const stream = this.#stream;
     const queued = stream?.queued() ?? 0;
     const drained = this.#written - queued;
-    if (stream === null || queued <= limits.queueLossyBytes || drained !== this.#drained) {
+    this.#isStuck = queued > 0 && drained === this.#drained;
+    if (stream === null || queued <= limits.queueLossyBytes || !this.#isStuck) {
       this.#drained = drained;
       this.#drainedAt = clock.now();
     } else if (clock.now() - this.#drainedAt > limits.frameMs) {
@@ -168,6 +190,7 @@ export class Link {
 
   /** Accounts for `count` frames that were written to the output buffer from offset `start`. */
   #recordWritten({ info: { sequenced } }: ChannelCodec, start: number, count: number): void {
+    this.sentBytes += this.#out.at - start;
     if (sequenced) this.#unacked.add(this.#out.bytes.subarray(start, this.#out.at), count);
     if (this.#state !== 'open') this.#out.at = start;
     else if (sequenced) this.#lastSent = this.#unacked.last;
@@ -222,7 +245,8 @@ export class Link {
           );
           this.#stream?.close();
           return false;
-        } else throw new WireFault('out-of-turn');
+        } else if (this.#state === 'open') this.#options.onReply(readReply(tag, payload));
+        else throw new WireFault('out-of-turn');
         return true;
       });
     } catch (thrown) {

@@ -4,7 +4,8 @@
  * well as loss, duplication and reordering on the channels that allow them.
  */
 import type { Prng } from '../../../src/base/prng.ts';
-import { clientFacingNodes, peersOf, type Topology } from '../../../src/exec/topology.ts';
+import { clientFacingNodes, type Topology } from '../../../src/exec/topology.ts';
+import { linkedNodes } from '../../../src/runtime/node/member-lease.ts';
 import {
   dialAddress,
   type Listener,
@@ -65,7 +66,7 @@ export class FaultNetwork {
     const network = new FaultNetwork(topology, prng);
     const pairs = [
       ...topology.nodes.flatMap((node) =>
-        peersOf(topology, node).map(({ index }) => ({ from: node.index, to: index })),
+        linkedNodes(topology, node).map(({ index }) => ({ from: node.index, to: index })),
       ),
       ...clientFacingNodes(topology).map(({ index }) => ({ from: CLIENTS, to: index })),
     ];

@@ -55,6 +55,8 @@ export class Receiver {
   readonly inbound: InboundConnections;
 
   constructor(network: MemoryNetwork, clock: TestClock, life = 1) {
+    const onMessage = (channel: string, fact: Fact): void =>
+      void this.received.push(`${channel} ${fact.join(',')}`);
     this.inbound = new InboundConnections({
       plan,
       topology,
@@ -65,8 +67,9 @@ export class Receiver {
       limits,
       clock,
       counters: this.counters,
-      onMessage: (channel: string, fact: Fact) =>
-        this.received.push(`${channel} ${fact.join(',')}`),
+      onMessage,
+      onRequest: onMessage,
+      onSignal: () => undefined,
       logLine: (text) => this.logLines.push(text),
     });
     network.accept = (stream) => this.inbound.accept(stream);
@@ -88,6 +91,7 @@ export function linkOn(
     counters: newCounters(),
     prng: Prng.fromSeed(1),
     onChange: () => undefined,
+    onReply: () => undefined,
     logLine: () => undefined,
     ...options,
   });

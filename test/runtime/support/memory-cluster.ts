@@ -1,0 +1,160 @@
+/**
+ * A whole deployment in virtual time: real nodes on an in-memory network, each with a simulated
+ * processor, and the program's closed-loop clients. Runs are deterministic.
+ */
+import { at, defined } from '../../../src/base/assert.ts';
+import { Prng } from '../../../src/base/prng.ts';
+import { ClientConnection } from '../../../src/client/connection.ts';
+import { compileRole, defaultCompileOptions } from '../../../src/exec/compile.ts';
+import { type Topology, type TopologyNode, topologyOf } from '../../../src/exec/topology.ts';
+import type { Program } from '../../../src/ir/program.ts';
+import { roleNamed } from '../../../src/ir/schema.ts';
+import { LoadGenerator } from '../../../src/measure/load-generator.ts';
+import { defaultRuntimeLimits, type RuntimeLimits } from '../../../src/runtime/limits.ts';
+import { Node } from '../../../src/runtime/node/node.ts';
+import type { Address, Dial, StreamEvents } from '../../../src/wire/stream.ts';
+import { MemoryNetwork, TestClock } from './memory-network.ts';
+
+export interface MemoryClusterOptions {
+  readonly clients: number;
+  /** The processor time that a node spends on each message that it sends or is sent by a node. */
+  readonly messageMs: number;
+  readonly limits?: Partial<RuntimeLimits>;
+}
+
+const stepMs = 2;
+
+/** Runs the callbacks of one node in order, unless it is stopped or busy. */
+export class MemoryProcess {
+  readonly calls: (() => void)[] = [];
+  /** The connections that this process accepts. */
+  readonly network: MemoryNetwork = new MemoryNetwork(Prng.fromSeed(1));
+  readonly node: Node;
+  isStopped = false;
+  messageMs: number;
+  #busyUntil = 0;
+
+  constructor(messageMs: number, make: (process: MemoryProcess) => Node) {
+    this.messageMs = messageMs;
+    this.node = make(this);
+    this.network.accept = (stream) => this.queued(this.node.accept(stream));
+  }
+
+  queued(events: StreamEvents): StreamEvents {
+    return {
+      onBytes: (chunk) => this.calls.push(() => events.onBytes(chunk)),
+      onClosed: () => this.calls.push(events.onClosed),
+    };
+  }
+
+  run(now: number): void {
+    const { counters } = this.node.status();
+    while (!this.isStopped && this.#busyUntil < now + stepMs && this.calls.length > 0) {
+      const before = counters.sent + counters.received;
+      this.calls.shift()?.();
+      const messages = counters.sent + counters.received - before;
+      this.#busyUntil = Math.max(this.#busyUntil, now) + messages * this.messageMs;
+    }
+  }
+}
+
+export class MemoryCluster {
+  readonly topology: Topology;
+  readonly processes: readonly MemoryProcess[];
+  readonly load: LoadGenerator;
+  readonly #clock = new TestClock();
+  readonly #limits: RuntimeLimits;
+
+  constructor(program: Program, { clients, messageMs, limits }: MemoryClusterOptions) {
+    this.topology = topologyOf(program, { clients, functions: {} });
+    this.#limits = { ...defaultRuntimeLimits, ...limits };
+    const { nodes, members } = this.topology;
+    this.processes = nodes.map(
+      (identity) => new MemoryProcess(messageMs, (process) => this.#nodeOf(identity, process)),
+    );
+    const addresses = nodes.map(({ index }): Address => ({ kind: 'tcp', host: '', port: index }));
+    for (const { node } of this.processes) node.setPeers(addresses);
+    const connection = new ClientConnection({
+      ...this.#shared(0),
+      addresses: () => addresses,
+      role: 'client',
+      first: 0,
+      count: clients,
+      token: 'test',
+      onAnswer: (client, channel, fact, node) => this.load.receive(client, channel, fact, node),
+      defer: (call) => void this.#clock.after(0, call),
+    });
+    this.load = new LoadGenerator({
+      program,
+      members,
+      memberOf: (node) => at(nodes, node).domain,
+      clients,
+      retryPolicy: { retryMs: program.workload?.retryMs ?? null, timeoutMs: Infinity },
+      prng: Prng.fromSeed(1),
+      now: this.#clock.now,
+      send: (channel, member, fact) => connection.send(channel, member, fact),
+      recorder: null,
+    });
+    this.run(20);
+    for (const { node } of this.processes) node.start();
+  }
+
+  process(name: string): MemoryProcess {
+    const index = this.topology.nodes.findIndex((node) => node.name === name);
+    return at(this.processes, index);
+  }
+
+  /** Lets `ms` of virtual time pass, and returns the number of commands answered in it. */
+  run(ms: number): number {
+    const before = this.load.totals.answered;
+    for (let passed = 0; passed < ms; passed += stepMs) {
+      this.#clock.advance(stepMs);
+      for (const process of this.processes) {
+        process.network.settle();
+        process.run(this.#clock.now());
+      }
+      if (this.#clock.now() % 20 === 0) this.load.poll();
+    }
+    return this.load.totals.answered - before;
+  }
+
+  #shared(seed: number) {
+    const dial: Dial = (address, events) =>
+      at(this.processes, address.kind === 'tcp' ? address.port : -1).network.dial(address, events);
+    const { topology } = this;
+    const prng = Prng.fromSeed(seed);
+    return { topology, plan: 'plan', limits: this.#limits, clock: this.#clock, dial, prng };
+  }
+
+  #nodeOf(identity: TopologyNode, process: MemoryProcess): Node {
+    const { program, members } = this.topology;
+    const role = defined(roleNamed(program, identity.role), 'a role');
+    const shared = this.#shared(identity.index);
+    return new Node({
+      ...shared,
+      identity,
+      code: compileRole(program, role, { ...defaultCompileOptions, members }),
+      incarnation: 0,
+      life: 1,
+      batching: 'tick',
+      log: null,
+      clock: {
+        now: this.#clock.now,
+        after: (delayMs, call) => {
+          let isCancelled = false;
+          this.#clock.after(delayMs, () => process.calls.push(() => isCancelled || call()));
+          return () => {
+            isCancelled = true;
+          };
+        },
+      },
+      dial: (address, events) => shared.dial(address, { ...events, ...process.queued(events) }),
+      defer: (call) => void process.calls.push(call),
+      onFatal: (_, message) => {
+        throw new Error(message);
+      },
+      onConnected: () => undefined,
+      logLine: () => undefined,
+    });
+  }
+}
