@@ -77,7 +77,8 @@ function siteTable(context: ModuleContext, number: number): Table {
     isRaw: false,
     virtualCount: null,
     isRecursive: false,
-    isLog: false,
+    isPooled: false,
+    isLongLived: false,
     tailBy: null,
   });
 }

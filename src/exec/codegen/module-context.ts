@@ -67,7 +67,8 @@ export function makeContext(plan: RolePlan, limits: ExecLimits, measure: boolean
       isRaw,
       virtualCount,
       isRecursive,
-      isLog: extra.isLog ?? false,
+      isPooled: !isRecursive,
+      isLongLived: extra.isLongLived ?? false,
       tailBy: extra.tailBy ?? null,
       carry,
     });
@@ -116,7 +117,7 @@ interface TableExtra {
   readonly isRaw: boolean;
   readonly virtualCount: VirtualCount | null;
   readonly isRecursive: boolean;
-  readonly isLog: boolean;
+  readonly isLongLived: boolean;
   readonly tailBy: number | null;
 }
 
@@ -156,7 +157,7 @@ function slotTables(plan: RolePlan, slot: number, make: MakeTable): SlotTables {
   const isLog = !isRecursive && logClause(plan, slot) !== null;
   const table = make(name, slot, carry, {
     ...extra,
-    isLog,
+    isLongLived: isLog || (!isRecursive && layout.stable.has(stableOf ?? slot)),
     tailBy: isLog ? tailColumn(plan, slot) : null,
   });
   return { holds: table, derived: table, nextDerived: table, nextHolds: table };

@@ -6,6 +6,7 @@
  */
 import { defined } from '../../../base/assert.ts';
 import { emitEquals } from '../emit-expression.ts';
+import { emitClearField } from '../storage/emit-records.ts';
 import { block, type Lines } from '../js-source.ts';
 import { emitDerivation, type ModuleContext, targetOf } from '../module-context.ts';
 import type { ClausePlan } from '../plan/clause-plan.ts';
@@ -108,9 +109,10 @@ export function emitGroupTable(context: ModuleContext, plan: ClausePlan, kind: G
   const same = ['r.h === h'].concat(
     names.map((name, at) => emitEquals(typeAt[at] ?? null, `r.${name}`, name)),
   );
+  const cleared = names.flatMap((name, at) => emitClearField(name, typeAt[at] ?? null));
   return [
     ...emitHashFunction(`group_${index}`, names.join(', '), hashes),
-    `let CH_${index} = new Array(8).fill(null), CM_${index} = 7, CN_${index} = 0, CE_${index} = 0;`,
+    `let CH_${index} = new Array(8).fill(null), CM_${index} = 7, CN_${index} = 0, CE_${index} = 0, CP_${index} = null;`,
     ...block(`function find_group_${index}(${['h', ...names].join(', ')})`, [
       `let r = CH_${index}[h & CM_${index}];`,
       `while (r !== null && !(${same.join(' && ')})) r = r.x;`,
@@ -120,7 +122,9 @@ export function emitGroupTable(context: ModuleContext, plan: ClausePlan, kind: G
       `const h = hash_group_${index}(${names.join(', ')});`,
       `let r = find_group_${index}(${['h', ...names].join(', ')});`,
       ...block('if (r === null)', [
-        `r = new C_${index}(${['h', ...names].join(', ')});`,
+        `r = CP_${index};`,
+        `if (r === null) r = new C_${index}(${['h', ...names].join(', ')});`,
+        `else { CP_${index} = r.x; ${['h', ...names].map((name) => `r.${name} = ${name};`).join(' ')} }`,
         `r.x = CH_${index}[h & CM_${index}]; CH_${index}[h & CM_${index}] = r;`,
         `if (++CN_${index} > CM_${index}) grow_group_${index}();`,
       ]),
@@ -149,8 +153,9 @@ export function emitGroupTable(context: ModuleContext, plan: ClausePlan, kind: G
       `if (CH_${index}[at] === r) CH_${index}[at] = r.x;`,
       `else { let p = CH_${index}[at]; while (p.x !== r) p = p.x; p.x = r.x; }`,
       `CN_${index} -= 1;`,
+      `${[kind.fields.replaceAll('this.', 'r.'), ...cleared].join(' ')} r.x = CP_${index}; CP_${index} = r;`,
       // Shrink only after enough deletions to amortize the resize.
-      `if (CM_${index} > 63 && CN_${index} < (CM_${index} >> 4) && ++CE_${index} > CM_${index}) { CE_${index} = 0; resize_group_${index}((CM_${index} + 1) >> 1); }`,
+      `if (CM_${index} > 63 && CN_${index} < (CM_${index} >> 4) && ++CE_${index} > CM_${index}) { CE_${index} = 0; CP_${index} = null; resize_group_${index}((CM_${index} + 1) >> 1); }`,
     ]),
     ...(needsFlush(kind) ? emitFlushFunction(index, kind) : []),
     `function wipe_group_${index}() { CH_${index} = new Array(8).fill(null); CM_${index} = 7; CN_${index} = 0; ${needsFlush(kind) ? `CD_${index} = null; ` : ''}}`,

@@ -3,6 +3,7 @@
  * secondary indexes, resizing and the free list.
  */
 
+import type { Type } from '../../../ir/type.ts';
 import { isPrimitive } from '../emit-expression.ts';
 import { block, type Lines, list, range } from '../js-source.ts';
 import { emitHashFunction, emitHashUpgrade, emitRehash } from './emit-hash.ts';
@@ -312,11 +313,14 @@ function free(table: Table): Lines {
 export function emitClearFields(table: Table): string {
   return range(table.arity)
     .flatMap((column) => table.fields(column, ''))
-    .flatMap(({ name, type }) => {
-      if (type?.kind === 'string') return [`r.${name} = '';`];
-      return isPrimitive(type) ? [] : [`r.${name} = null;`];
-    })
+    .flatMap(({ name, type }) => emitClearField(name, type))
     .join(' ');
+}
+
+/** Emits the statement, if one is needed, that clears a field of record `r`. */
+export function emitClearField(name: string, type: Type | null): Lines {
+  if (type?.kind === 'string') return [`r.${name} = '';`];
+  return isPrimitive(type) ? [] : [`r.${name} = null;`];
 }
 
 /** Emits the removal of record `r` and returns it to the pool immediately. */

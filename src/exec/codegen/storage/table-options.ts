@@ -37,8 +37,14 @@ export interface TableOptions {
   readonly virtualCount: VirtualCount | null;
   /** Whether a recursive stratum derives the facts. */
   readonly isRecursive: boolean;
-  /** Whether facts are kept until a bound passes them, so that most are long-lived. */
-  readonly isLog: boolean;
+  /**
+   * Whether freed records are reused. Readers of a deletion may access a record until the next tick
+   * begins, so it waits in the list `FR_` until then. Timers and recursive relations have other
+   * lifetimes and are not pooled.
+   */
+  readonly isPooled: boolean;
+  /** Whether most facts outlive a young collection, as those of a log or a disk do. */
+  readonly isLongLived: boolean;
   /** The column of the sequence number if the table is a log with a tail, else null. */
   readonly tailBy: number | null;
   readonly carry: Carry;

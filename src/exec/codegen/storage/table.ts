@@ -123,22 +123,17 @@ export class Table {
     return [...(this.isCarried ? ['q'] : []), ...this.#supports];
   }
 
-  /**
-   * Whether freed records are reused. Readers of a deletion may access a record until the next tick
-   * begins, so it waits in the list `FR_` until then. Timers, stable views and recursive relations
-   * have other lifetimes and are not pooled.
-   */
   get isPooled(): boolean {
-    return this.options.carry !== 'given' && !this.options.isRecursive;
+    return this.options.isPooled;
   }
 
   /**
-   * Whether a tuple column is stored as one field per item and rebuilt when read. Logs do this: an
-   * array would be two young objects referenced by an old one, which the garbage collector must
+   * Whether a tuple column is stored as one field per item and rebuilt when read. In a long-lived
+   * table, an array would be two young objects referenced by an old one, which the garbage collector must
    * find and copy.
    */
   isFlattened(column: number): boolean {
-    return this.options.isLog && isFlat(this.options.types[column] ?? null);
+    return this.options.isLongLived && isFlat(this.options.types[column] ?? null);
   }
 
   /** Returns the record fields that store the column, each with its part of `value`. */
@@ -284,10 +279,11 @@ export class Table {
   #chain(record: string, columns: readonly number[], values: readonly string[]): Chain {
     const { id } = this;
     const { keyColumns } = this.options;
-    if (columns.length > 0 && columns.join() === keyColumns.join()) {
+    if (keyColumns.length > 0 && keyColumns.every((column) => columns.includes(column))) {
       // The primary chains are hashed by the key, so no index is needed.
       this.#isProbed = true;
-      return { first: `H_${id}[hash_${id}(${values.join(', ')}) & M_${id}]`, next: `${record}.x` };
+      const key = keyColumns.map((column) => values[columns.indexOf(column)]);
+      return { first: `H_${id}[hash_${id}(${key.join(', ')}) & M_${id}]`, next: `${record}.x` };
     }
     if (columns.length === 0) {
       const at = this.#index([], null);
