@@ -80,7 +80,7 @@ test('a register is replaced in place only if no incremental clause reads its va
   const inPlace = new Set<boolean>();
   const property = fc.property(extra, inputs, (more, given) => {
     inPlace.add(
-      /\{ replace_t\d+__next/.test(check([...register, ...more], [['trim', 0], ...given])),
+      /replace_t\d+__next\(old/.test(check([...register, ...more], [['trim', 0], ...given])),
     );
   });
   fc.assert(property, { seed: 20261225, numRuns: 100, endOnFailure: true });
@@ -96,7 +96,7 @@ test('a register that is replaced in place is found by its new flag', () => {
     'seen@o(s, 0) :~ ask(_), next(s, false), other(o)',
   ];
   const given = adds(6, (at) => [at, at % 2]).flatMap((add): ChannelInput[] => [add, ['ask', 0]]);
-  expect(check(clauses, given)).toMatch(/\{ replace_t\d+__next/);
+  expect(check(clauses, given)).toMatch(/replace_t\d+__next\(old/);
 });
 
 const log = [

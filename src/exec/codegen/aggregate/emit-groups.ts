@@ -6,11 +6,11 @@
  */
 import { defined } from '../../../base/assert.ts';
 import { emitEquals } from '../emit-expression.ts';
-import { emitClearField } from '../storage/emit-records.ts';
 import { block, type Lines } from '../js-source.ts';
 import { emitDerivation, type ModuleContext, targetOf } from '../module-context.ts';
 import type { ClausePlan } from '../plan/clause-plan.ts';
 import { emitHashFunction, emitHashUpgrade, emitRehash, hashesOf } from '../storage/emit-hash.ts';
+import { emitClearField } from '../storage/emit-records.ts';
 
 /** The fields and update code of one kind of aggregate, as JavaScript over the group record `r`. */
 export interface GroupKind {

@@ -7,7 +7,6 @@
  */
 import { defined } from '../../../base/assert.ts';
 import type { Goal } from '../../goal.ts';
-import { countsOnDemand } from '../aggregate/emit-count.ts';
 import { emitFlushCall, emitGroupUpdate } from '../aggregate/emit-groups.ts';
 import { groupKind, isIncrementalAggregate } from '../aggregate/group-kind.ts';
 import { carriedGoal, ownGoal, ownRecord } from '../carry-clause.ts';
@@ -27,7 +26,6 @@ import {
   registerConditions,
 } from '../plan/idle-tick.ts';
 import { isPartial } from '../plan/partial.ts';
-import { isRegisterClause } from '../plan/transient.ts';
 import {
   emitAllocate,
   emitInsertPrologue,
@@ -38,6 +36,7 @@ import {
 import { emitWillBeCarried } from '../storage/emit-tick.ts';
 import type { Table } from '../storage/table.ts';
 import { emitAppend } from './emit-log.ts';
+import { emitOthersFilled, incrementalReaders } from './readers.ts';
 
 /** Collects the propagation functions that all fast paths of a role share. */
 export class DeltaPropagator {
@@ -74,23 +73,6 @@ export class DeltaPropagator {
       isOnlyCarried &&
       slots[slot]?.derived === slots[slot]?.holds &&
       !this.blockers(slot).includes('true')
-    );
-  }
-
-  /**
-   * Whether the fast path may call `replace_`: the slot is a register whose incremental readers
-   * ignore its values.
-   */
-  canReplace(slot: number): boolean {
-    const { plan } = this.#context;
-    const carries = (clause: ClausePlan): boolean =>
-      clause.slot === slot && isRegisterClause(clause);
-    const ignoresValues = (goal: Goal): boolean =>
-      !('slot' in goal) || goal.slot !== slot || goal.args.every(({ kind }) => kind === 'wildcard');
-    return (
-      plan.transient.registers.has(slot) &&
-      !plan.layout.stable.has(slot) &&
-      this.#readers(slot).every((reader) => carries(reader) || reader.goals.every(ignoresValues))
     );
   }
 
@@ -218,13 +200,7 @@ export class DeltaPropagator {
   }
 
   #readers(slot: number): readonly ClausePlan[] {
-    return this.#context.plan.clauses.filter(
-      (plan) =>
-        plan.reads.includes(slot) &&
-        plan.strategy !== 'event' &&
-        plan.strategy !== 'view' &&
-        !countsOnDemand(this.#context, plan),
-    );
+    return incrementalReaders(this.#context, slot);
   }
 
   #emitSingleDeltaJoins(slot: number): { readonly context: Lines; readonly calls: Lines } {
@@ -242,22 +218,11 @@ export class DeltaPropagator {
         declared.push(...block(`function ${name}(e)`, this.#emitSolution(reader, writer)));
         // A deleted fact is not carried.
         const holds = ownRecord(this.#context, reader, writer) === 'e' ? 'e.n === 1 && ' : '';
-        calls.push(`if (${holds}${this.#othersFilled(reader, goal)}) ${name}(e);`);
+        calls.push(`if (${holds}${emitOthersFilled(this.#context, reader, goal)}) ${name}(e);`);
       }
       if (isIncrementalAggregate(reader)) calls.push(...this.#flush(reader));
     }
     return { context: declared, calls };
-  }
-
-  /**
-   * Emits the condition that the other joined tables are non-empty. A table that only a rare phase
-   * fills then costs the common case one comparison.
-   */
-  #othersFilled({ goals }: ClausePlan, changed: Goal): string {
-    const tests = goals.flatMap((goal) =>
-      goal !== changed && goal.kind === 'match' ? [this.#table(goal.slot).isNonEmpty] : [],
-    );
-    return tests.join(' && ') || 'true';
   }
 
   /**

@@ -10,6 +10,7 @@ import type { ModuleContext } from '../module-context.ts';
 import { carriersOf, countGoalsOn } from '../plan/idle-tick.ts';
 import type { DeltaPropagator } from './delta-propagator.ts';
 import { emitDropRows } from './emit-log.ts';
+import { emitOverwrite } from './emit-overwrite.ts';
 import { emitRetraction, type Retraction } from './emit-retraction.ts';
 import { bailOut } from './locals.ts';
 import { emitSweep, type Sweep, sweepBlockers } from './sweep.ts';
@@ -58,7 +59,7 @@ export function emitCommit(
       );
     }
     return block(`of_${id}:`, [
-      ...(propagator.canReplace(slot) ? emitReplaceInPlace(context, id, its) : []),
+      ...emitReplaceInPlace(context, id, its),
       ...emitInsertThenRetract(context, id, its),
     ]);
   });
@@ -107,19 +108,16 @@ function orderChanges(
   return { slots, conflicts };
 }
 
-/** Emits the case in which the only fact of a table is replaced: its record is overwritten. */
+/** Emits the case in which one fact replaces another. It ends the block of the table. */
 function emitReplaceInPlace(
   context: ModuleContext,
   id: string,
   { insertions, retractions }: Changes,
 ): Lines {
-  const [insertion, ...others] = insertions;
-  if (insertion === undefined || others.length > 0) return [];
-  const replace = (record: string): string =>
-    `if (${record}.l !== T) { ${context.join.tableOf(insertion.slot).replace}(${[record, ...insertion.values].join(', ')}); break of_${id}; }`;
-  return retractions.flatMap((retraction) =>
-    block(`if (${insertion.when} && N_${id} === 1)`, emitRetraction(context, retraction, replace)),
-  );
+  const [insertion, retraction] = [insertions[0], retractions[0]];
+  const isSingle = insertions.length === 1 && retractions.length === 1;
+  if (!isSingle || insertion === undefined || retraction === undefined) return [];
+  return emitOverwrite(context, insertion, retraction, `of_${id}`);
 }
 
 function emitInsertThenRetract(

@@ -216,9 +216,12 @@ function replace(table: Table): Lines {
   if (!table.isReplaced) return [];
   const { id, parameters, keyParameters } = table;
   return block(`function replace_${id}(r, ${parameters})`, [
+    `const h = hash_${id}(${keyParameters}); F_${id} = T;`,
+    ...(hashed(table).length === 0
+      ? [`if (h === r.h) { ${emitAssignFields(table)} return; }`]
+      : []),
     ...unlink(table, hashed(table)),
-    `const h = hash_${id}(${keyParameters});`,
-    `${emitAssignFields(table)} F_${id} = T;`,
+    emitAssignFields(table),
     ...link(table, hashed(table)),
   ]);
 }
