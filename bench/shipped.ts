@@ -1,6 +1,7 @@
 /** Loads and optimizes the shipped protocols for benchmarks and tests. */
 
 import { readFileSync } from 'node:fs';
+import { publishedModel } from '../cost-models/index.ts';
 import { renderDiagnostics } from '../src/base/diagnostic-text.ts';
 import { defaultRules, type Optimized, type OptimizeOptions, optimize } from '../src/index.ts';
 
@@ -19,7 +20,7 @@ export function shippedText(name: string): string {
   return readFileSync(new URL(`../protocols/${name}.ir`, import.meta.url), 'utf8');
 }
 
-/** Optimizes `text` for throughput under the default cost model. Throws if that fails. */
+/** Optimizes `text` for throughput under the published cost model. Throws if that fails. */
 export async function optimizeText(
   { name, machines, set = {} }: Case,
   text: string,
@@ -27,7 +28,8 @@ export async function optimizeText(
   rules: OptimizeOptions['rules'] = defaultRules,
 ): Promise<Optimized> {
   const source = { name: `${name}.ir`, text };
-  const result = await optimize(source, { set, rules, machinesMax: machines, onProgress });
+  const options = { set, rules, model: publishedModel, machinesMax: machines, onProgress };
+  const result = await optimize(source, options);
   if (result.kind === 'err') throw new Error(renderDiagnostics(result.error, source));
   return result.value;
 }

@@ -6,19 +6,16 @@
 import { invariant } from '../src/base/assert.ts';
 import type { CostModel } from '../src/extract/cost-model.ts';
 import { costModelOf } from '../src/extract/cost-model-file.ts';
-import processes from './processes.json' with { type: 'json' };
-import throughput from './throughput.json' with { type: 'json' };
+import node from './node.json' with { type: 'json' };
+import published from './published.json' with { type: 'json' };
 
-/** The default model, fitted to published throughputs by `npm run calibrate`. */
-export const throughputModel: CostModel = parseBuiltIn(throughput, 'cost-models/throughput.json');
+/** The default model, fitted to this project's runtime by `optimize calibrate`. */
+export const nodeModel: CostModel = parseBuiltIn(node, 'cost-models/node.json');
 
-/**
- * The model fitted to the CPU time of this project's runtime by
- * `bench/cost-model/calibrate-processes.ts`.
- */
-export const processesModel: CostModel = parseBuiltIn(processes, 'cost-models/processes.json');
+/** The model fitted to published throughputs by `npm run calibrate`. */
+export const publishedModel: CostModel = parseBuiltIn(published, 'cost-models/published.json');
 
-export const costModels: readonly CostModel[] = [throughputModel, processesModel];
+export const costModels: readonly CostModel[] = [nodeModel, publishedModel];
 
 function parseBuiltIn(data: unknown, file: string): CostModel {
   const model = costModelOf(data, file);

@@ -40,6 +40,7 @@ await build({
 const copied = [
   { folder: 'src', extensions: ['.mjs'] },
   { folder: 'protocols', extensions: ['.ir'] },
+  { folder: 'cost-models/calibration/node', extensions: ['.ir'] },
 ];
 for (const { folder, extensions } of copied.filter((entry) => existsSync(entry.folder))) {
   for (const path of await readdir(folder, { recursive: true })) {

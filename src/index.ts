@@ -6,7 +6,7 @@
  * call. Equal inputs give equal results, unless an abort signal ends a job early.
  */
 
-import { costModels, throughputModel } from '../cost-models/index.ts';
+import { costModels, nodeModel } from '../cost-models/index.ts';
 import { defaultRules, rules } from '../rules/index.ts';
 import { type Analysis, analyzeWithRules } from './api/analyze.ts';
 import { missingFunctions } from './api/external-functions.ts';
@@ -103,7 +103,7 @@ export function optimize(
 ): Promise<Result<Optimized, Diagnostics>> {
   return runOptimizer({
     objective: 'throughput',
-    model: throughputModel,
+    model: nodeModel,
     rules: defaultRules,
     machinesMax: null,
     target: null,

@@ -1,12 +1,12 @@
 /**
- * Calibrates the `throughput` cost model against published measurements.
+ * Calibrates the `published` cost model against published measurements.
  *
  *     npm run calibrate
  *     npm run calibrate -- BASE.ir PLAN.ir
  *
  * The script simulates each published plan to count the work of its roles, fits unit costs to the
  * base and decoupled plans, and writes `cost-models/calibration/loads.json` and
- * `cost-models/throughput.json`. It prints predicted and published throughput, with ranges over all
+ * `cost-models/published.json`. It prints predicted and published throughput, with ranges over all
  * costs that fit the data equally well. Given two programs, it also prints the range of the second
  * one's speedup over the first.
  */
@@ -14,10 +14,10 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { type CostModel, mapWork, type Work, workTerms } from '../../src/extract/cost-model.ts';
+import { type CostModel, mapWork, type Work } from '../../src/extract/cost-model.ts';
 import { writeCostModel } from '../../src/extract/cost-model-file.ts';
 import { type ComparisonRow, compareWithPublished } from './comparison.ts';
-import { busiestRole, type Fit, fitCosts, type PlanLoad } from './fit.ts';
+import { busiestRole, type Fit, fitCosts, fittedTerms, type PlanLoad } from './fit.ts';
 import { loadOf, workOfRoles } from './plan-load.ts';
 import { readPublished } from './published.ts';
 import { costRange, gainRange, type Range } from './ranges.ts';
@@ -35,7 +35,7 @@ function main(files: readonly string[]): void {
   const work = mapWork((term) => Number(fit.costs[term].toPrecision(4)));
   const rows = compareWithPublished(loads, work);
   const model = modelOf(work, source, rows);
-  writeFileSync(join(root, 'cost-models/throughput.json'), writeCostModel(model));
+  writeFileSync(join(root, 'cost-models/published.json'), writeCostModel(model));
   printPlans(rows, loads, fit);
   printCosts(work, fit);
   const [before, after] = files;
@@ -45,12 +45,14 @@ function main(files: readonly string[]): void {
 function modelOf(work: Work, source: string, rows: readonly ComparisonRow[]): CostModel {
   const residuals = rows.filter((row) => row.use === 'fit');
   return {
-    name: 'throughput',
+    name: 'published',
     machine: 'n2-standard-4 (4 virtual processors, 16 GB), network round trip 0.22 ms',
     work,
+    batching: { commands: 1, tick: 0, flush: 0 },
     latency: { hopMs: 0.24, jitterMs: 0.07, syncMs: 3.9 },
     dollarsPerMachineHour: 0.1942,
     tolerance: Number(rmsError(residuals).toFixed(3)),
+    spendsWholeCap: true,
     provenance: {
       work: `microseconds; fitted by \`npm run calibrate\` to the base and decoupled plans of calibration/published.json (${source}); prediction errors: ${residuals.map((row) => `${row.name} ${percent(row.predicted / row.published)}`).join(', ')}`,
       latency:
@@ -92,7 +94,7 @@ function printPlans(
 
 function printCosts(work: Work, { regions, slack }: Fit): void {
   console.log(slack === 0 ? 'all bounds are satisfied' : `bounds widened by ${slack}`);
-  for (const term of workTerms) {
+  for (const term of fittedTerms) {
     const range = formatRange(costRange(regions, term), 4);
     console.log(`${term.padEnd(12)} ${String(work[term]).padEnd(10)} ${range}`);
   }

@@ -23,6 +23,11 @@ import {
 } from '../../src/extract/cost-model.ts';
 import { type Constraint, isFeasible, nearestTo } from './linear-program.ts';
 
+/** Six data points cannot tell the last three surcharges from the cost of all facts. */
+export const fittedTerms: readonly WorkTerm[] = workTerms.filter(
+  (term) => !['stored', 'retained', 'collected'].includes(term),
+);
+
 /** A published plan, with its throughput and the work of its roles. */
 export interface PlanLoad {
   readonly name: string;
@@ -43,7 +48,7 @@ export interface PlanLoad {
 
 /**
  * The polytope of feasible costs for one choice of busiest roles. The variables are microseconds
- * per unit, in the order of `workTerms`.
+ * per unit, in the order of `fittedTerms`.
  */
 export type Region = readonly Constraint[];
 
@@ -83,9 +88,9 @@ export function busiestRole(
     .reduce((most, each) => (each.microseconds > most.microseconds ? each : most));
 }
 
-/** Converts work to a coefficient vector in the order of `workTerms`. */
+/** Converts work to a coefficient vector in the order of `fittedTerms`. */
 export function rowOf(work: Work): readonly number[] {
-  return workTerms.map((term) => work[term]);
+  return fittedTerms.map((term) => work[term]);
 }
 
 /** Returns one region for each feasible choice of busiest roles. */
@@ -99,7 +104,7 @@ function regionsOf(plans: readonly PlanLoad[], slack: number): readonly Region[]
     const busiest = plan.roles.map(({ work }) => ({ row: rowOf(work).map((n) => -n), bound }));
     regions = regions
       .flatMap((region) => busiest.map((role) => [...region, role]))
-      .filter((region) => isFeasible(workTerms.length, region));
+      .filter((region) => isFeasible(fittedTerms.length, region));
   }
   return regions;
 }
@@ -130,11 +135,11 @@ function typicalShares(plans: readonly PlanLoad[]): Work {
  */
 function nearestToPrior(regions: readonly Region[], typical: Work): Work | null {
   const share = (term: WorkTerm): number => (typical[term] === 0 ? 1 : typical[term]);
-  const target = workTerms.map((term) => priorCosts[term] * share(term));
+  const target = fittedTerms.map((term) => priorCosts[term] * share(term));
   const best = regions
     .map((region) => {
       const scaled = region.map(({ row, bound }) => {
-        return { row: row.map((n, at) => n / share(workTerms[at] ?? 'wake')), bound };
+        return { row: row.map((n, at) => n / share(fittedTerms[at] ?? 'wake')), bound };
       });
       const shares = nearestTo(target, scaled);
       return {
@@ -144,5 +149,5 @@ function nearestToPrior(regions: readonly Region[], typical: Work): Work | null 
     })
     .sort((a, b) => compareNumbers(a.distance, b.distance))[0];
   if (best === undefined) return null;
-  return mapWork((term) => (best.shares[workTerms.indexOf(term)] ?? 0) / share(term));
+  return mapWork((term) => (best.shares[fittedTerms.indexOf(term)] ?? 0) / share(term));
 }

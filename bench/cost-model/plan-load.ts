@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { invariant } from '../../src/base/assert.ts';
-import { componentLoad } from '../../src/extract/component-load.ts';
+import { roleLoads } from '../../src/extract/component-load.ts';
 import { mapWork } from '../../src/extract/cost-model.ts';
 import type { Program } from '../../src/ir/program.ts';
 import { defaultLoadOptions, measureLoad } from '../../src/sim/profile/profiler.ts';
@@ -45,13 +45,7 @@ export function workOfProgram(
       return { ...role, external: role.external || outside.includes(role.name) };
     }),
   };
-  const internal = modelled.roles.filter((role) => !role.external);
-  return internal.map((role) => {
-    const component = { role: role.name, relayed: [], observed: [], clauses: role.clauses };
-    const load = componentLoad(
-      { component, program: modelled, role },
-      { program: modelled, profile: profile.value },
-    );
-    return { role: role.name, work: mapWork((term) => Number(load.work[term].toPrecision(6))) };
+  return [...roleLoads({ program: modelled, profile: profile.value })].map(([role, { work }]) => {
+    return { role, work: mapWork((term) => Number(work[term].toPrecision(6))) };
   });
 }

@@ -3,8 +3,8 @@
  * costs that fit the published data equally well.
  */
 
-import { type WorkTerm, workTerms } from '../../src/extract/cost-model.ts';
-import { type PlanLoad, type Region, rowOf } from './fit.ts';
+import type { WorkTerm } from '../../src/extract/cost-model.ts';
+import { fittedTerms, type PlanLoad, type Region, rowOf } from './fit.ts';
 import { type Constraint, isFeasible, minimize } from './linear-program.ts';
 
 export interface Range {
@@ -17,7 +17,7 @@ type Roles = PlanLoad['roles'];
 
 /** Returns the range of one term's cost, in microseconds per unit. */
 export function costRange(regions: readonly Region[], term: WorkTerm): Range {
-  const unit = workTerms.map((each) => (each === term ? 1 : 0));
+  const unit = fittedTerms.map((each) => (each === term ? 1 : 0));
   const down = regions.map((region) => minimize(unit, region)?.value ?? 0);
   const minus = unit.map((n) => -n);
   const up = regions.map((region) => -(minimize(minus, region)?.value ?? Number.NEGATIVE_INFINITY));
@@ -33,7 +33,7 @@ const halvings = 20;
 export function gainRange(regions: readonly Region[], before: Roles, after: Roles): Range {
   const some = (choices: readonly (readonly Constraint[])[]): boolean =>
     regions.some((region) =>
-      choices.some((choice) => isFeasible(workTerms.length, [...region, ...choice])),
+      choices.some((choice) => isFeasible(fittedTerms.length, [...region, ...choice])),
     );
   // A speedup is reachable if some role of `before` can take at least `gain` times as long as every
   // role of `after`. The test for the lower end is symmetric.

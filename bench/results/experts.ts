@@ -8,7 +8,7 @@
 
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { throughputModel } from '../../cost-models/index.ts';
+import { publishedModel } from '../../cost-models/index.ts';
 import { defaultRules, rules } from '../../rules/index.ts';
 import { flexibleQuorums } from '../../rules/normalize/flexible-quorums/rule.ts';
 import { gridQuorums } from '../../rules/normalize/grid-quorums/rule.ts';
@@ -138,7 +138,7 @@ function busiestRoleOf(
   outside: readonly string[],
 ): { role: string; microseconds: number } {
   const roles = workOfRoles(join(root, file), { set, outside });
-  return busiestRole({ roles }, throughputModel.work);
+  return busiestRole({ roles }, publishedModel.work);
 }
 
 function rulesOf({ trace }: PlanDocument): readonly string[] {

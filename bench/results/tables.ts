@@ -5,7 +5,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { throughputModel } from '../../cost-models/index.ts';
+import { publishedModel } from '../../cost-models/index.ts';
 import { planProofs } from '../../src/api/plan-proofs.ts';
 import { ruleProofs } from '../../src/api/rule-proofs.ts';
 import { withSolver } from '../../src/api/with-solver.ts';
@@ -182,7 +182,7 @@ function edits(): Promise<string> {
 function published(): Promise<string> {
   const loads = readLoads(root);
   const { regions } = fitCosts(loads);
-  const rows = compareWithPublished(loads, throughputModel.work);
+  const rows = compareWithPublished(loads, publishedModel.work);
   const cases = loads.flatMap((load, index) => {
     const base = loads.find(({ protocol }) => protocol === load.protocol) ?? load;
     return base === load ? [] : [{ load, base, row: defined(rows[index], 'one row per plan') }];

@@ -70,6 +70,7 @@ export function commandProgram(context: Context, outcome: Outcome): Command {
     const { benchCommand } = await import('./commands/bench/command.ts');
     await record(benchCommand(context, file, flags));
   });
+  defineCalibrate(program, context, record);
   program.commandsGroup('Inspect and check:');
   defineProgramCommands(program, context, record);
   defineProve(program, context, record);
@@ -191,6 +192,27 @@ function defineEmit(program: Command, context: Context, record: RecordStatus): v
     .action(async (file, flags) => {
       const { emitCommand } = await import('./commands/emit.ts');
       await record(emitCommand(context, file, flags));
+    });
+}
+
+function defineCalibrate(program: Command, context: Context, record: RecordStatus): void {
+  program
+    .command('calibrate')
+    .summary('fit the cost model to this machine')
+    .description(
+      `Measures three small programs on real processes for about two minutes, and writes a cost
+model of this machine. The machine should be idle.
+
+  optimize calibrate
+  optimize calibrate --out server.json --repeats 10
+  optimize paxos.ir --model cost-model.json`,
+    )
+    .option('--engine <engine>', 'execution engine: node', 'node')
+    .option('-o, --out <file>', 'where to write the model', 'cost-model.json')
+    .option('--repeats <n>', 'measurement windows per program', '5')
+    .action(async (flags) => {
+      const { calibrateCommand } = await import('./commands/calibrate.ts');
+      await record(calibrateCommand(context, flags));
     });
 }
 

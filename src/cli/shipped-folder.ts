@@ -1,5 +1,5 @@
 /**
- * Locates the protocols that ship with compart.
+ * Locates the programs that ship with compart.
  *
  * This module must stay two folders below the package root, at the same depth as the bundled chunks
  * in `dist/src/shared`, so that the relative path is valid in both layouts.
@@ -8,3 +8,8 @@
 import { fileURLToPath } from 'node:url';
 
 export const shippedFolder: string = fileURLToPath(new URL('../../protocols', import.meta.url));
+
+/** The programs that `calibrate` measures. */
+export const calibrationFolder: string = fileURLToPath(
+  new URL('../../cost-models/calibration/node', import.meta.url),
+);

@@ -87,6 +87,9 @@ export function componentLoad(view: ComponentView, measured: Measured): Componen
     fact: count(facts),
     aggregate: count(facts.filter(aggregates)),
     sync: Math.min(load.syncs, count(facts.filter((clause) => writesToDisk(durable, clause)))),
+    stored: count(insertions(facts, () => true)),
+    retained: count(insertions(facts, ({ body }) => body.length === 1)),
+    collected: count(facts.filter(collectsRows)),
   };
   const arrivals = received.map(({ channel, traffic, keys }) => {
     const functions = (of: Expression): KeyDistribution | undefined =>
@@ -94,6 +97,18 @@ export function componentLoad(view: ComponentView, measured: Measured): Componen
     return { channel: channel.name, messages: traffic.messages, keys, functions };
   });
   return { work, functionTime: functionTime(view, load, measured.routeTimes), arrivals };
+}
+
+/** Returns the load of each role of the profiled program itself, except for the clients. */
+export function roleLoads(measured: Measured): ReadonlyMap<string, ComponentLoad> {
+  const { program } = measured;
+  const loads = program.roles
+    .filter((role) => !role.external)
+    .map((role) => {
+      const component = { role: role.name, relayed: [], observed: [], clauses: role.clauses };
+      return [role.name, componentLoad({ component, program, role }, measured)] as const;
+    });
+  return new Map(loads);
 }
 
 interface Received {
@@ -174,14 +189,42 @@ function aggregates(clause: Clause): boolean {
   return headOperators(clause.head).some((name) => chargedTo[operators[name].cost] === 'aggregate');
 }
 
+function collectsRows(clause: Clause): boolean {
+  const { args } = clause.head;
+  const [first, ...others] = args.filter((arg) => arg.kind === 'aggregate');
+  if (first === undefined) return false;
+  if (others.length > 0 || first.fallback !== null) return true;
+  if (first.aggregate !== 'count') return !['min', 'max'].includes(first.aggregate);
+  const row = args.flatMap((arg) => (arg.kind === 'plain' ? [arg.value] : arg.of));
+  const inRow = new Set(row.flatMap((each) => (each.kind === 'variable' ? [each.name] : [])));
+  return clause.body
+    .flatMap((literal) => (literal.kind === 'atom' ? literal.atom.args : []))
+    .some((arg) => arg.kind === 'wildcard' || (arg.kind === 'variable' && !inRow.has(arg.name)));
+}
+
 function durableOf({ role }: ComponentView): ReadonlySet<string> {
   return new Set(role.relations.flatMap(({ durable, name }) => (durable ? [name] : [])));
 }
 
+/** Returns true if the clause keeps facts of its own relation for the next tick. */
+function carries({ kind, head, body }: Clause): boolean {
+  return (
+    kind === 'next' &&
+    body.some((literal) => literal.kind === 'atom' && literal.atom.relation === head.relation)
+  );
+}
+
+/** Returns the clauses that add facts to a relation which has a carrying clause that `isCounted`. */
+function insertions(
+  clauses: readonly Clause[],
+  isCounted: (carrying: Clause) => boolean,
+): readonly Clause[] {
+  const carrying = clauses.filter((clause) => carries(clause) && isCounted(clause));
+  const kept = new Set(carrying.map(({ head }) => head.relation));
+  return clauses.filter((clause) => kept.has(clause.head.relation) && !carries(clause));
+}
+
 /** A clause that only persists a durable fact writes nothing. */
 function writesToDisk(durable: ReadonlySet<string>, clause: Clause): boolean {
-  const carries = clause.body.some(
-    (literal) => literal.kind === 'atom' && literal.atom.relation === clause.head.relation,
-  );
-  return durable.has(clause.head.relation) && !(clause.kind === 'next' && carries);
+  return durable.has(clause.head.relation) && !carries(clause);
 }

@@ -18,6 +18,8 @@ const costMax = 1e9;
 
 const cost = z.number().nonnegative().max(costMax);
 
+const batching = z.strictObject({ commands: cost.min(1), tick: cost, flush: cost });
+
 const schema = z.strictObject({
   schema: z.literal(COST_MODEL_SCHEMA),
   name: z.string(),
@@ -33,11 +35,16 @@ const schema = z.strictObject({
     fact: cost,
     aggregate: cost,
     sync: cost,
-  } satisfies Record<keyof Work, typeof cost>),
+    stored: cost.default(0),
+    retained: cost.default(0),
+    collected: cost.default(0),
+  } satisfies Record<keyof Work, z.ZodType<number>>),
+  batching: batching.default({ commands: 1, tick: 0, flush: 0 }),
   latency: z.strictObject({ hopMs: cost, jitterMs: cost, syncMs: cost }),
   dollarsPerMachineHour: cost,
   // By default, every gain counts.
   tolerance: cost.default(0),
+  spendsWholeCap: z.boolean().default(false),
   provenance: z.record(z.string(), z.string()),
 });
 
@@ -105,14 +112,17 @@ function problemsOf(issue: z.core.$ZodIssue, data: unknown, file: string): reado
 function knownKeys(path: readonly PropertyKey[]): readonly string[] {
   const [group] = path;
   if (group === 'work') return Object.keys(mapWork(() => 0));
+  if (group === 'batching') return Object.keys(batching.shape);
   return Object.keys(group === 'latency' ? schema.shape.latency.shape : schema.shape);
 }
 
 const range = `a number from 0 to ${costMax}`;
 
 function expectedOf(issue: z.core.$ZodIssue): string {
+  if (issue.path.at(-1) === 'commands') return `a number from 1 to ${costMax}`;
   if (issue.code === 'too_small' || issue.code === 'too_big') return range;
   if (issue.code !== 'invalid_type') return 'another value';
   if (issue.expected === 'number') return range;
+  if (issue.expected === 'boolean') return 'true or false';
   return issue.expected === 'string' ? 'a string' : 'an object';
 }

@@ -19,6 +19,9 @@ export const workTerms = [
   'fact',
   'aggregate',
   'sync',
+  'stored',
+  'retained',
+  'collected',
 ] as const;
 
 /**
@@ -36,6 +39,11 @@ export const workTerms = [
  * - `aggregate`: a surcharge for a fact whose head aggregates or numbers, which rereads its group.
  * - `sync`: a tick that writes to disk. It covers the log record and the system call; waiting for
  *   the disk takes no processor time.
+ * - `stored`: a surcharge for a fact that outlives its tick, and so is indexed and later deleted.
+ * - `retained`: a further surcharge for a fact that is never deleted. Its table outgrows the caches,
+ *   and the garbage collector copies and traces it.
+ * - `collected`: a further surcharge for an aggregate that must keep the rows of each group. A single
+ *   minimum or maximum need not, nor a count of distinct solutions.
  */
 export type WorkTerm = (typeof workTerms)[number];
 
@@ -67,6 +75,19 @@ export interface LatencyCosts {
   readonly syncMs: number;
 }
 
+/**
+ * The costs that an engine pays once for all inputs that have queued up. A saturated process always
+ * has a queue, so each command bears only a small part of them.
+ */
+export interface Batching {
+  /** The commands that share a tick at a saturated process. It is 1 without batching. */
+  readonly commands: number;
+  /** Microseconds per tick: waking up, reading the sockets and writing to them. */
+  readonly tick: number;
+  /** Microseconds per flush of the log. */
+  readonly flush: number;
+}
+
 /** A cost model. The field names are those of the `compart/cost-model@1` file format. */
 export interface CostModel {
   readonly name: string;
@@ -74,13 +95,16 @@ export interface CostModel {
   readonly machine: string;
   /** Microseconds of processor time per unit of each term. */
   readonly work: Work;
+  readonly batching: Batching;
   readonly latency: LatencyCosts;
   readonly dollarsPerMachineHour: number;
   /**
-   * The model's relative error in throughput or latency, as a fraction. Unless the user sets a
-   * machine cap, no machines are added for a gain within the tolerance.
+   * The model's relative error in throughput or latency, as a fraction. No machines are added for a
+   * gain within the tolerance.
    */
   readonly tolerance: number;
+  /** True if a machine cap that the user sets overrides the tolerance, as in published studies. */
+  readonly spendsWholeCap: boolean;
   /** For each group of figures, its source and how it was measured or fitted. */
   readonly provenance: Readonly<Record<string, string>>;
 }
@@ -90,6 +114,20 @@ export const NO_WORK: Work = mapWork(() => 0);
 export function mapWork(value: (term: WorkTerm) => number): Work {
   const entries = workTerms.map((term) => [term, value(term)] as const);
   return Object.fromEntries(entries) as Record<WorkTerm, number>;
+}
+
+/** Returns the microseconds per unit of each term at a saturated process. */
+export function unitCosts({ work, batching }: Pick<CostModel, 'work' | 'batching'>): Work {
+  const { commands, tick, flush } = batching;
+  return { ...work, wake: work.wake + tick / commands, sync: work.sync + flush / commands };
+}
+
+/** Returns the relative gain that does not justify more machines under the given cap, or none. */
+export function toleranceOf(
+  { tolerance, spendsWholeCap }: Pick<CostModel, 'tolerance' | 'spendsWholeCap'>,
+  machinesMax: number | null,
+): number {
+  return machinesMax !== null && spendsWholeCap ? 0 : tolerance;
 }
 
 /** Returns the processor time that `work` takes at the given unit costs, in microseconds. */

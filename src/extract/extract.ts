@@ -9,7 +9,7 @@ import type { Objective } from '../plan/document.ts';
 import { baselineOf } from './baseline.ts';
 import { cheapestForest, type PlanForest, secondCheapestForest } from './cheapest-plan.ts';
 import type { Measured } from './component-load.ts';
-import type { CostModel } from './cost-model.ts';
+import { type CostModel, toleranceOf } from './cost-model.ts';
 import { type CommandPath, commandPath } from './critical-path.ts';
 import { searchByLatencyTimeSliced } from './latency.ts';
 import { originalForest, placeForest } from './place.ts';
@@ -165,13 +165,16 @@ function* rankPlans(problem: Problem): TimeSliced<Ranking> {
   const period = target === null ? problem.period : PICOSECONDS_PER_SECOND / target;
   const cap = isCapped(request) ? machinesMax : Number.POSITIVE_INFINITY;
   const machinesNeeded = target === null ? null : (cheapestForest(table, period)?.machines ?? null);
-  return { ranked: cheapestAt(table, period, cap), machinesNeeded, optimal: true };
+  // Of the plans with the fewest machines, only the fastest is not dominated.
+  const fewest = cheapestForest(table, period)?.machines;
+  const fastest = fewest === undefined ? null : fastestWithin(sweep(table, fewest), fewest);
+  const ranked = cheapestAt(table, Math.min(period, fastest?.period ?? period), cap);
+  return { ranked, machinesNeeded, optimal: true };
 }
 
 /**
- * Under an explicit cap, any gain in throughput justifies more machines. Under the default cap, the
- * best plan is the smallest one within the model's tolerance of the fastest, and the fastest plan
- * becomes the runner-up.
+ * The best plan is the smallest one within the model's tolerance of the fastest. The fastest plan is
+ * then the runner-up.
  */
 function rankByThroughput({
   table,
@@ -181,15 +184,14 @@ function rankByThroughput({
 }: Problem): readonly PlanForest[] {
   const best = fastestWithin(periodSweep, machinesMax);
   if (best === null) return [];
-  const enough = cheapestForest(table, best.period * (1 + toleranceOf(request)));
+  const enough = cheapestForest(
+    table,
+    best.period * (1 + toleranceOf(request.model, request.machinesMax)),
+  );
   const small = fastestWithin(periodSweep, enough?.machines ?? machinesMax) ?? best;
   const [first, second] = cheapestAt(table, small.period, machinesMax);
   const next = small.machines < best.machines ? best : second;
   return [first, next].filter((forest) => forest !== undefined);
-}
-
-function toleranceOf({ model, machinesMax }: ExtractRequest): number {
-  return machinesMax === null ? model.tolerance : 0;
 }
 
 /** Returns the two cheapest plans for a period, as far as they fit under the cap. */
@@ -216,7 +218,7 @@ function* rankByLatency({
   const { ranked, complete } = yield* searchByLatencyTimeSliced(table, {
     cap: machinesMax,
     period,
-    tolerance: toleranceOf(request),
+    tolerance: toleranceOf(request.model, request.machinesMax),
     latencyOf,
     known: front,
   });

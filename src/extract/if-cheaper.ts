@@ -10,7 +10,7 @@ import type { Deployment, UncheckedPlan } from '../plan/document.ts';
 import type { PassStep } from '../rewrite/normalize.ts';
 import type { Rule } from '../rewrite/rule.ts';
 import type { Saturated } from '../rewrite/saturate.ts';
-import type { CostModel } from './cost-model.ts';
+import { type CostModel, toleranceOf } from './cost-model.ts';
 import type { ExtractRequest } from './extract.ts';
 
 export interface PlanOutcome {
@@ -54,7 +54,7 @@ export function isBetter(
   one: PlanOutcome,
   other: PlanOutcome,
   request: Pick<ExtractRequest, 'objective' | 'target' | 'machinesMax'> & {
-    readonly model: Pick<CostModel, 'tolerance'>;
+    readonly model: Pick<CostModel, 'tolerance' | 'spendsWholeCap'>;
   },
 ): boolean {
   if (one.reached !== other.reached) return one.reached;
@@ -64,8 +64,8 @@ export function isBetter(
   const latencyRatio = (known.predicted.latencyMs ?? 1) / (plan.predicted.latencyMs ?? 1);
   const isFixed = objective === 'machines' || objective === 'dollars' || target !== null;
   const gain = objective === 'latency' ? latencyRatio : isFixed ? 1 : throughputRatio;
-  // Without an explicit cap, a gain within the model's tolerance counts as a tie.
-  const threshold = machinesMax === null ? 1 + model.tolerance : 1;
+  // A gain within the model's tolerance counts as a tie.
+  const threshold = 1 + toleranceOf(model, machinesMax);
   if (gain > threshold || gain * threshold < 1) return gain > 1;
   return plan.machines < known.machines;
 }

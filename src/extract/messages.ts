@@ -21,7 +21,7 @@ export const costModelMessages: Messages<Table> = defineMessages<Table>()({
     title: 'a cost model that is not JSON',
     render: ({ file, problem }) => ({
       message: `${file} is not JSON: ${problem}`,
-      help: ['a cost model is a JSON file; `cost-models/throughput.json` is one'],
+      help: ['a cost model is a JSON file; `cost-models/published.json` is one'],
     }),
   },
   CM0002: {
@@ -37,7 +37,7 @@ export const costModelMessages: Messages<Table> = defineMessages<Table>()({
       help: [
         isCost
           ? `add \`${term}\`; a term that costs nothing is 0`
-          : `add \`${term}\` as in \`cost-models/throughput.json\``,
+          : `add \`${term}\` as in \`cost-models/published.json\``,
       ],
     }),
   },

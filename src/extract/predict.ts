@@ -11,9 +11,8 @@ import { machinesOf } from '../ir/size.ts';
 import type { Prediction } from '../plan/document.ts';
 import type { CriticalPath } from '../plan/load-profile.ts';
 import { lowerPlacement } from '../plan/lower.ts';
-import type { ComponentView } from '../rewrite/component-view.ts';
-import { componentLoad, type Measured } from './component-load.ts';
-import { type CostModel, timeOf } from './cost-model.ts';
+import { type Measured, roleLoads } from './component-load.ts';
+import { type CostModel, timeOf, unitCosts } from './cost-model.ts';
 import { type CommandPath, pathCost } from './critical-path.ts';
 import { costModelMessages } from './messages.ts';
 import type { Placed } from './place.ts';
@@ -36,14 +35,9 @@ export interface Forecast {
 /** Predicts a program's performance from its own profile. */
 export function predict(measured: Measured, model: CostModel): Forecast {
   const { program, profile } = measured;
-  const times = program.roles
-    .filter((role) => !role.external)
-    .map((role) => {
-      const component = { role: role.name, relayed: [], observed: [], clauses: role.clauses };
-      const view: ComponentView = { component, program, role };
-      const { work, functionTime } = componentLoad(view, measured);
-      return { role: role.name, microseconds: timeOf(work, model.work) + functionTime };
-    });
+  const times = [...roleLoads(measured)].map(([role, { work, functionTime }]) => {
+    return { role, microseconds: timeOf(work, unitCosts(model)) + functionTime };
+  });
   // The path was measured in this program, so it needs no extra hops.
   return forecast({ program, times, path: profile.path, model, senderOf: () => null });
 }

@@ -44,8 +44,11 @@ export interface Host {
   readonly signal: AbortSignal;
   /** Receives the step that begins, and an estimate of the time until the run ends. */
   readonly onStep: (text: string, remainingMs: number) => void;
-  /** Replaces the processes' own throttle by another limit, in order to validate it. */
-  readonly limit?: (system: SystemUnderTest, share: number) => void;
+  /**
+   * May limit a system by other means, to validate the throttle. It returns the share that the
+   * processes then have, or null to leave the system to the throttle.
+   */
+  readonly limit?: (system: SystemUnderTest, share: number) => number | null;
 }
 
 /** The measurements of one program. */
@@ -209,10 +212,9 @@ class Run {
   }
 
   #throttle(system: SystemUnderTest): void {
-    const { limit } = this.#host;
-    const share = limit === undefined && this.share < 1 ? this.share : null;
-    this.#dilate(system, { share, timeFactor: 1 / this.share });
-    limit?.(system, this.share);
+    const limited = this.#host.limit?.(system, this.share) ?? null;
+    const share = limited === null && this.share < 1 ? this.share : null;
+    this.#dilate(system, { share, timeFactor: 1 / (limited ?? this.share) });
   }
 
   #dilate({ supervisor, load, program }: SystemUnderTest, setting: ThrottleSetting): void {

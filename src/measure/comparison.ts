@@ -5,9 +5,12 @@
 import { at } from '../base/assert.ts';
 import { groupBy, sum } from '../base/collections.ts';
 import type { CapacityRun, Trial } from './capacity.ts';
-import type { BothSides, Side } from './sides.ts';
 import { estimateRatio, median } from './statistics.ts';
 import type { NodeMetrics, WindowMetrics } from './window.ts';
+
+const sideNames = ['original', 'optimized'] as const;
+type Side = (typeof sideNames)[number];
+type BothSides<T> = Readonly<Record<Side, T>>;
 
 /** A load, with its rate and latency scaled to a whole core per process. */
 export interface LoadPoint {
@@ -77,7 +80,7 @@ export function compare({ trials, share }: CapacityRun, cores: number): Comparis
   const { mean, interval } = estimateRatio(
     optimized.rounds.map((each, round) => each.throughput / at(original.rounds, round).throughput),
   );
-  const found = (['original', 'optimized'] as const).map((side) =>
+  const found = sideNames.map((side) =>
     observationsOf(side, both[side].windows, sides[side], cores),
   );
   const disturbances = found.flatMap(({ obstacles }) => obstacles);
@@ -132,8 +135,7 @@ function observationsOf(
   return { obstacles, notes };
 }
 
-/** Summarizes a trial that has at least one window. `share` is its fraction of a core. */
-export function summarize(trial: Trial, share: number): Measured {
+function summarize(trial: Trial, share: number): Measured {
   const { windows, unthrottled, unloaded } = trial;
   const nodes = medianNodes(windows);
   const busiest = nodes.reduce((a, b) => (b.cpuMsPerCommand > a.cpuMsPerCommand ? b : a));
@@ -165,6 +167,8 @@ function medianNodes(windows: readonly WindowMetrics[]): readonly NodeMetrics[] 
       ...at(group, 0),
       cpuMsPerCommand: of((node) => node.cpuMsPerCommand),
       messagesPerCommand: of((node) => node.messagesPerCommand),
+      batchesPerCommand: of((node) => node.batchesPerCommand),
+      flushesPerCommand: of((node) => node.flushesPerCommand),
       residentBytes: of((node) => node.residentBytes),
     };
   });

@@ -1,6 +1,7 @@
 /** Measures one window: an interval in which one system runs under one load. */
 import { defined } from '../base/assert.ts';
 import { sum } from '../base/collections.ts';
+import type { ProcessStatus } from '../runtime/control.ts';
 import type { NodeView } from '../runtime/supervisor/state.ts';
 import type { LatencyStats, LoadReading } from './load-protocol.ts';
 import { failureOf, readNodes, type SystemUnderTest, sleep } from './system-under-test.ts';
@@ -14,6 +15,8 @@ export interface NodeMetrics {
   readonly cpuMsPerCommand: number;
   /** Messages received and sent, including those from and to clients. */
   readonly messagesPerCommand: number;
+  readonly batchesPerCommand: number;
+  readonly flushesPerCommand: number;
   readonly residentBytes: number;
 }
 
@@ -99,13 +102,23 @@ function windowMetrics(first: Snapshot, last: Snapshot, clients: number): Window
   const ms = after.atMs - before.atMs;
   const commands = after.totals.answered - before.totals.answered;
   const throughput = (1000 * commands) / ms;
-  const rates = last.nodes.map((node, at) => ratesOf(defined(first.nodes[at], 'a node'), node));
-  const perCommand = (perSecond: number): number => (commands === 0 ? 0 : perSecond / throughput);
+  const rateOf = (at: number, of: (status: ProcessStatus) => number): number =>
+    perSecond(first.nodes[at]?.status ?? null, last.nodes[at]?.status ?? null, of);
+  const cores = last.nodes.map((_, at) => rateOf(at, ({ cpuUs }) => cpuUs / 1e6));
   const nodes = last.nodes.map(({ identity: { name, role, member, part }, status }, at) => {
-    const { cores, messages } = defined(rates[at], 'a node');
-    const cpuMsPerCommand = perCommand(1000 * cores);
-    const usage = { cpuMsPerCommand, messagesPerCommand: perCommand(messages) };
-    return { name, role, member, part, ...usage, residentBytes: status?.residentBytes ?? 0 };
+    const perCommand = (of: (status: ProcessStatus) => number): number =>
+      commands === 0 ? 0 : rateOf(at, of) / throughput;
+    return {
+      name,
+      role,
+      member,
+      part,
+      cpuMsPerCommand: perCommand(({ cpuUs }) => cpuUs / 1000),
+      messagesPerCommand: perCommand(messagesOf),
+      batchesPerCommand: perCommand(({ counters }) => counters.batches),
+      flushesPerCommand: perCommand(({ flushes }) => flushes),
+      residentBytes: status?.residentBytes ?? 0,
+    };
   });
   return {
     clients,
@@ -113,8 +126,8 @@ function windowMetrics(first: Snapshot, last: Snapshot, clients: number): Window
     commands,
     latencyMs: after.latency,
     nodes,
-    busiestCores: Math.max(...rates.map(({ cores }) => cores)),
-    totalCores: sum(rates.map(({ cores }) => cores)),
+    busiestCores: Math.max(...cores),
+    totalCores: sum(cores),
     generatorCores: (after.cpuUs - before.cpuUs) / 1000 / ms,
     machineCores: (last.busyMs - first.busyMs) / ms,
     retried: after.totals.retried - before.totals.retried,
@@ -122,21 +135,18 @@ function windowMetrics(first: Snapshot, last: Snapshot, clients: number): Window
 }
 
 /**
- * Returns the cores that a process used and its messages per second. Each process reports at a
- * slightly different time, so its totals cannot be divided by the commands of the window.
+ * Returns the growth of a total per second. Each process reports at a slightly different time, so
+ * its totals cannot be divided by the commands of the window.
  */
-function ratesOf(
-  { status: from }: NodeView,
-  { status: to }: NodeView,
-): { readonly cores: number; readonly messages: number } {
-  if (from === null || to === null || to.atMs <= from.atMs) return { cores: 0, messages: 0 };
-  const seconds = (to.atMs - from.atMs) / 1000;
-  return {
-    cores: (to.cpuUs - from.cpuUs) / 1e6 / seconds,
-    messages: (messagesOf(to) - messagesOf(from)) / seconds,
-  };
+function perSecond(
+  from: ProcessStatus | null,
+  to: ProcessStatus | null,
+  of: (status: ProcessStatus) => number,
+): number {
+  if (from === null || to === null || to.atMs <= from.atMs) return 0;
+  return (1000 * (of(to) - of(from))) / (to.atMs - from.atMs);
 }
 
-function messagesOf({ counters }: NonNullable<NodeView['status']>): number {
+function messagesOf({ counters }: ProcessStatus): number {
   return counters.received + counters.sent + counters.fromClients + counters.toClients;
 }

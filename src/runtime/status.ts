@@ -26,6 +26,8 @@ export interface Counters {
   /** Times that the process paused because a sibling did not respond. */
   pauses: number;
   ticks: number;
+  /** Groups of queued inputs that were evaluated together. */
+  batches: number;
   /** Timer and expiry events. */
   timers: number;
   reconnects: number;
@@ -52,6 +54,7 @@ export function newCounters(): Counters {
     shed: 0,
     pauses: 0,
     ticks: 0,
+    batches: 0,
     timers: 0,
     reconnects: 0,
     malformed: 0,

@@ -13,8 +13,6 @@ export interface ThrottleSetting {
   readonly timeFactor: number;
 }
 
-export const unthrottled: ThrottleSetting = { share: null, timeFactor: 1 };
-
 /**
  * The most real time for which an unused share is kept. A machine cannot save idle time at all, but
  * a process must be able to make up for a short wait in the operating system's run queue.
@@ -28,7 +26,7 @@ const pauseMinMs = 2;
 export class Throttle {
   readonly #real: Clock;
   readonly #cpuMs: () => number;
-  #setting = unthrottled;
+  #setting: ThrottleSetting = { share: null, timeFactor: 1 };
   /** The time on the real and on the slowed clock when the setting last changed. */
   #realThen = 0;
   #slowThen = 0;

@@ -3,7 +3,7 @@
  */
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { beforeEach, expect, test } from 'vitest';
-import { throughputModel } from '../../cost-models/index.ts';
+import { publishedModel } from '../../cost-models/index.ts';
 import { mapWork } from '../../src/extract/cost-model.ts';
 import { writeCostModel } from '../../src/extract/cost-model-file.ts';
 import { freshFolder, run } from './support.ts';
@@ -127,7 +127,7 @@ test.each([
   [['optimize', 'silent.ir'], /a workload command unanswered in a run without faults/],
   [['optimize', 'external.ir'], /no implementation was given for extern `encrypt`/],
   [['optimize', 'paxos.ir', '--model', 'model.json'], /model\.json lacks `work\.receive`/],
-  [['optimize', 'paxos.ir', '--model', 'proceses'], /no cost model `proceses`\n.*`processes`\?/],
+  [['optimize', 'paxos.ir', '--model', 'publised'], /no cost model `publised`\n.*`published`\?/],
   [['optimize', 'paxos.ir', '--model', 'fast.json'], /there is no file fast\.json/],
   [['optimize', 'paxos.ir', '--machines', '0'], /--machines got `0`/],
   [['optimize', 'paxos.ir', '--target', 'much'], /--target got `much`/],
@@ -198,7 +198,7 @@ test('a usage error is also a JSON document', async () => {
 });
 
 test('a cost model under which the program costs nothing is rejected', async () => {
-  const model = { ...throughputModel, work: { ...mapWork(() => 0), sync: 5 } };
+  const model = { ...publishedModel, work: { ...mapWork(() => 0), sync: 5 } };
   writeFileSync('only-disks.json', writeCostModel(model));
   const { status, out, err } = await run('kvs.ir', '--no-save', '--model', 'only-disks.json');
   expect({ status, out }).toEqual({ status: 2, out: '' });

@@ -10,6 +10,7 @@ import { transformSync } from 'esbuild';
 import { beforeAll, expect, test } from 'vitest';
 import { blockOf } from '../egraph/support/docs-page.ts';
 import { root } from '../support/files.ts';
+import { integration } from '../support/tiers.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'compart-'));
 
@@ -39,10 +40,10 @@ test('the built command runs a plan', () => {
   expect(report.measured.load.answered).toBeGreaterThan(0);
 });
 
-test('the built command measures a plan against its original', () => {
-  const flags = ['--mode', 'wall', '--repeats', '1', '--warmup', '0', '--duration', '1'];
+test('the built command measures a plan against its original', integration, () => {
+  const flags = ['--repeats', '1', '--warmup', '0', '--duration', '1'];
   const report = JSON.parse(built('bench', 'latest', ...flags, '--json'));
-  expect(report.ratio.throughput).toBeGreaterThan(0);
+  expect(report.ratio.capacity).toBeGreaterThan(0);
 });
 
 test.each([

@@ -24,7 +24,7 @@ test('the plan is printed beside the original, and its figures are called predic
   expect(optimized.out).toMatch(/^ {2}~ leader\b/m);
   expect(optimized.out).toMatch(/^ {2}\+ \w+ +\d+ .*split from leader by /m);
   expect(optimized.out).toMatch(/^ {2}throughput .*\+\d+%.*bottleneck: /m);
-  expect(optimized.out).toContain('predictions of the cost model `throughput`, not measurements');
+  expect(optimized.out).toContain('predictions of the cost model `node`, not measurements');
   expect(optimized.out).toMatch(/^ {2}Proof +(\d+) of \1 rewrites certified /m);
   expect(optimized.out).toMatch(/^ {2}Search +saturated: \d+ iterations, \d+ e-nodes/m);
   expect(optimized.out).not.toContain(String.fromCharCode(27));
@@ -248,7 +248,7 @@ test('--verbose shows the runner-up and why it lost', () => {
   const { runnerUp } = document;
   expect(runnerUp?.machines).toBeLessThanOrEqual(26);
   expect(runnerUp?.roles.length).toBeGreaterThan(1);
-  const line = /^ {2}Runner-up +\S+ k\/s on \d+: .*?\)$/ms.exec(optimized.out)?.[0] ?? '';
+  const line = /^ {2}Runner-up +\S+ [kM]\/s on \d+: .*?\)$/ms.exec(optimized.out)?.[0] ?? '';
   expect(line.replace(/\s+/g, ' ')).toContain(
     `on ${runnerUp?.machines}: ${runnerUp?.lost} (leader `,
   );
@@ -327,7 +327,8 @@ test('the default report of prove fits one screen and lists the steps', async ()
 });
 
 test('the default report for Paxos fits one screen and shows no clauses', async () => {
-  const { status, out } = await run('paxos.ir');
+  const { status, out } = await run('paxos.ir', '--model', 'throughput');
+  expect(out).toContain('cost model `published`');
   expect(status).toBe(0);
   expectOneScreen(out, /^paxos\.ir: \d\.\d\dx predicted throughput on \d+ machines \(was 8\)$/);
   expect(out).toMatch(/^ {2}\+ proposerP2a +2 +sends p2a +split from proposer$/m);

@@ -7,17 +7,17 @@ import { fitCosts, type PlanLoad } from '../../bench/cost-model/fit.ts';
 import { loadOf } from '../../bench/cost-model/plan-load.ts';
 import { readLoads, readPublished } from '../../bench/cost-model/published.ts';
 import { costRange, gainRange } from '../../bench/cost-model/ranges.ts';
-import { throughputModel } from '../../cost-models/index.ts';
+import { publishedModel } from '../../cost-models/index.ts';
 import { mapWork, NO_WORK, type Work, workTerms } from '../../src/extract/cost-model.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const loads = readLoads(root);
-const rows = compareWithPublished(loads, throughputModel.work);
+const rows = compareWithPublished(loads, publishedModel.work);
 
 test('fitting the stored loads reproduces the shipped costs', () => {
   const fitted = fitCosts(loads).costs;
   for (const term of workTerms) {
-    expect(fitted[term], term).toBeCloseTo(throughputModel.work[term], 2);
+    expect(fitted[term], term).toBeCloseTo(publishedModel.work[term], 2);
   }
 });
 

@@ -8,7 +8,7 @@ import { workOfRoles } from '../../bench/cost-model/plan-load.ts';
 import { tableLine } from '../../bench/markdown-table.ts';
 import { compareWithExperts, expertsCases, publishedRatio } from '../../bench/results/experts.ts';
 import { expertsCells } from '../../bench/results/tables.ts';
-import { throughputModel } from '../../cost-models/index.ts';
+import { publishedModel } from '../../cost-models/index.ts';
 import { timeOf } from '../../src/extract/cost-model.ts';
 import { soak } from '../support/tiers.ts';
 
@@ -82,7 +82,7 @@ function times(
   const path = new URL(`../../${file}`, import.meta.url).pathname;
   return Object.fromEntries(
     workOfRoles(path, { set, outside: [] }).map(({ role, work }) => {
-      return [role, timeOf(work, throughputModel.work)];
+      return [role, timeOf(work, publishedModel.work)];
     }),
   );
 }

@@ -1,10 +1,10 @@
 /** Reading and writing cost model files, and their diagnostics. */
 
 import { expect, test } from 'vitest';
-import { throughputModel } from '../../cost-models/index.ts';
+import { publishedModel } from '../../cost-models/index.ts';
 import { readCostModel, writeCostModel } from '../../src/extract/cost-model-file.ts';
 
-const text = writeCostModel(throughputModel);
+const text = writeCostModel(publishedModel);
 
 /** Returns the code and message of each diagnostic. */
 function problems(edited: string): readonly string[] {
@@ -18,11 +18,11 @@ function edit(change: Readonly<Record<string, unknown>>): string {
 }
 
 test('a cost model survives a round trip', () => {
-  expect(readCostModel(text, 'mine.json')).toEqual({ kind: 'ok', value: throughputModel });
+  expect(readCostModel(text, 'mine.json')).toEqual({ kind: 'ok', value: publishedModel });
 });
 
 test('all missing, unknown and invalid terms are reported at once', () => {
-  const work = { ...throughputModel.work, wake: -1, recieve: 1, send: 'much' };
+  const work = { ...publishedModel.work, wake: -1, recieve: 1, send: 'much' };
   const listed = Object.fromEntries(Object.entries(work).filter(([term]) => term !== 'receive'));
   const edited = edit({ work: listed, latency: undefined });
   expect(problems(edited)).toEqual([
@@ -49,7 +49,7 @@ test('invalid JSON is reported', () => {
 });
 
 test('a model in which all work is free is rejected', () => {
-  const zeros = Object.fromEntries(Object.keys(throughputModel.work).map((term) => [term, 0]));
+  const zeros = Object.fromEntries(Object.keys(publishedModel.work).map((term) => [term, 0]));
   const free = edit({ work: zeros });
   expect(problems(free)).toEqual([
     'CM0005 mine.json: `work` is all zeros, expected at least one cost above 0',
@@ -57,7 +57,7 @@ test('a model in which all work is free is rejected', () => {
 });
 
 test('numbers that would make predictions infinite are rejected', () => {
-  const work = JSON.stringify({ ...throughputModel.work, wake: 7, byte: 1e308 });
+  const work = JSON.stringify({ ...publishedModel.work, wake: 7, byte: 1e308 });
   const edited = edit({ dollarsPerMachineHour: 2e9 }).replace(/"work":\{.*?\}/, `"work":${work}`);
   expect(problems(edited.replace('"wake":7', '"wake":1e999'))).toEqual([
     'CM0005 mine.json: `work.wake` is Infinity, expected a number from 0 to 1000000000',
@@ -73,6 +73,6 @@ test('the help for a missing field depends on whether it is a cost', () => {
   );
   expect(read.kind === 'err' ? read.error.map(({ help }) => help) : []).toEqual([
     ['add `dollarsPerMachineHour`; a term that costs nothing is 0'],
-    ['add `provenance` as in `cost-models/throughput.json`'],
+    ['add `provenance` as in `cost-models/published.json`'],
   ]);
 });

@@ -24,7 +24,7 @@ function better(
     return { document: { plan: { machines, roles: [], predicted, channels: [] } }, reached };
   };
   const { objective = 'throughput', target = null, machinesMax = null } = request;
-  const model = { tolerance: 0.03 };
+  const model = { tolerance: 0.03, spendsWholeCap: true };
   return isBetter(found(one), found(other), { objective, target, machinesMax, model });
 }
 

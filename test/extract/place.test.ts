@@ -1,7 +1,7 @@
 /** The source form of clauses in a placement. */
 
 import { expect, test } from 'vitest';
-import { throughputModel } from '../../cost-models/index.ts';
+import { publishedModel } from '../../cost-models/index.ts';
 import { defaultRules as rules } from '../../rules/index.ts';
 import { optimize } from '../../src/optimize.ts';
 import { searchLimits } from '../../src/rewrite/saturate.ts';
@@ -14,7 +14,7 @@ test('clauses that no rewrite changed keep their source form and literal order',
   const result = await optimize({
     source,
     objective: 'throughput',
-    model: throughputModel,
+    model: publishedModel,
     rules: rules.filter((rule) => rule.name === 'partition/co-hashing' || rule.name === 'relay'),
     machinesMax: 6,
     target: null,

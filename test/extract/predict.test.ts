@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { throughputModel } from '../../cost-models/index.ts';
+import { publishedModel } from '../../cost-models/index.ts';
 import { defaultRules as rules } from '../../rules/index.ts';
 import { type Forecast, predict } from '../../src/extract/predict.ts';
 import type { Program } from '../../src/ir/program.ts';
@@ -18,7 +18,7 @@ import { soak } from '../support/tiers.ts';
 function predicted(program: Program, commands: number = defaultLoadOptions.commands): Forecast {
   const profile = measureLoad(program, { ...defaultLoadOptions, commands });
   if (profile.kind === 'err') throw new Error(profile.error.message);
-  return predict({ program, profile: profile.value }, throughputModel);
+  return predict({ program, profile: profile.value }, publishedModel);
 }
 
 interface PlanRequest {
@@ -34,7 +34,7 @@ async function planFor(
   const { objective = 'throughput', machinesMax = null, target = null } = options;
   const source = shippedSource(name);
   const request = { source, objective, machinesMax, target, rules, seed: 0, functions: {} };
-  const optimized = await optimize({ ...request, model: throughputModel, limits: searchLimits });
+  const optimized = await optimize({ ...request, model: publishedModel, limits: searchLimits });
   if (optimized.kind === 'err') throw new Error(optimized.error[0]?.message);
   return { ...optimized.value.document, reached: optimized.value.reached };
 }
@@ -89,18 +89,18 @@ test('without a cap, no machines are added for a gain within the tolerance', soa
   const gain = plan.predicted.throughput / small.predicted.throughput - 1;
   expect(plan.machines).toBeGreaterThan(small.machines);
   expect(gain).toBeGreaterThan(0);
-  expect(gain).toBeLessThan(throughputModel.tolerance);
+  expect(gain).toBeLessThan(publishedModel.tolerance);
   expect(runnerUp?.machines).toBe(plan.machines);
   expect(runnerUp?.lost).toMatch(/^3 machines more for 1\.\d% more throughput, /);
   // No smaller plan is within the tolerance.
   const smaller = frontier.filter(({ machines }) => machines < small.machines);
   for (const { throughput } of smaller) {
-    expect(plan.predicted.throughput / throughput - 1).toBeGreaterThan(throughputModel.tolerance);
+    expect(plan.predicted.throughput / throughput - 1).toBeGreaterThan(publishedModel.tolerance);
   }
 });
 
 test('latency is the sum of hops, flushes, work and the wait for the slowest answer', () => {
-  const { hopMs, jitterMs, syncMs } = throughputModel.latency;
+  const { hopMs, jitterMs, syncMs } = publishedModel.latency;
   const voting = predicted(shipped('voting'));
   const workMs = voting.roles.reduce((sum, role) => sum + role.microseconds / 1000, 0);
   // The leader waits for the slowest of three participants.
@@ -119,8 +119,8 @@ test('a decoupled plan has one more hop than its base program', () => {
   const plan = predicted(programOf({ name: file, text: readFileSync(join(root, file), 'utf8') }));
   const more =
     (plan.prediction.latencyMs ?? 0) - (predicted(shipped('voting')).prediction.latencyMs ?? 0);
-  expect(more).toBeGreaterThan(throughputModel.latency.hopMs - 0.01);
-  expect(more).toBeLessThan(throughputModel.latency.hopMs + 0.02);
+  expect(more).toBeGreaterThan(publishedModel.latency.hopMs - 0.01);
+  expect(more).toBeLessThan(publishedModel.latency.hopMs + 0.02);
   expect(plan.machines).toBe(6);
-  expect(plan.prediction.dollarsPerHour).toBeCloseTo(6 * throughputModel.dollarsPerMachineHour);
+  expect(plan.prediction.dollarsPerHour).toBeCloseTo(6 * publishedModel.dollarsPerMachineHour);
 });

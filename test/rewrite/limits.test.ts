@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { syntheticProgram } from '../../bench/synthetic.ts';
-import { throughputModel } from '../../cost-models/index.ts';
+import { publishedModel } from '../../cost-models/index.ts';
 import { defaultRules as rules } from '../../rules/index.ts';
 import { type Optimized, optimize } from '../../src/optimize.ts';
 import { type SearchLimits, searchLimits } from '../../src/rewrite/saturate.ts';
@@ -24,7 +24,7 @@ async function optimized(limits: Partial<SearchLimits>): Promise<Optimized> {
   const result = await optimize({
     source,
     objective: 'throughput',
-    model: throughputModel,
+    model: publishedModel,
     rules,
     machinesMax: 8,
     target: null,

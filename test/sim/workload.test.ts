@@ -1,7 +1,7 @@
 /** Workloads that spread over members or have skewed keys, and their effect on predictions. */
 
 import { expect, test } from 'vitest';
-import { throughputModel } from '../../cost-models/index.ts';
+import { publishedModel } from '../../cost-models/index.ts';
 import { sum } from '../../src/base/collections.ts';
 import { Prng } from '../../src/base/prng.ts';
 import type { Measured } from '../../src/extract/component-load.ts';
@@ -74,7 +74,7 @@ test('a command to any member starts at a random one, and is retried at the next
 
 test('three members are predicted to be nearly three times as fast as one', async () => {
   const rate = async (to: string): Promise<number> =>
-    predict(await measured(replicas(to)), throughputModel).prediction.throughput;
+    predict(await measured(replicas(to)), publishedModel).prediction.throughput;
   const gain = (await rate('any replica')) / (await rate('replica'));
   expect(gain).toBeGreaterThan(2.6);
   expect(gain).toBeLessThanOrEqual(3);

@@ -71,7 +71,7 @@ export async function readJob(flags: JobFlags): Promise<Result<Job, Failure>> {
   const functions = await readFunctionsFlag(flags.functions);
   const parsed = [objective, rules, limits, set, seed, machines, target, limitMs, functions];
   const problems = parsed.flatMap((each) => (each.kind === 'err' ? each.error : []));
-  const model = await readModel(flags.model ?? 'throughput');
+  const model = await readModel(flags.model ?? 'node');
   if (model.kind === 'err') {
     return err({ ...model.error, diagnostics: [...problems, ...model.error.diagnostics] });
   }
@@ -105,8 +105,10 @@ export async function readJob(flags: JobFlags): Promise<Result<Job, Failure>> {
 }
 
 /** Loads a cost model by its shipped name or from a JSON file. */
-export async function readModel(name: string): Promise<Result<CostModel, Failure>> {
-  const shipped = costModels.find((model) => model.name === name);
+async function readModel(name: string): Promise<Result<CostModel, Failure>> {
+  // `throughput` is the former name of the published model.
+  const wanted = name === 'throughput' ? 'published' : name;
+  const shipped = costModels.find((model) => model.name === wanted);
   if (shipped !== undefined) return ok(shipped);
   if (locate(name) === null && /^[\w-]+$/.test(name)) {
     const names = costModels.map((model) => model.name);

@@ -38,7 +38,7 @@ export function benchReport(
     ...roleTable(document),
     '',
     ...field('History', histories, columns),
-    ...field('Why', measured.obstacles, columns),
+    ...field(verdict === 'inconclusive' ? 'Why' : 'Noise', measured.obstacles, columns),
     ...field('Note', measured.notes, columns),
     ...field('Method', [method], columns),
     ...field('Plot', [plot], columns),
@@ -50,9 +50,7 @@ export function verdictSentence({ program, ratio, rewrites }: BenchDocument): st
   const [low, high] = (ratio.interval ?? []).map((bound) => bound.toFixed(2));
   const interval = low === undefined ? '' : ` (95 % interval ${low} to ${high})`;
   const subject =
-    rewrites === 0
-      ? `The plan is ${program} unchanged, and serves`
-      : `The plan of ${program} serves`;
+    rewrites === 0 ? `${program} is unchanged; its copy serves` : `The plan of ${program} serves`;
   return `${subject} ${ratio.capacity.toFixed(2)}x the original's commands${interval}.`;
 }
 

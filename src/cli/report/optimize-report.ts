@@ -200,14 +200,19 @@ function partitioning({ partitionKey }: PlanRole, routes: readonly string[]): re
 
 /** Lists the rejected rewrites of an unchanged program, starting with those of its bottleneck. */
 function whyUnchanged(
-  { declined, original, search }: PlanDocument,
+  { declined, original, search, frontier, cost }: PlanDocument,
   { reached }: ReportContext,
   columns: number,
 ): readonly string[] {
   if (!reached || (declined.length === 0 && search.stop !== 'saturated')) return [];
-  if (declined.length === 0) {
-    return labelled('', 'No rewrite helps under this cost model and machine limit.', columns, 2);
-  }
+  const within = frontier.filter(({ machines }) => machines <= (cost.machinesMax ?? machines));
+  const gain = (within.at(-1)?.throughput ?? 0) / original.predicted.throughput;
+  const isTooSmall = cost.objective === 'throughput' && cost.target === undefined && gain >= 1.005;
+  const verdict = isTooSmall
+    ? `The best plan is predicted to give ${gain.toFixed(2)}x, which is within the error of the cost model.`
+    : 'No rewrite helps under this cost model and machine limit.';
+  const opening = isTooSmall || declined.length === 0 ? labelled('', verdict, columns, 2) : [];
+  if (declined.length === 0) return opening;
   const { bottleneck } = original.predicted;
   const ordered = [
     ...declined.filter(({ at }) => at === bottleneck),
@@ -218,6 +223,7 @@ function whyUnchanged(
   ].flatMap((same) => same.slice(0, 1));
   const reasons = [...groupBy(distinct, ({ at, reason }) => `${at} ${reason}`).values()];
   return [
+    ...opening,
     '  Rejected rewrites:',
     ...reasons.flatMap((same) =>
       wrap(reasonText(same), columns - 4, 2).map((line) => `    ${line}`),

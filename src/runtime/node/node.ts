@@ -345,6 +345,7 @@ export class Node {
   }
 
   #count(batch: readonly NodeInput[]): void {
+    this.#counters.batches += 1;
     for (const { kind } of batch) if (kind === 'timer') this.#counters.timers += 1;
   }
 

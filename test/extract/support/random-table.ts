@@ -1,7 +1,7 @@
 /** Synthetic plan tables without programs, for testing the searches that depend only on costs. */
 
 import fc from 'fast-check';
-import { throughputModel } from '../../../cost-models/index.ts';
+import { publishedModel } from '../../../cost-models/index.ts';
 import { classId, nodeId } from '../../../src/egraph/ids.ts';
 import { NO_WORK } from '../../../src/extract/cost-model.ts';
 import type { Cut, Leaf, PlanTable, RoleTable } from '../../../src/extract/plan-table.ts';
@@ -85,7 +85,7 @@ export function cutOf(stay: number, move: number, forwards: number): Cut {
 
 export function tableOf(roles: readonly RoleTable[]): PlanTable {
   const space = { planNodes: () => [], viewOf: () => view };
-  return { searched: { base: program, space, roots: [] }, model: throughputModel, roles };
+  return { searched: { base: program, space, roots: [] }, model: publishedModel, roles };
 }
 
 /**

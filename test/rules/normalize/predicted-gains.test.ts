@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { throughputModel } from '../../../cost-models/index.ts';
+import { publishedModel } from '../../../cost-models/index.ts';
 import { defaultRules as rules } from '../../../rules/index.ts';
 import { batchMessages } from '../../../rules/normalize/batch-messages/rule.ts';
 import { optimize } from '../../../src/optimize.ts';
@@ -30,7 +30,7 @@ async function compiled(
     rules: using,
     seed: 0,
     functions: {},
-    model: throughputModel,
+    model: publishedModel,
     limits: searchLimits,
   });
   if (optimized.kind === 'err') throw new Error(optimized.error[0]?.message);

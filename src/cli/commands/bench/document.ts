@@ -46,7 +46,8 @@ export function benchDocument(
   const predicted = plan.plan.predicted.throughput / plan.original.predicted.throughput;
   return {
     schema: 'compart/bench@1',
-    verdict,
+    // Whatever the rounds show, a program is as fast as itself.
+    verdict: plan.trace.length === 0 ? 'same' : verdict,
     ratio: { ...ratio, predicted },
     program: plan.program.name,
     parameters: plan.program.parameters,

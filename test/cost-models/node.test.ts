@@ -1,0 +1,85 @@
+/** The fit behind `optimize calibrate`, and the plans that the default model chooses. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { nodeModel } from '../../cost-models/index.ts';
+import { fitModel, type Observed } from '../../src/api/calibrate.ts';
+import { roleLoads } from '../../src/extract/component-load.ts';
+import { mapWork, timeOf, unitCosts, workTerms } from '../../src/extract/cost-model.ts';
+import { readCostModel, writeCostModel } from '../../src/extract/cost-model-file.ts';
+import { type OptimizeOptions, optimize } from '../../src/index.ts';
+import { measureWorkload } from '../../src/sim/profile/measure-workload.ts';
+import { root } from '../support/files.ts';
+import { load } from '../verify/support.ts';
+
+const folder = join(root, 'cost-models/calibration/node');
+const truth = mapWork((term) => (term === 'wake' ? 0 : term === 'byte' ? 0.004 : 0.3));
+
+/** Pretends that the calibration programs ran on a machine with known costs. */
+async function observed(): Promise<readonly Observed[]> {
+  const found: Observed[] = [];
+  for (const name of readdirSync(folder)) {
+    const program = load(readFileSync(join(folder, name), 'utf8'));
+    const profile = await measureWorkload(program, { seed: 0, functions: {} });
+    if (profile.kind === 'err' || profile.value.path === null) throw new Error(`${name} runs`);
+    const { path } = profile.value;
+    const samples = [...roleLoads({ program, profile: profile.value })].flatMap(
+      ([role, { work }]) =>
+        [500, 20].map((batch) => {
+          const [ticks, flushes] = [1 / batch, work.sync / batch];
+          const microseconds = timeOf(work, truth) + 80 * ticks + 200 * flushes;
+          return {
+            role,
+            work,
+            ticks,
+            flushes,
+            microseconds,
+            weight: 1,
+            isSaturated: batch === 500,
+          };
+        }),
+    );
+    const latencyMs = 0.05 * path.hops + 2 * path.flushes;
+    found.push({ program: name, samples, path, latencyMs, batch: 500 });
+  }
+  return found;
+}
+
+test('the calibration programs exercise every term, and the fit recovers known costs', async () => {
+  const all = await observed();
+  const samples = all.flatMap((each) => each.samples);
+  expect(workTerms.filter((term) => samples.every(({ work }) => work[term] === 0))).toEqual([]);
+  const { model } = fitModel(all, 'test', 1);
+  expect(model.batching).toEqual({ commands: 500, tick: 80, flush: 200 });
+  expect(model.latency).toMatchObject({ hopMs: 0.05, syncMs: 2 });
+  expect(model.tolerance).toBeLessThan(0.01);
+  expect(unitCosts(model).wake).toBeCloseTo(80 / 500);
+  expect(readCostModel(writeCostModel(model), 'model.json')).toEqual({ kind: 'ok', value: model });
+});
+
+async function planOf(options: OptimizeOptions) {
+  const text = readFileSync(join(root, 'protocols/voting.ir'), 'utf8');
+  const result = await optimize({ name: 'voting.ir', text }, options);
+  if (result.kind === 'err') throw new Error('voting is optimized');
+  return result.value.document;
+}
+
+test('no machine is spent on a gain within the error of the model, even under a cap', async () => {
+  const { plan, frontier, cost } = await planOf({ machinesMax: 40 });
+  expect(cost.model).toBe('node');
+  const fastest = Math.max(...frontier.filter((p) => p.machines <= 40).map((p) => p.throughput));
+  const enough = frontier.find(
+    ({ throughput }) => throughput * (1 + nodeModel.tolerance) >= fastest,
+  );
+  expect(plan.machines).toBe(enough?.machines);
+});
+
+test('the plan for a target is not dominated by a point of its front', async () => {
+  const { frontier } = await planOf({});
+  const [slower, faster] = frontier.slice(-2);
+  const { plan } = await planOf({ target: (slower?.throughput ?? 0) * 1.001 });
+  expect([plan.machines, plan.predicted.throughput]).toEqual([
+    faster?.machines,
+    faster?.throughput,
+  ]);
+});
