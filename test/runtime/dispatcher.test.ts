@@ -1,34 +1,39 @@
 /** Broadcasts are encoded once, and each member receives the same as with individual sends. */
 import fc from 'fast-check';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { defined } from '../../src/base/assert.ts';
 import { Prng } from '../../src/base/prng.ts';
 import type { Outgoing } from '../../src/exec/node-state.ts';
+import { type Topology, topologyOf } from '../../src/exec/topology.ts';
 import type { Fact } from '../../src/exec/value.ts';
 import { Dispatcher } from '../../src/runtime/node/dispatcher.ts';
 import { newCounters } from '../../src/runtime/status.ts';
+import type { Link } from '../../src/runtime/transport/link.ts';
 import { programCodecs } from '../../src/wire/program-codecs.ts';
 import { MemoryNetwork, TestClock } from './support/memory-network.ts';
 import { limits, linkOn, Receiver, topologyWith } from './support/receiver.ts';
+import { programOf } from './support/values.ts';
 
 const members = [0, 1, 2];
-const topology = topologyWith('sink[3]');
+const threeSinks = topologyWith('sink[3]');
 
-/** A dispatcher with a link to each of three sinks. `self` is the node that it runs on. */
+/** A dispatcher with a link to each process of `sink`. `self` is the node that it runs on. */
 class Source {
   readonly clock = new TestClock();
   readonly counters = newCounters();
   readonly own: string[] = [];
-  readonly sinks = members.map((member) => {
-    const network = new MemoryNetwork(Prng.fromSeed(member));
-    const receiver = new Receiver(network, this.clock);
-    return { network, receiver, link: linkOn(network, this.clock, { counters: this.counters }) };
-  });
+  readonly sinks: readonly { network: MemoryNetwork; receiver: Receiver; link: Link }[];
   readonly dispatcher: Dispatcher;
   /** The number of facts encoded. */
   encoded = 0;
 
-  constructor(self = 'source:1') {
+  constructor(self = 'source:1', topology: Topology = threeSinks) {
+    const nodes = topology.nodes.filter(({ role }) => role === 'sink');
+    this.sinks = nodes.map((_, at) => {
+      const network = new MemoryNetwork(Prng.fromSeed(at));
+      const receiver = new Receiver(network, this.clock);
+      return { network, receiver, link: linkOn(network, this.clock, { counters: this.counters }) };
+    });
     const identity = topology.nodes.find(({ name }) => name === self);
     this.dispatcher = new Dispatcher({
       topology,
@@ -45,8 +50,8 @@ class Source {
       })),
       batching: 'tick',
       limits,
-      links: topology.nodes.map(({ name, role, member }) =>
-        role === 'sink' && name !== self ? (this.sinks[member]?.link ?? null) : null,
+      links: topology.nodes.map((node) =>
+        node.name === self ? null : (this.sinks[nodes.indexOf(node)]?.link ?? null),
       ),
       clients: { sendToClient: () => undefined, flush: () => undefined },
       toSelf: (channel, fact) => this.own.push(`${channel} ${fact}`),
@@ -138,4 +143,21 @@ test('a message that cannot be sent is reported with its clause', () => {
   expect(problemOf(...sent('other', [2]))).toBe(
     '`other` is not a channel of the plan (source:1, source.2)',
   );
+});
+
+test('a broadcast to a partitioned role is encoded once, and reaches the partition of its key', () => {
+  const program = programOf(`
+role client external
+role source { copy@s(x) :~ ask(x), sink(s) }
+role sink[2] parts 2 { answer@c(x) :~ copy(x), client(c) }
+channel ask(x: int): client -> source
+channel copy(x: int): source -> sink reliable by (x)
+channel answer(x: int): sink -> client`);
+  const source = new Source('source', topologyOf(program, { clients: 1, functions: {} }));
+  const calls = source.sinks.map(({ link }) => vi.spyOn(link, 'sendFrames').mockReturnValue());
+  const both = [1, 2, 3].flatMap((x) => sent('copy', [x], [0, 1]));
+  source.dispatcher.send([...both, ...sent('copy', [5], [1]), ...sent('copy', [7], [0, 1])]);
+  expect(source.encoded).toBe(5);
+  const frameCounts = calls.map(({ mock }) => mock.calls.map(([, , count]) => count));
+  expect(frameCounts).toEqual([[1], [2, 1], [1], [2, 1, 1]]);
 });

@@ -98,9 +98,9 @@ export function moduleOf(
   const known = modules.get(role) ?? [];
   modules.set(role, known);
   const { parameters, functions, lattices, roles, channels, invariants } = program;
-  const { factsPerTickMax, factsHeldMax, joinStepsMax } = limits;
+  const { factsPerTickMax, factsHeldMax, joinStepsMax, settleTicksMax } = limits;
   const parts = [parameters, functions, lattices, roles, channels, invariants];
-  const inputs = [...parts, measure, factsPerTickMax, factsHeldMax, joinStepsMax];
+  const inputs = [...parts, measure, factsPerTickMax, factsHeldMax, joinStepsMax, settleTicksMax];
   const found = known.find((each) => each.inputs.every((input, at) => input === inputs[at]));
   if (found !== undefined) return found.compiled;
   const plan = planRole(program, role, layout, constant, measure);

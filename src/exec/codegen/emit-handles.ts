@@ -77,6 +77,7 @@ function siteTable(context: ModuleContext, number: number): Table {
     isRaw: false,
     virtualCount: null,
     isRecursive: false,
+    bucketsPerFact: 1,
     isPooled: false,
     isLongLived: false,
     tailBy: null,

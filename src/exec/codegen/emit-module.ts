@@ -42,6 +42,12 @@ const tickVariables: Lines = [
     'if (LAST_SENT === null) LAST_SENT = BEFORE === SINCE ? NOTHING : OUT.slice(BEFORE, SINCE);',
     'return LAST_SENT;',
   ]),
+  // A test that allocates nothing, and is true if the previous tick sent a message to this member.
+  ...block('function maySendAgain(to)', [
+    'if (LAST_SENT !== null) return LAST_SENT.length !== 0;',
+    'for (let at = BEFORE; at < SINCE; at++) if (OUT[at].destination === to) return true;',
+    'return false;',
+  ]),
   // A fast-path run: the number of handled inputs, their messages, how many of those precede the
   // first disk write, and the outbox length after the last handled input.
   'let TAKEN = 0, SENT = NOTHING, CUT = 0, DONE = 0;',

@@ -97,7 +97,7 @@ export function emitSendOnInsert(
 
 /** Emits the condition that the clause sent this message in the previous tick of the fast path. */
 export function emitWasSent({ index }: ClausePlan, [to, ...fact]: readonly string[]): string {
-  return `sentLastTick().length !== 0 && wasSent(sentLastTick(), CLAUSES[${index}], ${to}, ${list(fact)})`;
+  return `maySendAgain(${to}) && wasSent(sentLastTick(), CLAUSES[${index}], ${to}, ${list(fact)})`;
 }
 
 /**

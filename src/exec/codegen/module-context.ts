@@ -67,6 +67,7 @@ export function makeContext(plan: RolePlan, limits: ExecLimits, measure: boolean
       isRaw,
       virtualCount,
       isRecursive,
+      bucketsPerFact: isEvent ? 1 : plan.bucketsPerFact,
       isPooled: !isRecursive,
       isLongLived: extra.isLongLived ?? false,
       tailBy: extra.tailBy ?? null,

@@ -126,7 +126,7 @@ export function emitGroupTable(context: ModuleContext, plan: ClausePlan, kind: G
         `if (r === null) r = new C_${index}(${['h', ...names].join(', ')});`,
         `else { CP_${index} = r.x; ${['h', ...names].map((name) => `r.${name} = ${name};`).join(' ')} }`,
         `r.x = CH_${index}[h & CM_${index}]; CH_${index}[h & CM_${index}] = r;`,
-        `if (++CN_${index} > CM_${index}) grow_group_${index}();`,
+        `if (++CN_${index} * ${context.plan.bucketsPerFact} > CM_${index}) grow_group_${index}();`,
       ]),
       ...kind.update,
       needsFlush(kind)

@@ -63,6 +63,11 @@ export interface RolePlan {
   readonly watched: ReadonlySet<number>;
   readonly columnTypes: readonly (readonly (Type | null)[])[];
   readonly keyColumns: readonly (readonly number[])[];
+  /**
+   * The least number of hash buckets per stored fact: 1, 2 or 4. One of four partitions sees every
+   * fourth sequence number, and an unmixed hash of those uses only every fourth bucket.
+   */
+  readonly bucketsPerFact: number;
 }
 
 /**
@@ -81,6 +86,7 @@ export function planRole(
     (name, slot) => events.has(name) || layout.sites.some((site) => site.slot === slot),
   );
   const isTotal = totalityIn(program);
+  const parts = role.parts === null ? 1 : constant(role.parts);
   const written = role.clauses.map((clause, index) =>
     planClause(clause, index, { layout, events, constant, isTotal }),
   );
@@ -135,6 +141,7 @@ export function planRole(
     watched: watchedSlots(program, layout, clauses),
     columnTypes: layout.columns.map((columns) => columns.map((column) => column.type)),
     keyColumns,
+    bucketsPerFact: [4, 2].find((stride) => parts % stride === 0) ?? 1,
   };
 }
 

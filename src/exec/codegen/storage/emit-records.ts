@@ -183,7 +183,10 @@ function add(table: Table): Lines {
 /** Emits the insertion of record `r`, with hash `h`, into all chains. */
 export function emitLink(table: Table): Lines {
   const { id } = table;
-  return [...link(table, table.indexes), `if (++N_${id} > M_${id}) grow_${id}();`];
+  return [
+    ...link(table, table.indexes),
+    `if (++N_${id} * ${table.options.bucketsPerFact} > M_${id}) grow_${id}();`,
+  ];
 }
 
 function link({ id }: Table, indexes: readonly Index[]): Lines {
