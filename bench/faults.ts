@@ -6,7 +6,8 @@
  *     npx tsx bench/faults.ts campaign [--json] [--commands N] [--seconds S] [--seed N]
  *       [--clients N] [--only FAULT] [FILE.ir..]
  *     npx tsx bench/faults.ts overload [--json] [--factor N]
- *     npm run build && npx tsx bench/faults.ts robustness FILE.ir|PLAN.json..
+ *     npm run build && npx tsx bench/faults.ts robustness [--only overload|outages|idle]
+ *       FILE.ir|PLAN.json..
  *
  * - `kill` applies each mutant whose name contains a NAME (by default all) to a copy of the
  *   project, and runs its killing test. A mutant counts as caught only if that test passes without
@@ -138,9 +139,9 @@ function overloadLine({
   ].join(', ');
 }
 
-async function reportRobustness(files: readonly string[]): Promise<void> {
+async function reportRobustness(files: readonly string[], only: string): Promise<void> {
   const columns: ReadonlyMap<string, string>[] = [];
-  for (const file of files) columns.push(await robustness(file));
+  for (const file of files) columns.push(await robustness(file, only));
   const labels = new Set(columns.toReversed().flatMap((column) => [...column.keys()]));
   const rows = [...labels].map((label) => [label, ...columns.map((each) => each.get(label) ?? '')]);
   console.log([headerLines(['', ...files]), ...rows.map(tableLine)].join('\n'));
@@ -179,7 +180,7 @@ else if (command === 'campaign') {
   };
   process.exitCode = (await campaigns(files, flags, values.json)) ? 0 : 1;
 } else if (command === 'overload') await reportOverload(Number(values.factor), values.json);
-else if (command === 'robustness') await reportRobustness(names);
+else if (command === 'robustness') await reportRobustness(names, values.only);
 else {
   console.error('usage: npx tsx bench/faults.ts kill|campaign|overload|robustness [ARGUMENT..]');
   process.exitCode = 2;

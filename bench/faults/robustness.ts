@@ -23,8 +23,11 @@ const overloadClients = 10 * peakClients;
 const outageClients = 64;
 const stopMs = 3000;
 
-/** Runs a program or a plan's JSON file with the built runtime. Returns the figures by label. */
-export async function robustness(file: string): Promise<ReadonlyMap<string, string>> {
+/**
+ * Runs a program or a plan's JSON file with the built runtime. Returns the figures by label. `only`
+ * names one experiment, or is empty for all.
+ */
+export async function robustness(file: string, only: string): Promise<ReadonlyMap<string, string>> {
   const folder = mkdtempSync(join(tmpdir(), 'compart-robustness-'));
   const supervisor = new Supervisor(programIn(file), {
     ...defaultDeploymentOptions,
@@ -36,9 +39,9 @@ export async function robustness(file: string): Promise<ReadonlyMap<string, stri
   const run = new Run(supervisor);
   try {
     await run.start();
-    await run.overload();
-    await run.outages();
-    await run.idle();
+    for (const experiment of ['overload', 'outages', 'idle'] as const) {
+      if (only === '' || only === experiment) await run[experiment]();
+    }
     return run.figures;
   } finally {
     run.close();
@@ -128,6 +131,7 @@ class Run {
   /** Stops the process of each role that sends the most, which belongs to the leader if any. */
   async outages(): Promise<void> {
     await this.#settleAt(outageClients);
+    await this.#goodput(`${outageClients} clients`, 4000);
     const { nodes } = this.#supervisor;
     for (const role of new Set(nodes.map(({ identity }) => identity.role))) {
       const before = await this.#statuses();
@@ -151,6 +155,7 @@ class Run {
 
   async idle(): Promise<void> {
     await this.#settleAt(0);
+    await pause(2000);
     const before = await this.#statuses();
     await pause(4000);
     const after = await this.#statuses();

@@ -43,7 +43,9 @@ export function roleSource(program: Program, role: Role, limits: ExecLimits): Ro
   const layout = layoutOf(program, role, constant);
   const options = { limits, constant, measure: false };
   const { text, calledFunctions } = moduleOf(program, role, layout, options);
-  return { text, calledFunctions };
+  const special = withoutLatchGuards(role);
+  if (special === null) return { text, calledFunctions };
+  return { text, calledFunctions, latched: roleSource(program, special.role, limits) };
 }
 
 /** Compiles a role. The program must have passed the checker. */
@@ -98,7 +100,8 @@ function latchedCode(
   if (special === null) return null;
   return {
     slots: special.latches.map((name) => defined(layout.slotOf.get(name), 'a latch is a relation')),
-    compile: () => compileRole(program, special.role, { ...options, source: undefined }),
+    compile: () =>
+      compileRole(program, special.role, { ...options, source: options.source?.latched }),
   };
 }
 

@@ -88,7 +88,7 @@ export const defaultRuntimeLimits: RuntimeLimits = {
   pingMs: 200,
   pongMs: 250,
   admissionMs: 200,
-  quotaMin: 32,
+  quotaMin: 64,
   waitingHighBytes: 16 << 20,
   drainMs: 2_000,
 };

@@ -94,6 +94,23 @@ test('a restarted process does not receive messages that were sent to its predec
   );
 });
 
+test('lossy messages for a node that has stopped reading do not slow clients down', () => {
+  const clock = new TestClock();
+  const network = new MemoryNetwork(Prng.fromSeed(2));
+  const receiver = new Receiver(network, clock);
+  const link = linkOn(network, clock);
+  network.settle();
+  receiver.inbound.pauseReading('all');
+  link.send(codec('maybe'), [1]);
+  link.flush();
+  link.housekeep();
+  expect(link.backlog).toBeGreaterThan(0);
+  link.housekeep();
+  expect(link.backlog).toBe(0);
+  link.send(codec('sure'), [1]);
+  expect(link.backlog).toBeGreaterThan(0);
+});
+
 test('a node that stops reading loses lossy messages and is then disconnected', () => {
   const clock = new TestClock();
   const network = new MemoryNetwork(Prng.fromSeed(2));

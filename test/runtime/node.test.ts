@@ -15,6 +15,8 @@ import { defaultRuntimeLimits } from '../../src/runtime/limits.ts';
 import { type Durability, DurableLog } from '../../src/runtime/log/durable-log.ts';
 import type { Batching } from '../../src/runtime/node/dispatcher.ts';
 import { Node } from '../../src/runtime/node/node.ts';
+import { newCounters } from '../../src/runtime/status.ts';
+import { InboundConnections } from '../../src/runtime/transport/inbound.ts';
 import { factCodec } from '../../src/wire/fact-codec.ts';
 import { type MemoryDisk, memoryDisk } from './support/memory-disk.ts';
 import { MemoryNetwork, TestClock } from './support/memory-network.ts';
@@ -295,6 +297,45 @@ test('a stopping node answers earlier requests and accepts no new ones', async (
   }
   expect(isStopped).toBe(true);
   expect(fixture.answers).toEqual(['got(1)', 'done(1)']);
+});
+
+test('a hub whose flush hangs tells its siblings to pause', async () => {
+  const roles = [...program.roles, componentRole('server', 'helper', [])];
+  const split = topologyOf({ ...program, roles }, { clients: 1, functions: {} });
+  const fixture = new NodeFixture('group', 'tick', memoryDisk(), defaultRuntimeLimits, split);
+  await fixture.flush();
+  const pings: boolean[] = [];
+  const helper = new InboundConnections({
+    plan: 'plan',
+    topology: split,
+    identity: defined(split.nodes[1], 'a node'),
+    incarnation: 0,
+    life: 2,
+    codecs: [],
+    limits: defaultRuntimeLimits,
+    clock: fixture.clock,
+    counters: newCounters(),
+    onMessage: () => undefined,
+    onRequest: () => undefined,
+    onSignal: (signal, reply) => {
+      if (signal.kind === 'ping') pings.push(signal.isPaused);
+      reply({ kind: 'pong' });
+    },
+    logLine: () => undefined,
+  });
+  fixture.network.accept = (stream) => helper.accept(stream);
+  fixture.node.setPeers([null, { kind: 'unix', path: 'helper' }]);
+  // Without an `await`, no flush can complete.
+  fixture.send('put', 1, 'one');
+  const nextPing = (): boolean | undefined => {
+    fixture.run();
+    fixture.clock.advance(defaultRuntimeLimits.pingMs);
+    fixture.run();
+    return pings.at(-1);
+  };
+  expect([nextPing(), nextPing()]).toEqual([false, true]);
+  await fixture.flush();
+  expect(nextPing()).toBe(false);
 });
 
 test('back-pressure keeps excess requests at the clients', async () => {

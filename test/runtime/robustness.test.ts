@@ -137,7 +137,7 @@ describe('admission control', () => {
       cluster.run(500);
       return cluster.run(1000);
     };
-    expect(saturated(32)).toBeGreaterThan(0.95 * saturated(16_384));
+    expect(saturated(64)).toBeGreaterThan(0.95 * saturated(16_384));
   });
 
   test('requests are not shed if the clients never retry', () => {

@@ -19,6 +19,8 @@ export interface RoleSource {
   readonly text: string;
   /** The names of the functions that the code calls through `CALL`, in index order. */
   readonly calledFunctions: readonly string[];
+  /** The code without latch guards. A busy process that generated it would stall its member. */
+  readonly latched?: RoleSource;
 }
 
 export interface ModuleOptions {

@@ -4,6 +4,7 @@
  */
 import { rmSync } from 'node:fs';
 import { defined } from '../../base/assert.ts';
+import type { RoleSource } from '../../exec/codegen/compile-kernel.ts';
 import { roleSource } from '../../exec/compile.ts';
 import { type Topology, topologyOf } from '../../exec/topology.ts';
 import type { Program } from '../../ir/program.ts';
@@ -34,6 +35,8 @@ export class Supervisor {
   readonly #folder: DeploymentFolder;
   readonly #records: readonly NodeRecord[];
   readonly #members: readonly MemberRecord[];
+  /** The generated code, by role. */
+  readonly #sources = new Map<string, RoleSource>();
   #lastLife = 0;
   #phase: 'starting' | 'running' | 'stopping' = 'starting';
   #problem: StartProblem | null = null;
@@ -211,12 +214,14 @@ export class Supervisor {
     const options = this.#options;
     const { program } = this.topology;
     const role = defined(roleNamed(program, identity.role), 'the plan has this role');
+    const source = this.#sources.get(role.name) ?? roleSource(program, role, options.limits.exec);
+    this.#sources.set(role.name, source);
     const address = this.#addressFor(record);
     if (address.kind === 'unix') rmSync(address.path, { force: true });
     child.send({
       kind: 'start',
       program,
-      source: roleSource(program, role, options.limits.exec),
+      source,
       functionsFile: options.functionsFile,
       plan: this.plan,
       clients: options.clients,

@@ -234,6 +234,7 @@ export class Link {
   #read(chunk: Buffer, frames: FrameReader): void {
     try {
       frames.push(chunk, (tag, payload) => {
+        if (this.#state === 'closed') return false;
         if (tag === TAG.welcome && this.#state === 'greeting') {
           const { life, received } = readWelcome(payload);
           this.#handleWelcome(life, received);
