@@ -22,6 +22,14 @@ export interface Specialization {
  * lookup, which does not pay for compiling the role again.
  */
 export function withoutLatchGuards(role: Role): Specialization | null {
+  if (!known.has(role)) known.set(role, specialize(role));
+  return known.get(role) ?? null;
+}
+
+/** Generated code is cached by the identity of its role. */
+const known = new WeakMap<Role, Specialization | null>();
+
+function specialize(role: Role): Specialization | null {
   const negated = new Set(
     role.clauses.flatMap(({ body }) =>
       body.flatMap((literal) => (literal.kind === 'negated' ? [literal.atom.relation] : [])),

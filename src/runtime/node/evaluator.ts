@@ -54,7 +54,7 @@ export type EvaluatorFactory = (
 const fullTickCost = 8;
 
 /**
- * A process handles this many inputs before it compiles specialized code, so that start-up does not
+ * A process handles this many inputs before it loads specialized code, so that start-up does not
  * pay for it. The state that must be moved is still small then.
  */
 const coldInputs = 2048;
