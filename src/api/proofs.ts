@@ -3,7 +3,7 @@
 import type { ObligationVerdict } from '../base/search-record.ts';
 import { certifyLink, type Link } from '../certify/chain.ts';
 import type { StepCertificate } from '../certify/proof.ts';
-import { type QueryResult, smtFile, smtFileName } from '../smt/recheck.ts';
+import { type QueryResult, smtFile, smtFileName } from '../smt/query-file.ts';
 import type { Solver } from '../smt/solver.ts';
 import type { SearchedRuns } from './bounded-invariants.ts';
 

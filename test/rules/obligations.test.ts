@@ -2,7 +2,6 @@
  * The solver queries of analyses and certificates. They include both proved and refuted ones, and
  * other solvers agree with every verdict.
  */
-import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { afterAll, expect, test } from 'vitest';
 import { shippedText } from '../../bench/shipped.ts';
@@ -15,14 +14,9 @@ import { checkDeclaredDependencies, provenanceOf } from '../../src/prove/declare
 import { lawsOf } from '../../src/prove/lattice-laws.ts';
 import { obligationsFor } from '../../src/prove/questions.ts';
 import type { Obligation } from '../../src/smt/obligation.ts';
-import {
-  nativeSolvers,
-  type QueryResult,
-  readRecheck,
-  recheckInput,
-} from '../../src/smt/recheck.ts';
 import { createSolver } from '../../src/smt/solver.ts';
 import { loadProgram } from '../../src/syntax/load.ts';
+import { decidedScripts, expectAgreement } from '../support/native-solvers.ts';
 import { shipped } from '../support/protocols.ts';
 import { integration } from '../support/tiers.ts';
 
@@ -85,7 +79,7 @@ test(
     const answered = distinct.map(async (obligation) => {
       return { obligation, verdict: await solver.check(obligation) };
     });
-    expectAgreement(await Promise.all(answered), 'arguments');
+    expectAgreement(decidedScripts(await Promise.all(answered)));
   },
 );
 
@@ -97,7 +91,7 @@ test(
     const { answered } = await ruleProofs(rules, rules, { programs: 0, signal });
     expect(answered.length).toBeGreaterThan(20);
     const distinct = new Map(answered.map((each) => [each.obligation.id, each]));
-    expectAgreement([...distinct.values()], 'certificateArguments');
+    expectAgreement(decidedScripts([...distinct.values()]));
   },
 );
 
@@ -114,35 +108,6 @@ test.each([
     );
     const proofs =
       optimized.kind === 'ok' ? await prove({ plan: optimized.value.document }) : optimized;
-    const scripts = proofs.kind === 'ok' ? [...proofs.value.scripts.values()] : [];
-    expect(scripts.length).toBeGreaterThan(0);
-    const expected = scripts.map((script) => /^; expect: (.*)$/m.exec(script)?.[1]);
-    for (const { command, certificateArguments: args } of nativeSolvers) {
-      const { stdout } = spawnSync(command, args, {
-        input: scripts.join('(reset)\n'),
-        encoding: 'utf8',
-      });
-      expect(stdout.trimEnd().split('\n'), command).toEqual(expected);
-    }
+    expectAgreement(proofs.kind === 'ok' ? [...proofs.value.scripts.values()] : []);
   },
 );
-
-function expectAgreement(
-  answered: readonly QueryResult[],
-  mode: 'arguments' | 'certificateArguments',
-): void {
-  for (const { command, [mode]: args } of nativeSolvers) {
-    const { stdout, error } = spawnSync(command, args, {
-      input: recheckInput(answered),
-      encoding: 'utf8',
-      maxBuffer: 1 << 24,
-    });
-    expect(error, `${command} must be installed`).toBeUndefined();
-    const outcome = readRecheck(answered, stdout);
-    expect(outcome).toEqual({
-      kind: 'checked',
-      count: answered.filter(({ verdict }) => ['proved', 'refuted'].includes(verdict.kind)).length,
-      disagreements: [],
-    });
-  }
-}

@@ -10,7 +10,7 @@
 import { defined } from '../../base/assert.ts';
 import type { Invariant, Program } from '../../ir/program.ts';
 import type { Obligation } from '../../smt/obligation.ts';
-import type { ObligationResult } from '../../smt/recheck.ts';
+import type { ObligationResult } from '../../smt/query-file.ts';
 import type { Solver } from '../../smt/solver.ts';
 import { auxiliaryClaims } from './auxiliary-claims.ts';
 import { type Claim, claimKey, claimOf, derivationsOf } from './claim.ts';

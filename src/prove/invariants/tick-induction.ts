@@ -14,7 +14,7 @@ import type { Invariant, Program } from '../../ir/program.ts';
 import { implies, not } from '../../smt/build.ts';
 import { type Formula, visit } from '../../smt/formula.ts';
 import { type Obligation, obligation } from '../../smt/obligation.ts';
-import type { ObligationResult } from '../../smt/recheck.ts';
+import type { ObligationResult } from '../../smt/query-file.ts';
 import type { Solver } from '../../smt/solver.ts';
 import { conjoinByName } from '../encode/relational.ts';
 import { backgroundAxioms, historyGrowthAxioms, orderByRank } from './axioms.ts';
