@@ -245,3 +245,22 @@ describe('rare schedules', () => {
     expect(alone(edited(mended, from, to), 0)).toMatchObject(disagrees);
   });
 });
+
+test('a run ends if its messages circulate and the state grows without end', soak, () => {
+  const counting = `
+role client external
+role server {
+  relation seen(x: int)
+  seen(x) :- put(_, x)
+  seen(x + 1) :- again(x)
+  persist seen
+  again@me(x) :~ seen(x), x < 5
+  told@c(x) :~ seen(x), client(c)
+}
+channel put(c: client, x: int): client -> server
+channel again(x: int): server -> server
+channel told(x: int): server -> client
+workload { issue put(me, 0 - 1000000) to server until told(5) }
+`;
+  expect(check(counting, counting, oneRound).counterexample).toBeNull();
+});

@@ -46,8 +46,11 @@ export function schedule(system: System, script: Script, options: SchedulerOptio
   return new Scheduler(system, script, options).run();
 }
 
-/** The steps per command after which a run is cut off, because messages may circulate forever. */
-const stepsPerCommandMax = 1_500;
+/**
+ * A run is cut off after this many steps in which no command is sent or answered. Messages may
+ * circulate forever, and make the state grow with every step.
+ */
+const stepsWithoutProgressMax = 1_000;
 
 /** Even a program with expensive steps gets runs of this many commands. */
 const commandsMin = 12;
@@ -98,12 +101,14 @@ class Scheduler {
   run(): ScheduledRun {
     const system = this.#system;
     const start = this.#state;
-    for (let steps = 0; steps < stepsPerCommandMax * (this.#sent.length + 1); steps++) {
+    for (let steps = 0; steps < stepsWithoutProgressMax; steps++) {
       if (system.nonSettlingRoles.size > 0 || system.clients.includesFailure(this.#state.emitted)) {
         break;
       }
       this.#openCommands();
+      const progress = this.#sent.length + this.#answered;
       if (!this.#step()) break;
+      if (this.#sent.length + this.#answered > progress) steps = 0;
     }
     const commands = this.#sent;
     return { start, transitions: this.#transitions, commands, answered: this.#answered };
