@@ -5,6 +5,10 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, expect, test } from 'vitest';
 import { defaultRules as rules } from '../../rules/index.ts';
+import { analyzeProgram } from '../../src/analysis/report.ts';
+import type { Program } from '../../src/ir/program.ts';
+import { type Answer, answerQuestions, questionsOf } from '../../src/prove/answer-questions.ts';
+import { provenanceOf } from '../../src/prove/declared-dependencies.ts';
 import type { Saturated } from '../../src/rewrite/saturate.ts';
 import { createSolver } from '../../src/smt/solver.ts';
 import { programOf } from '../analysis/support.ts';
@@ -16,8 +20,12 @@ afterAll(() => solver.dispose());
 
 const folder = new URL('../data/programs/questions/', import.meta.url);
 
+function load(name: string): Program {
+  return programOf(readFileSync(new URL(`${name}.ir`, folder), 'utf8'));
+}
+
 function optimize(name: string): Promise<Saturated> {
-  return search(programOf(readFileSync(new URL(`${name}.ir`, folder), 'utf8')), rules, solver);
+  return search(load(name), rules, solver);
 }
 
 /**
@@ -55,7 +63,6 @@ test.each([
 test.each([
   ['lease', 'server', 'partition/co-hashing'],
   ['through', 'server', 'partition/co-hashing'],
-  ['window', 'front', 'partition/co-hashing'],
 ])('the refinement checker accepts the partitioned plan of %s', async (name, role, rule) => {
   const found = await optimize(name);
   const [node] = [...found.applications].flatMap(([id, each]) =>
@@ -79,22 +86,31 @@ test.each([
   expect(await proofs(found, 'server', stutters)).toEqual([]);
 });
 
-test('facts below a rising watermark are never read again, so duplicates are harmless', async () => {
-  const found = await optimize('window');
-  expect(await proofs(found, 'front', 'messages-carry-key')).toEqual([
-    'store.6 derives nothing from a held that store.5 deleted | low: -> m (inferred from the clauses)',
+/** Returns the solver's answers on whether the store of a program may forget its facts. */
+function forgettingOf(name: string): Promise<readonly Answer[]> {
+  const program = load(name);
+  const asked = questionsOf(analyzeProgram(program)).filter(({ kind }) => kind === 'forgetting');
+  return answerQuestions({ program, declared: provenanceOf([]) }, asked, solver);
+}
+
+test('facts below a rising watermark are never read again', async () => {
+  expect(await forgettingOf('window')).toMatchObject([
+    { verdict: 'proved', claims: ['store.6 derives nothing from a held that store.5 deleted'] },
   ]);
 });
 
 test('deleting the fact at the watermark itself is refuted', async () => {
-  const found = await optimize('window-wrong');
-  expect(await proofs(found, 'front', 'messages-carry-key')).toEqual([]);
-  expect(rejections(found, 'front', 'messages-carry-key')).toEqual([
-    'refuted: given up: held(0, string0); given up: held(0, string0); given up: low(0); later: get(client0, 0); later: held(0, string0); later: low(0); later: answer(0, string0)',
-  ]);
+  const [answer] = await forgettingOf('window-wrong');
+  expect(answer?.verdict).toBe('refuted');
+  expect(answer?.counterexample).toContain('later: answer(0, string0)');
 });
 
-test('deleting below a watermark that can fall is rejected', async () => {
-  const found = await optimize('window-sinking');
+test('deleting below a watermark that can fall is not proved', async () => {
+  const answers = await forgettingOf('window-sinking');
+  expect(answers.filter(({ verdict }) => verdict === 'proved')).toEqual([]);
+});
+
+test('a duplicate is not harmless if it may reach a store that has restarted', async () => {
+  const found = await optimize('window');
   expect(rejections(found, 'front', 'messages-carry-key')).toHaveLength(1);
 });

@@ -197,6 +197,29 @@ describe('partial operations and lookups', () => {
 });
 
 describe('crashes', () => {
+  test.each([
+    ['k + 1', ['own-messages-stay']],
+    ['k', []],
+  ])('a partition sends to itself under the key %s only if it is its own', async (key, failed) => {
+    const text = `
+      role client external
+      role front { put@s(c, k) :~ write(c, k), server(s) }
+      role server {
+        durable relation log(k: int)
+        log(k) :- put(_, k)
+        persist log
+        hop@me(c, ${key}) :~ put(c, k)
+        ok@c(k) :~ hop(c, k), !log(k)
+      }
+      channel write(c: client, k: int): client -> front
+      channel put(c: client, k: int): front -> server
+      channel hop(c: client, k: int): server -> server
+      channel ok(k: int): server -> client`;
+    const { declined } = await searchWith(text, 'co-hashing');
+    const conditions = declined.filter(({ at }) => at === 'server').map((each) => each.condition);
+    expect(conditions.filter((name) => name === 'own-messages-stay')).toEqual(failed);
+  });
+
   test('a message to the own member does not outrun the flush of its tick', async () => {
     const found = await searchWith(textOf('own-message-outruns-flush'), 'mutually-independent');
     expect(found.declined.map(({ condition }) => condition)).toContain('own-messages-stay');

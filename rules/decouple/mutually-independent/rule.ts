@@ -128,6 +128,7 @@ export const decoupleMutuallyIndependent: RefinementRule = refinement({
   witness: () => ({ kind: 'split' }),
   // Conditions without a rejected example: the matcher proposes groups with disjoint names and
   // leaves the group that clients address in place, so `redirectable`, `owns-its-state` and
-  // `mutually-independent` hold by construction.
+  // `mutually-independent` hold by construction. test/rules/wrong-plans.test.ts has a program
+  // that violates `own-messages-stay`.
   examples,
 });

@@ -61,6 +61,7 @@ export const partitionCoHashing: RefinementRule = refinement({
     coHashLemma,
   ],
   witness: partitionWitness,
+  // test/rules/wrong-plans.test.ts has a program that violates `own-messages-stay`.
   examples: {
     fires: [{ program: program({}), role: 'server' }],
     rejects: [

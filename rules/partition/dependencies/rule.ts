@@ -45,5 +45,6 @@ export const partitionDependencies: RefinementRule = refinement({
     dependencyLemma,
   ],
   witness: partitionWitness,
+  // test/rules/wrong-plans.test.ts has a program that violates `own-messages-stay`.
   examples,
 });
