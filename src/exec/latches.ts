@@ -1,5 +1,5 @@
 /**
- * Specializes a role for the time after its latches are set (ADR 25).
+ * Specializes a role for the time after its latches are set (ADR 24).
  *
  * A latch is a relation without columns that a plain `persist` keeps, so it holds until the process
  * stops. The partitions of a barrier protocol guard their clauses with one, to derive nothing before

@@ -55,3 +55,24 @@ test.each([
   const { text } = codeOf(programOf(votesOf(extra)), 'n');
   expect(/function put_t\d+__tally\(/.test(text)).toBe(hasFacts);
 });
+
+test.each([
+  ['one column', 'voters(count<a>, s) :- votes(a, s, _)'],
+  ['two columns', 'voters(count<a, n % 2>, s) :- votes(a, s, n)'],
+])('a count of %s that several facts share agrees with the reference', (_, counting) => {
+  const text = votesOf(`
+    relation voters(k: int, s: int)
+    ${counting}
+    size@o(k, 100 + s) :~ voters(k, s), other(o)`);
+  // More voters than a group keeps in its list.
+  const vote = fc.tuple(
+    fc.constant('vote'),
+    fc.nat(30),
+    fc.nat(1),
+    fc.integer({ min: 3, max: 60 }),
+  );
+  const tick = fc.array(fc.oneof({ arbitrary: vote, weight: 8 }, input), { maxLength: 8 });
+  const runs = fc.array(tick, { minLength: 10, maxLength: 20 });
+  const property = fc.property(runs, (ticks) => compareWithReference(text, ticks));
+  fc.assert(property, { seed: 20261226, numRuns: 60 });
+});

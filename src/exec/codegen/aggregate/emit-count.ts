@@ -1,11 +1,11 @@
 /**
- * Emits `count` aggregates whose solutions all have distinct rows. Counting rows then equals
- * counting solutions, so a group stores only its plain values and a counter.
+ * Emits `count` aggregates. If all solutions have distinct rows, a group stores only its plain
+ * values and a counter. Otherwise it also stores the counted values.
  */
 
 import { defined } from '../../../base/assert.ts';
 import { JoinWriter } from '../join-writer.ts';
-import { block, type Lines, list } from '../js-source.ts';
+import { block, type Lines, list, range } from '../js-source.ts';
 import { emitDerivation, type ModuleContext, targetOf } from '../module-context.ts';
 import type { ClausePlan } from '../plan/clause-plan.ts';
 import { countsSolutions } from '../plan/solutions.ts';
@@ -16,10 +16,19 @@ import { emitHeadChange, type GroupKind, groupColumns } from './emit-groups.ts';
 export function countKind(context: ModuleContext, plan: ClausePlan): GroupKind {
   // Readers of a virtual count look up the group, so no head facts are produced.
   const isVirtual = targetOf(context, plan).options.virtualCount !== null;
+  const counted = range(plan.head.row.length - groupColumns(plan).length).map((at) => `v${at}`);
+  const value = counted.length === 1 ? 'v0' : list(counted);
+  const rows = countsSolutions(plan)
+    ? { fields: '', parameters: [], update: ['r.count += sg;'], size: '1' }
+    : {
+        fields: ' this.seen = null;',
+        parameters: counted,
+        update: [`r.count += (r.seen ??= newMultiset()).change(sg, ${value});`],
+        size: '1 + r.count',
+      };
   return {
-    fields: 'this.count = 0; this.was = 0;',
-    parameters: [],
-    update: ['r.count += sg;'],
+    ...rows,
+    fields: `this.count = 0; this.was = 0;${rows.fields}`,
     flush: isVirtual
       ? []
       : block('if (r.count !== r.was)', [
@@ -28,7 +37,6 @@ export function countKind(context: ModuleContext, plan: ClausePlan): GroupKind {
           'r.was = r.count;',
         ]),
     isEmpty: 'r.count === 0',
-    size: '1',
   };
 }
 

@@ -9,6 +9,7 @@ import { emitEquals } from '../emit-expression.ts';
 import { block, type Lines } from '../js-source.ts';
 import { emitDerivation, type ModuleContext, targetOf } from '../module-context.ts';
 import type { ClausePlan } from '../plan/clause-plan.ts';
+import { countsSolutions } from '../plan/solutions.ts';
 import { emitHashFunction, emitHashUpgrade, emitRehash, hashesOf } from '../storage/emit-hash.ts';
 import { emitClearField } from '../storage/emit-records.ts';
 
@@ -187,7 +188,7 @@ function emitFlushFunction(index: number, kind: GroupKind): Lines {
 export function emitGroupUpdate(plan: ClausePlan, row: readonly string[], sign: string): string {
   const group = groupColumns(plan).map((at) => defined(row[at], 'a column of the row'));
   const rest = plan.head.parts.flatMap((part) =>
-    part.kind === 'aggregate' && part.aggregate !== 'count'
+    part.kind === 'aggregate' && !countsSolutions(plan)
       ? row.slice(part.at, part.at + part.width)
       : [],
   );

@@ -2,7 +2,7 @@
 
 import type { ModuleContext } from '../module-context.ts';
 import type { ClausePlan } from '../plan/clause-plan.ts';
-import { countsSolutions } from '../plan/solutions.ts';
+import { isCount } from '../plan/solutions.ts';
 import { countKind } from './emit-count.ts';
 import { extremumKind, isExtremum } from './emit-extremum.ts';
 import type { GroupKind } from './emit-groups.ts';
@@ -14,11 +14,11 @@ export function isIncrementalAggregate({ head, strategy }: ClausePlan): boolean 
 
 /** Whether the clause's groups are generated records. Other aggregates use a `GroupTable`. */
 export function hasGroupRecords(plan: ClausePlan): boolean {
-  return isIncrementalAggregate(plan) && (countsSolutions(plan) || isExtremum(plan));
+  return isIncrementalAggregate(plan) && (isCount(plan) || isExtremum(plan));
 }
 
 /** Returns the layout of the clause's group records, or null if it has none. */
 export function groupKind(context: ModuleContext, plan: ClausePlan): GroupKind | null {
   if (!hasGroupRecords(plan)) return null;
-  return countsSolutions(plan) ? countKind(context, plan) : extremumKind(context, plan);
+  return isCount(plan) ? countKind(context, plan) : extremumKind(context, plan);
 }

@@ -33,7 +33,7 @@ import { emitSend, type ModuleContext } from '../module-context.ts';
 import type { ClausePlan } from '../plan/clause-plan.ts';
 import { idleClauses, isEmptyWhenIdle } from '../plan/idle-tick.ts';
 import { isPartial } from '../plan/partial.ts';
-import { countsSolutions, solutionsDiffer } from '../plan/solutions.ts';
+import { isCount, solutionsDiffer } from '../plan/solutions.ts';
 import type { DeltaPropagator } from './delta-propagator.ts';
 import { emitCommit, type Insertion } from './emit-commit.ts';
 import { canRetract, type Retraction } from './emit-retraction.ts';
@@ -239,11 +239,10 @@ export class FastPathWriter {
     }
     const hash = `hash_group_${index}(${names.join(', ')})`;
     const found = `find_group_${index}(${[hash, ...names].join(', ')})`;
-    const isCount = countsSolutions(plan);
     const values = (count: string): readonly string[] =>
       head.parts.flatMap((part) => {
         if (part.kind === 'plain') return [defined(row[part.at], 'a column')];
-        return part.kind === 'aggregate' && !isCount
+        return part.kind === 'aggregate' && !isCount(plan)
           ? row.slice(part.at, part.at + part.width)
           : [count];
       });

@@ -13,15 +13,17 @@ export function solutionsDiffer({ head, goals }: ClausePlan): boolean {
   return goals.every((goal) => goal.kind !== 'match' || goal.args.every(isInRow));
 }
 
-/**
- * Whether the head's only aggregate is a count without a default, and distinct solutions have
- * distinct rows.
- */
-export function countsSolutions(plan: ClausePlan): boolean {
+/** Whether the head's only aggregate is a count without a default. */
+export function isCount(plan: ClausePlan): boolean {
   const aggregates = plan.head.parts.filter((part) => part.kind !== 'plain');
   const [count] = aggregates;
   if (aggregates.length !== 1 || count?.kind !== 'aggregate') return false;
-  return count.aggregate === 'count' && plan.defaultDomains.length === 0 && solutionsDiffer(plan);
+  return count.aggregate === 'count' && plan.defaultDomains.length === 0;
+}
+
+/** Whether the clause is a count, and distinct solutions have distinct rows. */
+export function countsSolutions(plan: ClausePlan): boolean {
+  return isCount(plan) && solutionsDiffer(plan);
 }
 
 /** Whether the head's arguments are the same variables as the goal's. */

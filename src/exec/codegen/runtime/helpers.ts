@@ -16,6 +16,7 @@ import {
   type Value,
 } from '../../value.ts';
 import { Tail } from './log-tail.ts';
+import { Multiset } from './multiset.ts';
 import { RunnersUp } from './runners-up.ts';
 
 /** A longer string is hashed by about this many evenly spaced UTF-16 code units. */
@@ -131,6 +132,7 @@ export interface Runtime {
   readonly inOrder: (sent: Outgoing[], from: number, channel: string) => void;
   readonly distinct: (facts: readonly Fact[]) => readonly Fact[];
   readonly runnersUp: (first: 'least' | 'greatest') => RunnersUp;
+  readonly newMultiset: () => Multiset;
   readonly newTail: (width: number) => Tail;
   readonly tooManySteps: () => never;
   readonly tooManyFacts: (limit: number) => never;
@@ -228,6 +230,7 @@ export const runtime: Runtime = {
   },
   distinct: (facts) => (facts.length < 2 ? facts : FactSet.of(facts).values()),
   runnersUp: (first) => new RunnersUp(first),
+  newMultiset: () => new Multiset(),
   newTail: (width) => new Tail(width),
   tooManySteps: () => {
     throw new EvaluationAbort('tick-diverges', 'a join looks at too many facts');
