@@ -1,6 +1,7 @@
 /** Evaluates constant expressions, such as role sizes, delays and parameter definitions. */
 
 import { assertNever, invariant } from '../base/assert.ts';
+import { memoized } from '../base/memoized.ts';
 import { err, ok, type Result } from '../base/result.ts';
 import type { BinaryOperator, Expression } from './expression.ts';
 import type { Program } from './program.ts';
@@ -11,9 +12,9 @@ export type Constant = number | boolean;
 export type ConstantError = string;
 
 /** Returns the value of each parameter, by name. */
-export function parameterValues(program: Program): ReadonlyMap<string, number> {
-  return new Map(program.parameters.map((parameter) => [parameter.name, parameter.value]));
-}
+export const parameterValues: (program: Program) => ReadonlyMap<string, number> = memoized(
+  (program) => new Map(program.parameters.map((parameter) => [parameter.name, parameter.value])),
+);
 
 /** Evaluates a constant expression that must be an integer. Division rounds down. */
 export function evaluateInteger(

@@ -20,7 +20,7 @@ export interface LoadPoint {
 }
 
 export interface Measured {
-  /** Commands per second with one core per process: the geometric mean over the rounds. */
+  /** Commands per second with one core per process: the trimmed geometric mean of the rounds. */
   readonly capacity: number;
   /** Commands per second without a throttle, when all processes share this machine. */
   readonly throughput: number;

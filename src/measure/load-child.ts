@@ -18,6 +18,13 @@ export interface LoadChildOptions extends Omit<StartLoad, 'kind'> {
 type ReplyKind = Exclude<FromLoad['kind'], 'progress' | 'failed'>;
 
 /** Forks a load generator and wraps its IPC protocol in methods. */
+/** With a large young generation, the requests of thousands of clients die before they are copied. */
+const collectorFlags = [
+  '--min-semi-space-size=64',
+  '--max-semi-space-size=64',
+  '--single-threaded-gc',
+];
+
 export class LoadChild {
   readonly #process: ChildProcess;
   readonly #waiting = new Map<ReplyKind, (message: FromLoad) => void>();
@@ -30,7 +37,7 @@ export class LoadChild {
     this.#process = fork(LOAD_ENTRY, [LOAD_ROLE], {
       stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
       serialization: 'advanced',
-      execArgv: [...(execArgv ?? process.execArgv)],
+      execArgv: [...collectorFlags, ...(execArgv ?? process.execArgv)],
     });
     this.#process.on('message', (message) => this.#receive(message as FromLoad));
     this.#process.on('error', (error) => this.#handleExit(error.message));

@@ -81,6 +81,8 @@ export class LoadGenerator {
   #arrived = 0;
   readonly #free: Client[] = [];
   #open = 0;
+  /** No request is overdue before this time. */
+  #dueAt = 0;
 
   constructor(options: LoadGeneratorOptions) {
     this.#options = options;
@@ -105,6 +107,7 @@ export class LoadGenerator {
 
   setRetryPolicy(retryPolicy: RetryPolicy): void {
     this.#retryPolicy = retryPolicy;
+    this.#dueAt = 0;
   }
 
   /** Replaces the current load. Outstanding commands continue. */
@@ -161,9 +164,12 @@ export class LoadGenerator {
     this.#issueArrivals();
     const { retryMs, timeoutMs } = this.#retryPolicy;
     const now = this.#options.now();
+    if (now < this.#dueAt) return;
+    this.#dueAt = Number.POSITIVE_INFINITY;
     for (const client of this.#clients) {
       const { open } = client;
       if (open === null) continue;
+      this.#watch(open);
       if (now - open.intended > timeoutMs) {
         this.#totals.timedOut += 1;
         this.#close(client, open, 'info');
@@ -186,6 +192,11 @@ export class LoadGenerator {
       open: this.#open,
       waiting: this.#overdue(),
     };
+  }
+
+  #watch({ intended }: Request): void {
+    const { retryMs, timeoutMs } = this.#retryPolicy;
+    this.#dueAt = Math.min(this.#dueAt, intended + Math.min(retryMs ?? timeoutMs, timeoutMs));
   }
 
   #isIdle(): boolean {
@@ -249,6 +260,7 @@ export class LoadGenerator {
     const member = command.member ?? this.#target % Math.max(1, command.members);
     const open = { command, intended, sentAt: 0, member, attempts: 1, answer: null, repliedBy: [] };
     client.open = open;
+    this.#watch(open);
     this.#open += 1;
     this.#totals.issued += 1;
     this.#options.recorder?.invoked(command, this.#options.now());

@@ -15,9 +15,10 @@ export interface ThrottleSetting {
 
 /**
  * The most real time for which an unused share is kept. A machine cannot save idle time at all, but
- * a process must be able to make up for a short wait in the operating system's run queue.
+ * a process must be able to make up for its waits in the operating system's run queue. Linux
+ * enforces the CPU limit of a control group over the same period.
  */
-const creditMs = 20;
+const creditMs = 100;
 
 /** A shorter pause would cost a notable part of the CPU time that it pays for. */
 const pauseMinMs = 2;

@@ -54,7 +54,8 @@ export function verdictSentence({ program, ratio, rewrites }: BenchDocument): st
   return `${subject} ${ratio.capacity.toFixed(2)}x the original's commands${interval}.`;
 }
 
-function sideTable({ original, optimized, measured, model }: BenchDocument): readonly string[] {
+function sideTable(document: BenchDocument): readonly string[] {
+  const { original, optimized, measured, model } = document;
   const row = (
     label: string,
     of: (side: BenchSide) => number | undefined,
@@ -69,7 +70,13 @@ function sideTable({ original, optimized, measured, model }: BenchDocument): rea
   const rows = [
     ['', 'original', 'plan', '', ''],
     ...row('machines', (side) => side.machines, String),
-    ...row('capacity', (side) => side.measured.capacity, rate, 'with one core per process'),
+    [
+      '  capacity',
+      ...[original, optimized].map((side) => rate(side.measured.capacity)),
+      // The ratio is estimated from paired rounds, and may differ a little from the quotient.
+      ratio(1, document.ratio.capacity),
+      'with one core per process',
+    ],
     ...row('  predicted', (side) => side.predicted.throughput, rate, `by the model \`${model}\``),
     ['  bottleneck', original.measured.bottleneck, optimized.measured.bottleneck, '', ''],
     ['    predicted', original.predicted.bottleneck, optimized.predicted.bottleneck, '', ''],

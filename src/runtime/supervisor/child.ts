@@ -27,9 +27,12 @@ const collectorFlags = [
   // By default the young generation shrinks whenever the process is idle, and regrows only as fast
   // as objects survive. A leader then collects seven times as often, and objects that wait for a
   // watermark are copied twice.
-  '--min-semi-space-size=16',
+  '--min-semi-space-size=32',
+  '--max-semi-space-size=32',
+  // Helper threads shorten a pause, but add a quarter to the CPU time of a busy process.
+  '--single-threaded-gc',
   // Start-up leaves little garbage, so full collections during and after it would be wasted.
-  '--initial-old-space-size=32',
+  '--initial-old-space-size=64',
   '--no-memory-reducer-for-small-heaps',
 ];
 
