@@ -111,7 +111,8 @@ export async function optimize(
   void solver.warm();
   try {
     report(request, 'measure', `${base.name} as written`);
-    const original = await measureWorkload(base, request);
+    const probesFastPath = request.model.work.fullTick > 0;
+    const original = await measureWorkload(base, { ...request, probesFastPath });
     if (original.kind === 'err') return original;
     const input = { program: base, profile: original.value };
     const costs = checkedPrediction(input, request.model);
@@ -314,7 +315,13 @@ async function search(
   if (intermediate.kind === 'err') return intermediate;
 
   const roots = [...saturated.roots].map(([role, plan]) => ({ role, plan }));
-  const measured = { program, profile: profile.value };
+  // Observers would keep every input off the fast path, so changed programs inherit its shares.
+  const { fullTickShares = {} } = original;
+  const withShares = (each: Input): Input => ({
+    program: each.program,
+    profile: { ...each.profile, fullTickShares },
+  });
+  const measured = withShares({ program, profile: profile.value });
   return ok(async (exclusions) => {
     report(request, 'extract', `the plan for ${request.objective}`);
     const searched = { base: program, space: exclusions.spaceLeft(saturated), roots };
@@ -327,7 +334,7 @@ async function search(
       seed: request.seed,
       print: printChecked,
       run: original,
-      before: steps.length === 0 ? [] : [input, ...intermediate.value],
+      before: steps.length === 0 ? [] : [input, ...intermediate.value.map(withShares)],
     });
     const refinements = stepsOf(extracted.forest).map(({ node }) =>
       defined(saturated.applications.get(node), 'every step has an application'),

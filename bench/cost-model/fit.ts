@@ -25,7 +25,7 @@ import { type Constraint, isFeasible, nearestTo } from './linear-program.ts';
 
 /** Six data points cannot tell the last three surcharges from the cost of all facts. */
 export const fittedTerms: readonly WorkTerm[] = workTerms.filter(
-  (term) => !['stored', 'retained', 'collected'].includes(term),
+  (term) => !['stored', 'retained', 'fullTick'].includes(term),
 );
 
 /** A published plan, with its throughput and the work of its roles. */

@@ -19,7 +19,7 @@ export interface Observed {
   /** The median latency of a single client, and the chain of messages that it waited for. */
   readonly latencyMs: number;
   readonly path: Pick<CriticalPath, 'hops' | 'flushes'>;
-  /** The commands per batch at the busiest process, at saturation. */
+  /** The messages per batch at the busiest process, at saturation. */
   readonly batch: number;
 }
 
@@ -29,7 +29,7 @@ interface RoleSample extends Sample {
 }
 
 /** Windows below saturation only serve to tell the cost of a batch from that of its messages. */
-const sweepWeight = 0.2;
+const sweepWeight = 0.1;
 
 /**
  * Measures the programs side by side. Returns null if the host's signal aborted the run.
@@ -47,7 +47,10 @@ export async function observe(
   const observed: Observed[] = [];
   for (const [index, program] of programs.entries()) {
     const { sweep, windows, unloaded } = at(trials, index);
-    const profile = await measureWorkload(program, settings.deployment);
+    const profile = await measureWorkload(program, {
+      ...settings.deployment,
+      probesFastPath: true,
+    });
     const latencyMs = unloaded?.latencyMs?.p50;
     if (profile.kind === 'err' || latencyMs === undefined || windows.some((w) => !w.commands)) {
       throw new MeasurementFailure(`${program.name} answered no command; the machine is too busy`);
@@ -66,21 +69,38 @@ export async function observe(
           weight: isSaturated ? 1 : sweepWeight,
         };
       });
-    const saturated = windows.map((window) => samplesOf(window, true));
-    const bottlenecks = saturated.map((each) =>
-      each.reduce((a, b) => (b.microseconds > a.microseconds ? b : a)),
-    );
+    const saturated = pooled(windows.map((window) => [window, samplesOf(window, true)]));
+    const bottleneck = saturated.reduce((a, b) => (b.microseconds > a.microseconds ? b : a));
     observed.push({
       program: program.name,
-      samples: [...saturated.flat(), ...sweep.flatMap((window) => samplesOf(window, false))].filter(
+      samples: [...saturated, ...sweep.flatMap((window) => samplesOf(window, false))].filter(
         ({ microseconds }) => microseconds > 0,
       ),
       latencyMs,
       path: profile.value.path ?? { hops: 2, flushes: 0 },
-      batch: 1 / median(bottlenecks.map(({ ticks }) => ticks)),
+      batch: bottleneck.work.receive / bottleneck.ticks,
     });
   }
   return observed;
+}
+
+/**
+ * Averages each role's samples over the commands of all windows. A full garbage collection or a
+ * snapshot of the log falls into few windows, but every command has a part in it.
+ */
+function pooled(
+  windows: readonly (readonly [WindowMetrics, readonly RoleSample[]])[],
+): readonly RoleSample[] {
+  const all = windows.flatMap(([{ commands }, samples]) =>
+    samples.map((sample) => ({ commands, sample })),
+  );
+  return Array.from(groupBy(all, ({ sample }) => sample.role).values(), (group) => {
+    const mean = (of: 'ticks' | 'flushes' | 'microseconds'): number =>
+      sum(group.map(({ commands, sample }) => commands * sample[of])) /
+      sum(group.map(({ commands }) => commands));
+    const [ticks, flushes, microseconds] = [mean('ticks'), mean('flushes'), mean('microseconds')];
+    return { ...at(group, 0).sample, ticks, flushes, microseconds };
+  });
 }
 
 /** The measured and the fitted CPU time per command of a role at saturation, in microseconds. */
@@ -98,18 +118,18 @@ export function fitModel(
   dollarsPerMachineHour: number,
 ): { readonly model: CostModel; readonly residuals: readonly Residual[] } {
   const { work, tick, flush } = fitCosts(observed.flatMap(({ samples }) => samples));
-  const commands = Math.max(1, Math.round(median(observed.map(({ batch }) => batch))));
+  const messages = Math.max(1, Math.round(median(observed.map(({ batch }) => batch))));
   const costs = {
     work: mapWork((term) => rounded(work[term])),
-    batching: { commands, tick: rounded(tick), flush: rounded(flush) },
+    batching: { messages, tick: rounded(tick), flush: rounded(flush) },
   };
-  const residuals = observed.flatMap(({ program, samples }) => {
-    const saturated = samples.filter(({ isSaturated }) => isSaturated);
-    return [...groupBy(saturated, ({ role }) => role)].map(([role, group]) => {
-      const measured = median(group.map(({ microseconds }) => microseconds));
-      return { program, role, measured, predicted: timeOf(at(group, 0).work, unitCosts(costs)) };
-    });
-  });
+  const residuals = observed.flatMap(({ program, samples }) =>
+    samples
+      .filter(({ isSaturated }) => isSaturated)
+      .map(({ role, microseconds, work }) => {
+        return { program, role, measured: microseconds, predicted: timeOf(work, unitCosts(costs)) };
+      }),
+  );
   const squares = residuals.map(({ measured, predicted }) => (predicted / measured - 1) ** 2);
   const inMemory = observed.filter(({ path }) => path.flushes === 0);
   const hopMs = median(inMemory.map(({ latencyMs, path }) => latencyMs / path.hops));
@@ -130,7 +150,7 @@ export function fitModel(
     provenance: {
       work: `microseconds; fitted by \`optimize calibrate\` to the CPU time of the processes of ${names}`,
       batching:
-        'the commands per batch at a saturated process, and microseconds per batch and flush',
+        'the messages per batch at a saturated process, and microseconds per batch and flush',
       latency: 'milliseconds; from the median latency of a single client on loopback',
       dollarsPerMachineHour: 'the price in the model `published`',
       tolerance: 'a fraction; the root-mean-square relative error of the fitted CPU times',

@@ -6,10 +6,11 @@
  * the share that remains after partitioning.
  */
 
-import { sum } from '../base/collections.ts';
+import { groupBy, sum } from '../base/collections.ts';
 import { memoized } from '../base/memoized.ts';
 import type { Clause } from '../ir/clause.ts';
 import { atomsOf } from '../ir/clause.ts';
+import { eventRelations } from '../ir/events.ts';
 import type { Expression } from '../ir/expression.ts';
 import { headOperators, operators } from '../ir/operator.ts';
 import type { Channel, Program } from '../ir/program.ts';
@@ -87,9 +88,9 @@ export function componentLoad(view: ComponentView, measured: Measured): Componen
     fact: count(facts),
     aggregate: count(facts.filter(aggregates)),
     sync: Math.min(load.syncs, count(facts.filter((clause) => writesToDisk(durable, clause)))),
-    stored: count(insertions(facts, () => true)),
-    retained: count(insertions(facts, ({ body }) => body.length === 1)),
-    collected: count(facts.filter(collectsRows)),
+    stored: count(insertions(facts)),
+    retained: retainedFacts(view, load),
+    fullTick: count(facts) * (measured.profile.fullTickShares?.[view.component.role] ?? 0),
   };
   const arrivals = received.map(({ channel, traffic, keys }) => {
     const functions = (of: Expression): KeyDistribution | undefined =>
@@ -189,19 +190,6 @@ function aggregates(clause: Clause): boolean {
   return headOperators(clause.head).some((name) => chargedTo[operators[name].cost] === 'aggregate');
 }
 
-function collectsRows(clause: Clause): boolean {
-  const { args } = clause.head;
-  const [first, ...others] = args.filter((arg) => arg.kind === 'aggregate');
-  if (first === undefined) return false;
-  if (others.length > 0 || first.fallback !== null) return true;
-  if (first.aggregate !== 'count') return !['min', 'max'].includes(first.aggregate);
-  const row = args.flatMap((arg) => (arg.kind === 'plain' ? [arg.value] : arg.of));
-  const inRow = new Set(row.flatMap((each) => (each.kind === 'variable' ? [each.name] : [])));
-  return clause.body
-    .flatMap((literal) => (literal.kind === 'atom' ? literal.atom.args : []))
-    .some((arg) => arg.kind === 'wildcard' || (arg.kind === 'variable' && !inRow.has(arg.name)));
-}
-
 function durableOf({ role }: ComponentView): ReadonlySet<string> {
   return new Set(role.relations.flatMap(({ durable, name }) => (durable ? [name] : [])));
 }
@@ -214,14 +202,34 @@ function carries({ kind, head, body }: Clause): boolean {
   );
 }
 
-/** Returns the clauses that add facts to a relation which has a carrying clause that `isCounted`. */
-function insertions(
-  clauses: readonly Clause[],
-  isCounted: (carrying: Clause) => boolean,
-): readonly Clause[] {
-  const carrying = clauses.filter((clause) => carries(clause) && isCounted(clause));
-  const kept = new Set(carrying.map(({ head }) => head.relation));
+/** Returns the clauses that add facts to a relation which is kept. */
+function insertions(clauses: readonly Clause[]): readonly Clause[] {
+  const kept = new Set(clauses.filter(carries).map(({ head }) => head.relation));
   return clauses.filter((clause) => kept.has(clause.head.relation) && !carries(clause));
+}
+
+/**
+ * Returns the facts per command that go into relations from which the profiling run deleted nothing.
+ * Two kinds of relation do not count. A table that inputs overwrite grows only until it has seen
+ * every key. And the engine keeps a log in a ring buffer if it is in memory, is filled by `:+`
+ * clauses, and is truncated.
+ */
+function retainedFacts(view: ComponentView, load: RoleLoad): number {
+  const { clauses } = view.component;
+  const events = eventRelations(view.program, view.role);
+  const durable = durableOf(view);
+  const byRelation = groupBy(insertions(clauses), ({ head }) => head.relation);
+  const counts = [...byRelation].map(([relation, inserting]) => {
+    const guards = clauses
+      .filter((clause) => clause.head.relation === relation && carries(clause))
+      .flatMap(({ body }) => body.filter((literal) => literal.kind === 'negated'));
+    const isOverwritten = guards.some(({ atom }) => events.has(atom.relation));
+    const isAppended = !durable.has(relation) && inserting.every(({ kind }) => kind === 'next');
+    if (isOverwritten || (isAppended && guards.length > 0)) return 0;
+    const inserted = sum(inserting.map(({ id }) => load.derived[id] ?? 0));
+    return (load.grown?.[relation] ?? 0) >= 0.99 * inserted ? inserted : 0;
+  });
+  return sum(counts);
 }
 
 /** A clause that only persists a durable fact writes nothing. */

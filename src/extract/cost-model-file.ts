@@ -18,7 +18,7 @@ const costMax = 1e9;
 
 const cost = z.number().nonnegative().max(costMax);
 
-const batching = z.strictObject({ commands: cost.min(1), tick: cost, flush: cost });
+const batching = z.strictObject({ messages: cost.min(1), tick: cost, flush: cost });
 
 const schema = z.strictObject({
   schema: z.literal(COST_MODEL_SCHEMA),
@@ -37,9 +37,9 @@ const schema = z.strictObject({
     sync: cost,
     stored: cost.default(0),
     retained: cost.default(0),
-    collected: cost.default(0),
+    fullTick: cost.default(0),
   } satisfies Record<keyof Work, z.ZodType<number>>),
-  batching: batching.default({ commands: 1, tick: 0, flush: 0 }),
+  batching: batching.default({ messages: 1, tick: 0, flush: 0 }),
   latency: z.strictObject({ hopMs: cost, jitterMs: cost, syncMs: cost }),
   dollarsPerMachineHour: cost,
   // By default, every gain counts.

@@ -21,7 +21,7 @@ export const workTerms = [
   'sync',
   'stored',
   'retained',
-  'collected',
+  'fullTick',
 ] as const;
 
 /**
@@ -40,10 +40,10 @@ export const workTerms = [
  * - `sync`: a tick that writes to disk. It covers the log record and the system call; waiting for
  *   the disk takes no processor time.
  * - `stored`: a surcharge for a fact that outlives its tick, and so is indexed and later deleted.
- * - `retained`: a further surcharge for a fact that is never deleted. Its table outgrows the caches,
- *   and the garbage collector copies and traces it.
- * - `collected`: a further surcharge for an aggregate that must keep the rows of each group. A single
- *   minimum or maximum need not, nor a count of distinct solutions.
+ * - `retained`: a further surcharge for a fact that outlives many commands, such as an entry of a
+ *   log. Its table outgrows the caches, and the garbage collector copies and traces it.
+ * - `fullTick`: a surcharge for a fact whose input leaves the engine's fast path. Such a fact passes
+ *   through tables instead of local variables.
  */
 export type WorkTerm = (typeof workTerms)[number];
 
@@ -80,8 +80,8 @@ export interface LatencyCosts {
  * has a queue, so each command bears only a small part of them.
  */
 export interface Batching {
-  /** The commands that share a tick at a saturated process. It is 1 without batching. */
-  readonly commands: number;
+  /** The received messages that share a tick at a saturated process. It is 1 without batching. */
+  readonly messages: number;
   /** Microseconds per tick: waking up, reading the sockets and writing to them. */
   readonly tick: number;
   /** Microseconds per flush of the log. */
@@ -118,8 +118,8 @@ export function mapWork(value: (term: WorkTerm) => number): Work {
 
 /** Returns the microseconds per unit of each term at a saturated process. */
 export function unitCosts({ work, batching }: Pick<CostModel, 'work' | 'batching'>): Work {
-  const { commands, tick, flush } = batching;
-  return { ...work, wake: work.wake + tick / commands, sync: work.sync + flush / commands };
+  const { messages, tick, flush } = batching;
+  return { ...work, receive: work.receive + tick / messages, sync: work.sync + flush / messages };
 }
 
 /** Returns the relative gain that does not justify more machines under the given cap, or none. */

@@ -4,6 +4,8 @@
  */
 
 export interface LoadProfile {
+  /** By role: the fraction of its facts that the engine derives in full ticks, not on its fast path. */
+  readonly fullTickShares?: Readonly<Record<string, number>>;
   /** The number of commands that were counted. */
   readonly commands: number;
   /**
@@ -44,6 +46,8 @@ export interface RoleLoad {
   readonly sent: Readonly<Record<string, Traffic>>;
   /** Newly derived facts, by the id of any other clause. */
   readonly derived: Readonly<Record<string, number>>;
+  /** The net growth of each relation that grew, in facts. Absent if none did. */
+  readonly grown?: Readonly<Record<string, number>>;
   /** Ticks that wrote to disk. */
   readonly syncs: number;
 }

@@ -20,13 +20,17 @@ async function observed(): Promise<readonly Observed[]> {
   const found: Observed[] = [];
   for (const name of readdirSync(folder)) {
     const program = load(readFileSync(join(folder, name), 'utf8'));
-    const profile = await measureWorkload(program, { seed: 0, functions: {} });
+    const profile = await measureWorkload(program, {
+      seed: 0,
+      functions: {},
+      probesFastPath: true,
+    });
     if (profile.kind === 'err' || profile.value.path === null) throw new Error(`${name} runs`);
     const { path } = profile.value;
     const samples = [...roleLoads({ program, profile: profile.value })].flatMap(
       ([role, { work }]) =>
         [500, 20].map((batch) => {
-          const [ticks, flushes] = [1 / batch, work.sync / batch];
+          const [ticks, flushes] = [work.receive / batch, work.sync / batch];
           const microseconds = timeOf(work, truth) + 80 * ticks + 200 * flushes;
           return {
             role,
@@ -50,10 +54,10 @@ test('the calibration programs exercise every term, and the fit recovers known c
   const samples = all.flatMap((each) => each.samples);
   expect(workTerms.filter((term) => samples.every(({ work }) => work[term] === 0))).toEqual([]);
   const { model } = fitModel(all, 'test', 1);
-  expect(model.batching).toEqual({ commands: 500, tick: 80, flush: 200 });
+  expect(model.batching).toEqual({ messages: 500, tick: 80, flush: 200 });
   expect(model.latency).toMatchObject({ hopMs: 0.05, syncMs: 2 });
   expect(model.tolerance).toBeLessThan(0.01);
-  expect(unitCosts(model).wake).toBeCloseTo(80 / 500);
+  expect(unitCosts(model).receive).toBeCloseTo(0.3 + 80 / 500);
   expect(readCostModel(writeCostModel(model), 'model.json')).toEqual({ kind: 'ok', value: model });
 });
 

@@ -1,5 +1,5 @@
 /** Accumulates the messages, derived facts and flushes of each process for a load profile. */
-import { defined } from '../../base/assert.ts';
+import { at, defined } from '../../base/assert.ts';
 import { groupBy } from '../../base/collections.ts';
 import { sortedBy } from '../../base/order.ts';
 import type { TickStats } from '../../exec/node-state.ts';
@@ -24,10 +24,15 @@ interface ProcessTotals {
 export class LoadCounter {
   readonly #deployment: Deployment;
   readonly #totals: readonly ProcessTotals[];
+  readonly #sizesOf: (process: Process) => readonly number[];
+  readonly #initialSizes: readonly (readonly number[])[];
   readonly #keys = new Map<string, KeySketch>();
 
-  constructor(deployment: Deployment) {
+  /** `sizesOf` returns the number of facts that a process now keeps in each of its relations. */
+  constructor(deployment: Deployment, sizesOf: (process: Process) => readonly number[]) {
     this.#deployment = deployment;
+    this.#sizesOf = sizesOf;
+    this.#initialSizes = deployment.processes.map(sizesOf);
     this.#totals = deployment.processes.map(({ code }) => ({
       received: new Map(),
       sent: new Map(),
@@ -58,8 +63,8 @@ export class LoadCounter {
     for (const { stats } of ticks) {
       if (stats === null) continue;
       if (stats.flushed) sums.syncs += 1;
-      stats.derived.forEach((count, at) => {
-        if (count > 0) sums.derived[at] = (sums.derived[at] ?? 0) + count;
+      stats.derived.forEach((count, place) => {
+        if (count > 0) sums.derived[place] = (sums.derived[place] ?? 0) + count;
       });
     }
   }
@@ -73,12 +78,17 @@ export class LoadCounter {
 
   /** Returns the load per command of every process. */
   processes(commands: number): readonly RoleLoad[] {
-    return this.#deployment.processes.map(({ index, name, role, code }) => {
+    return this.#deployment.processes.map((process) => {
+      const { index, name, role, code } = process;
       const { received, sent, derived, syncs } = this.#totalsOf(index);
       const sends = new Set(code.sends);
       const facts = code.clauseIds
-        .map((clause, at) => [clause, derived[at] ?? 0] as const)
+        .map((clause, place) => [clause, derived[place] ?? 0] as const)
         .filter(([clause, count]) => count > 0 && !sends.has(clause));
+      const grown = this.#sizesOf(process).flatMap((size, slot) => {
+        const growth = size - at(at(this.#initialSizes, index), slot);
+        return growth > 0 ? [[at(code.names, slot), growth / commands] as const] : [];
+      });
       return {
         role,
         process: name,
@@ -90,6 +100,7 @@ export class LoadCounter {
             count / commands,
           ]),
         ),
+        ...(grown.length === 0 ? {} : { grown: Object.fromEntries(grown) }),
         syncs: syncs / commands,
       };
     });

@@ -20,6 +20,7 @@ interface MeasureOptions {
   readonly functions: ExternalFunctions;
   /** Once it aborts, each phase of the run stops after one command. */
   readonly signal?: AbortSignal;
+  readonly probesFastPath?: boolean;
 }
 
 /**
@@ -42,7 +43,7 @@ export const measuredRoleClausesMax = 5_000;
  */
 export async function measureWorkload(
   program: Program,
-  { seed, functions, signal }: MeasureOptions,
+  { seed, functions, signal, probesFastPath = false }: MeasureOptions,
 ): Promise<Result<MeasuredLoad, readonly Diagnostic[]>> {
   const { name, roles, workload } = program;
   if (workload === null) return err([planMessages.report('PL0001', undefined, { program: name })]);
@@ -51,7 +52,7 @@ export async function measureWorkload(
   const isTooLong = clauses > measuredClausesMax || Math.max(...sizes) > measuredRoleClausesMax;
   const isUneven = workload.zipf !== undefined || workload.commands.some(({ toAny }) => toAny);
   const commands = isUneven ? sampledCommands : defaultLoadOptions.commands;
-  const options = { ...defaultLoadOptions, commands, seed, functions };
+  const options = { ...defaultLoadOptions, commands, seed, functions, probesFastPath };
   if (isTooLong) return ok(nominalLoad(program, options.commands));
   const profile = await runTimeSliced(measureLoadTimeSliced(program, options), signal);
   if (profile.kind === 'err') {

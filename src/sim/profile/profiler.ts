@@ -7,6 +7,7 @@
  * leader has been elected) and a warm-up has run.
  */
 
+import { sum } from '../../base/collections.ts';
 import { Prng } from '../../base/prng.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import { runToCompletion, type TimeSliced } from '../../base/time-slice.ts';
@@ -28,6 +29,7 @@ import {
 } from '../dependency-monitor.ts';
 import { type Deployment, deployTimeSliced, type Process } from '../deployment.ts';
 import { EventQueue } from '../event-queue.ts';
+import { FastPathProbe } from './fast-path-probe.ts';
 import { LoadCounter } from './load-counter.ts';
 
 export interface LoadOptions {
@@ -39,6 +41,8 @@ export interface LoadOptions {
   readonly functions: ExternalFunctions;
   /** Commands per second of simulated time, which determines the timers' share of the work. */
   readonly nominalRate: number;
+  /** Whether to measure `fullTickShares`, for which every role is compiled a second time. */
+  readonly probesFastPath: boolean;
   readonly limits: LoadLimits;
 }
 
@@ -71,6 +75,7 @@ export const defaultLoadOptions: LoadOptions = {
   functions: {},
   // The rate of the systems that the cost model is fitted to.
   nominalRate: 50_000,
+  probesFastPath: false,
   limits: { messagesMax: 100_000, timersMax: 2_000, workMax: 5_000_000 },
 };
 
@@ -95,13 +100,10 @@ export function* measureLoadTimeSliced(
 ): TimeSliced<Result<MeasuredLoad, RuntimeFault>> {
   const clients = Math.max(1, Math.min(program.workload?.clients ?? 1, 16));
   const { functions } = options;
-  const deployment = yield* deployTimeSliced(program, {
-    clients,
-    functions,
-    measure: true,
-    limits: defaultExecLimits,
-  });
-  const run = new LoadRun(deployment, options);
+  const deployed = (measure: boolean): TimeSliced<Deployment> =>
+    deployTimeSliced(program, { clients, functions, measure, limits: defaultExecLimits });
+  const probe = options.probesFastPath ? new FastPathProbe(yield* deployed(false)) : null;
+  const run = new LoadRun(yield* deployed(true), probe, options);
   yield* run.boot();
   yield* run.commands(1);
   yield* run.chooseMember();
@@ -114,6 +116,7 @@ export function* measureLoadTimeSliced(
     answered,
     roles: run.counter.roles(issued),
     keys: run.counter.keys(),
+    ...(probe === null ? {} : { fullTickShares: probe.fullTickShares() }),
     path: mostFrequent(run.paths),
     brokenDependencies: run.brokenDependencies.map(describeBrokenDependency),
     commandsLeftOut: options.commands - issued,
@@ -151,6 +154,7 @@ class LoadRun {
   readonly #dependencies: DependencyMonitor;
   readonly #options: LoadOptions;
   readonly #cluster: Cluster;
+  readonly #probe: FastPathProbe | null;
   readonly #clients: Clients;
   readonly #clientCount: number;
   readonly #events = new EventQueue();
@@ -160,11 +164,12 @@ class LoadRun {
   #issued = 0;
   #work = 0;
 
-  constructor(deployment: Deployment, options: LoadOptions) {
+  constructor(deployment: Deployment, probe: FastPathProbe | null, options: LoadOptions) {
     const { program, clients } = deployment;
     const commands = Number.POSITIVE_INFINITY;
     const retryMs = program.workload?.retryMs ?? null;
     this.#options = options;
+    this.#probe = probe;
     this.#dependencies = new DependencyMonitor(program, (broken) =>
       this.brokenDependencies.push(broken),
     );
@@ -172,12 +177,17 @@ class LoadRun {
     this.#cluster = new Cluster(deployment);
     this.#clients = new Clients(program, { clients, commands }, Prng.fromSeed(options.seed));
     this.#retryUs = retryMs === null ? null : retryMs * 1000;
-    this.counter = new LoadCounter(deployment);
+    this.counter = new LoadCounter(deployment, () => []);
   }
 
   startCounting(): void {
-    this.counter = new LoadCounter(this.#cluster.deployment);
+    this.counter = new LoadCounter(this.#cluster.deployment, ({ index, code }) =>
+      Array.from({ length: code.relationCount }, (_, slot) =>
+        code.carried.has(slot) ? this.#cluster.machine(index).carriedCount(slot) : 0,
+      ),
+    );
     this.paths = [];
+    this.#probe?.startCounting();
   }
 
   /**
@@ -350,6 +360,7 @@ class LoadRun {
       return;
     }
     this.counter.recordTicks(process, ticks);
+    this.#probe?.repeat(index, inputs, ticks.length, sum(ticks.flatMap(derivedIn)));
     let flushed = 0;
     for (const tick of ticks) {
       for (const sent of tick.sent) {
@@ -372,6 +383,10 @@ class LoadRun {
       this.#events.after(delayMs * 1000, event);
     }
   }
+}
+
+function derivedIn({ stats }: TickOutput): readonly number[] {
+  return stats?.derived ?? [];
 }
 
 function extendChain(
