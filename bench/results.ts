@@ -1,11 +1,11 @@
 /**
  * Regenerates the figures in `docs/results.md` and the README.
  *
- *     npm run results                  all sections, in about 30 minutes
- *     npm run results -- plans summary only these sections
+ *     npm run results                  all sections, in about an hour
+ *     npm run results -- plans experts only these sections
  *
- * The section `measured` needs an otherwise idle machine. All others are deterministic, except for
- * the seconds in `certificates` and `coverage`.
+ * The sections `measured` and `larger` need an otherwise idle machine. All others are deterministic,
+ * except for the seconds in `certificates` and `coverage`.
  */
 
 import { writeFileSync } from 'node:fs';

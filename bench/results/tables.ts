@@ -2,7 +2,7 @@
 
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { availableParallelism, tmpdir } from 'node:os';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { publishedModel } from '../../cost-models/index.ts';
@@ -24,6 +24,7 @@ import { headerLines, tableLine } from '../markdown-table.ts';
 import { paxosScope } from '../paxos-scope.ts';
 import { type Case, optimizeText, shippedText } from '../shipped.ts';
 import { compareWithExperts, type ExpertsRow, expertsCases } from './experts.ts';
+import { measuredDefaults, measuredLarger } from './measured.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 
@@ -35,15 +36,12 @@ interface Protocol extends Case {
 
 const paxos: Protocol = { title: 'Multi-Paxos', name: 'paxos', machines: 20, scope: paxosScope };
 const voting: Protocol = { title: 'Voting', name: 'voting', machines: 26 };
-const twoPhase: Protocol = { title: 'Two-phase commit', name: '2pc', machines: 46 };
-const chain: Protocol = { title: 'Chain replication', name: 'chain', machines: 20 };
-const tickets: Protocol = { title: 'Ticket counter', name: 'tickets', machines: 6 };
 
 const protocols: readonly Protocol[] = [
   paxos,
   { ...paxos, title: 'Multi-Paxos, small', machines: 10 },
   voting,
-  twoPhase,
+  { title: 'Two-phase commit', name: '2pc', machines: 46 },
   { title: '2PC with recovery', name: '2pc-recovery', machines: 46, scope: { retries: 0 } },
   { title: 'Verified key-value store', name: 'verified-kvs', machines: 20 },
   { title: 'Key-value store', name: 'kvs', machines: 8 },
@@ -53,11 +51,11 @@ const protocols: readonly Protocol[] = [
     machines: 20,
     scope: { statesMax: 100_000, statesPerSearchMax: 20_000 },
   },
-  chain,
+  { title: 'Chain replication', name: 'chain', machines: 20 },
   { title: 'CORFU', name: 'corfu', machines: 20, scope: { retries: 0 } },
   { title: 'Rate limiter', name: 'quota', machines: 12 },
   { title: 'Blob store', name: 'blob-store', machines: 15 },
-  tickets,
+  { title: 'Ticket counter', name: 'tickets', machines: 6 },
 ];
 
 const planOf = memoized(async (protocol: Protocol): Promise<PlanDocument> => {
@@ -81,14 +79,6 @@ async function table<T>(
   const lines = [headerLines(header)];
   for (const each of cases) lines.push(tableLine(await rowOf(each)));
   return lines.join('\n');
-}
-
-function summary(): Promise<string> {
-  const header = ['Protocol', 'Machines', 'Predicted throughput'];
-  return table(header, [paxos, voting, twoPhase, chain, tickets], async (protocol) => {
-    const plan = await planOf(protocol);
-    return [protocol.title, machinesOf(plan), gainOf(plan)];
-  });
 }
 
 function plans(): Promise<string> {
@@ -246,20 +236,6 @@ function runOnPlan(document: PlanDocument, command: string, flags: readonly stri
   }
 }
 
-async function measured(): Promise<string> {
-  const header = ['Protocol', 'Machines', 'Predicted', 'Throughput', 'Capacity', 'Histories'];
-  const rows = await table(header, [paxos, voting, twoPhase], async (protocol) => {
-    const document = await planOf(protocol);
-    const flags = ['--mode', 'wall', '--repeats', '3', '--json'];
-    const { ratio, original, optimized } = JSON.parse(runOnPlan(document, 'bench', flags));
-    const histories = new Set([original.history.verdict, optimized.history.verdict]);
-    const ratios = [gainOf(document), times(ratio.throughput), times(ratio.capacity)];
-    return [protocol.title, machinesOf(document), ...ratios, [...histories].join(', ')];
-  });
-  const date = new Date().toISOString().slice(0, 10);
-  return `${rows}\n\nMeasured on ${date} with ${availableParallelism()} cores and Node ${process.version}.`;
-}
-
 async function picture(): Promise<string> {
   const path = 'docs/images/voting.svg';
   writeFileSync(join(root, path), runOnPlan(await planOf(voting), 'emit', ['--target', 'svg']));
@@ -276,7 +252,6 @@ export interface Section {
 }
 
 export const sections: readonly Section[] = [
-  { name: 'summary', document: 'README.md', compute: summary },
   { name: 'picture', document: 'README.md', compute: picture },
   ...Object.entries({
     plans,
@@ -287,7 +262,8 @@ export const sections: readonly Section[] = [
     published,
     experts,
     verification,
-    measured,
+    measured: measuredDefaults,
+    larger: measuredLarger,
   }).map(([name, compute]) => ({ name, document: 'docs/results.md', compute })),
 ];
 

@@ -1,4 +1,4 @@
-/** The predictions in the README and in docs/results.md are those that the code makes today. */
+/** The predictions in docs/results.md are those that the code makes today. */
 
 import { expect, test } from 'vitest';
 import { locate, sections } from '../../bench/results/tables.ts';
@@ -6,7 +6,7 @@ import { soakUnless } from '../support/tiers.ts';
 
 // test/experts/experts.test.ts checks the table `experts`.
 for (const section of sections) {
-  if (!['summary', 'plans', 'published'].includes(section.name)) continue;
+  if (!['plans', 'published'].includes(section.name)) continue;
   const isQuick = section.name === 'published';
   test(`\`npm run results -- ${section.name}\` changes nothing`, soakUnless(isQuick), async () => {
     expect(locate(section).content).toBe(await section.compute());

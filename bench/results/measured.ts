@@ -1,0 +1,75 @@
+/** Runs `optimize bench` on the shipped protocols, and tabulates predicted beside measured gains. */
+
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { availableParallelism, tmpdir } from 'node:os';
+import { basename, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import type { BenchDocument, BenchSide } from '../../src/cli/commands/bench/document.ts';
+import type { PlanDocument } from '../../src/plan/document.ts';
+import { headerLines, tableLine } from '../markdown-table.ts';
+
+const root = fileURLToPath(new URL('../..', import.meta.url));
+const costly = join(root, 'test/cases/scaling/costly-functions');
+
+/** A program, and the flags of `optimize` for it. */
+type Case = readonly [file: string, ...flags: string[]];
+
+/** The default plan of every shipped protocol. */
+export function measuredDefaults(): Promise<string> {
+  return measuredTable(readdirSync(join(root, 'protocols')).map((file) => [file]));
+}
+
+/** Plans with more machines, with client routes, or with expensive functions. */
+export function measuredLarger(): Promise<string> {
+  return measuredTable([
+    ['voting.ir', '--machines', '26'],
+    ['2pc.ir', '--machines', '46'],
+    ['kvs.ir', '--machines', '8', '--route-clients'],
+    [`${costly}.ir`, '--machines', '3', '--functions', `${costly}.mjs`],
+  ]);
+}
+
+async function measuredTable(cases: readonly Case[]): Promise<string> {
+  const header = ['Program', 'Machines', 'Predicted', 'Measured', '95 % interval', 'Verdict'];
+  const lines = [headerLines([...header, 'Original: predicted, measured', 'Plan: the same'])];
+  for (const each of cases) {
+    lines.push(tableLine(rowOf(each)));
+    console.error(lines.at(-1));
+  }
+  const date = new Date().toISOString().slice(0, 10);
+  const footer = `Measured on ${date} with ${availableParallelism()} cores and Node ${process.version}.`;
+  return [...lines, '', footer].join('\n');
+}
+
+function rowOf([file, ...flags]: Case): readonly string[] {
+  const cwd = mkdtempSync(join(tmpdir(), 'compart-'));
+  const run = (...argv: readonly string[]): string =>
+    execFileSync(process.execPath, [join(root, 'dist/src/cli/main.js'), ...argv], {
+      cwd,
+      encoding: 'utf8',
+      stdio: 'pipe',
+    });
+  const functionsAt = flags.includes('--functions') ? flags.indexOf('--functions') : flags.length;
+  const label = `\`${[basename(file), ...flags.slice(0, functionsAt)].join(' ')}\``;
+  try {
+    run(file, ...flags, '--out', 'plan.json');
+    const plan: PlanDocument = JSON.parse(readFileSync(join(cwd, 'plan.json'), 'utf8'));
+    const machines = `${plan.original.machines} to ${plan.plan.machines}`;
+    if (plan.trace.length === 0) return [label, machines, '1.00x', '', '', 'unchanged', '', ''];
+    // A wrong history makes the command fail, and the table is then not written.
+    const { ratio, verdict, original, optimized }: BenchDocument = JSON.parse(
+      run('bench', 'plan.json', ...flags.slice(functionsAt), '--repeats', '5', '--json'),
+    );
+    const gains = [ratio.predicted, ratio.capacity].map((each) => `${each.toFixed(2)}x`);
+    const interval = ratio.interval?.map((bound) => bound.toFixed(2)).join(' to ') ?? '';
+    return [label, machines, ...gains, interval, verdict, rates(original), rates(optimized)];
+  } finally {
+    rmSync(cwd, { recursive: true, force: true });
+  }
+}
+
+function rates({ predicted, measured }: BenchSide): string {
+  const thousands = (rate: number): number => Number((rate / 1000).toPrecision(3));
+  return `${thousands(predicted.throughput)}, ${thousands(measured.capacity)} k/s`;
+}
