@@ -59,7 +59,7 @@ function rowOf([file, ...flags]: Case): readonly string[] {
     if (plan.trace.length === 0) return [label, machines, '1.00x', '', '', 'unchanged', '', ''];
     // A wrong history makes the command fail, and the table is then not written.
     const { ratio, verdict, original, optimized }: BenchDocument = JSON.parse(
-      run('bench', 'plan.json', ...flags.slice(functionsAt), '--repeats', '5', '--json'),
+      run('bench', 'plan.json', ...flags.slice(functionsAt), '--json'),
     );
     const gains = [ratio.predicted, ratio.capacity].map((each) => `${each.toFixed(2)}x`);
     const interval = ratio.interval?.map((bound) => bound.toFixed(2)).join(' to ') ?? '';

@@ -223,8 +223,8 @@ function handleControlMessage(message: ToNode): void {
 
 if (process.argv[2] === NODE_FLAG && process.send !== undefined) {
   // By default V8 lets garbage accumulate for several hundred thousand commands, which inflates
-  // resident memory.
-  setFlagsFromString('--heap-growing-percent=20');
+  // resident memory. With a much smaller value, a growing log is traced again and again.
+  setFlagsFromString('--heap-growing-percent=100');
   process.on('message', handleControlMessage);
   process.on('disconnect', () => process.exit(0));
   process.on('SIGTERM', stop);

@@ -30,8 +30,8 @@ test.each([0.01, 0.5, 30])('a busy process gets its share with batches of %f ms'
 test('a process cannot save up a long idle time', () => {
   const { state, work } = setUp(0.1);
   state.now += 10_000;
-  // 10 ms of work take 100 ms at this share, less the work itself and 20 ms of credit.
-  expect(work(10)).toBeCloseTo(70);
+  // 20 ms of work take 200 ms at this share, less the work itself and 100 ms of credit.
+  expect(work(20)).toBeCloseTo(80);
 });
 
 test('without a share nothing pauses, and the clock slows down without a jump', () => {
