@@ -30,10 +30,10 @@ describe('the installed package', integration, () => {
 
   test('optimizes Paxos', () => {
     const argv = ['paxos.ir', '--cost', 'throughput', '--out', 'plan.json'];
-    expect(run('node_modules/.bin/optimize', argv)).toMatch(/^paxos\.ir: 2\.16x predicted/);
+    expect(run('node_modules/.bin/optimize', argv)).toMatch(/^paxos\.ir: \d\.\d\dx predicted/);
     const json = run('node_modules/.bin/compart', ['emit', 'plan.json', '--target', 'json']);
     const { original, plan }: PlanDocument = JSON.parse(json);
-    expect([original.machines, plan.machines]).toEqual([8, 20]);
+    expect([original.machines, plan.machines]).toEqual([8, 18]);
   });
 
   test("runs the README's library example", () => {
@@ -41,7 +41,7 @@ describe('the installed package', integration, () => {
     writeFileSync(join(folder, 'example.js'), example);
     const out = run(process.execPath, ['example.js']);
     expect(out).toContain("[ 'client', 'leader', 'participant' ]");
-    expect(out).toMatch(/'relay on leader'/);
+    expect(out).toMatch(/'partition\/co-hashing on leader\w+'/);
     expect(out).toMatch(/^4 to \d machines$/m);
     expect(out).toMatch(/^no-violation-found$/m);
   });

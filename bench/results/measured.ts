@@ -20,11 +20,9 @@ export function measuredDefaults(): Promise<string> {
   return measuredTable(readdirSync(join(root, 'protocols')).map((file) => [file]));
 }
 
-/** Plans with more machines, with client routes, or with expensive functions. */
+/** Plans with client routes, or with expensive functions. */
 export function measuredLarger(): Promise<string> {
   return measuredTable([
-    ['voting.ir', '--machines', '26'],
-    ['2pc.ir', '--machines', '46'],
     ['kvs.ir', '--machines', '8', '--route-clients'],
     [`${costly}.ir`, '--machines', '3', '--functions', `${costly}.mjs`],
   ]);

@@ -174,7 +174,8 @@ function* rankPlans(problem: Problem): TimeSliced<Ranking> {
 
 /**
  * The best plan is the smallest one within the model's tolerance of the fastest. The fastest plan is
- * then the runner-up.
+ * then the runner-up. If that plan is itself within the tolerance of the one with the fewest
+ * machines, the latter wins.
  */
 function rankByThroughput({
   table,
@@ -184,13 +185,18 @@ function rankByThroughput({
 }: Problem): readonly PlanForest[] {
   const best = fastestWithin(periodSweep, machinesMax);
   if (best === null) return [];
-  const enough = cheapestForest(
-    table,
-    best.period * (1 + toleranceOf(request.model, request.machinesMax)),
-  );
-  const small = fastestWithin(periodSweep, enough?.machines ?? machinesMax) ?? best;
-  const [first, second] = cheapestAt(table, small.period, machinesMax);
-  const next = small.machines < best.machines ? best : second;
+  const margin = 1 + toleranceOf(request.model, request.machinesMax);
+  const smallestNear = ({ period }: PlanForest): PlanForest => {
+    const machines = cheapestForest(table, period * margin)?.machines ?? machinesMax;
+    return fastestWithin(periodSweep, machines) ?? best;
+  };
+  const small = smallestNear(best);
+  const smaller = smallestNear(small);
+  const isSmallest = fastestWithin(periodSweep, smaller.machines - 1) === null;
+  const [chosen, larger] =
+    isSmallest && smaller.machines < small.machines ? [smaller, small] : [small, best];
+  const [first, second] = cheapestAt(table, chosen.period, machinesMax);
+  const next = chosen.machines < larger.machines ? larger : second;
   return [first, next].filter((forest) => forest !== undefined);
 }
 

@@ -112,7 +112,8 @@ const machineUsageMax = 0.7;
 /** The real latency that the default number of clients aims at. Windows must be much longer. */
 const latencyMs = 400;
 const clientsMax = 4096;
-const timeoutMs = 20_000;
+/** A client gives up after this much real time, and not before the slowed clock shows the other. */
+const timeoutMs = { real: 20_000, slowed: 3_000 };
 
 class Run {
   readonly systems: SystemUnderTest[] = [];
@@ -275,7 +276,10 @@ class Run {
 
 function retryPolicyOf({ workload }: Program, timeFactor: number): RetryPolicy {
   const retryMs = workload?.retryMs ?? null;
-  return { retryMs: retryMs === null ? null : retryMs * timeFactor, timeoutMs };
+  return {
+    retryMs: retryMs === null ? null : retryMs * timeFactor,
+    timeoutMs: Math.max(timeoutMs.real, timeoutMs.slowed * timeFactor),
+  };
 }
 
 /**

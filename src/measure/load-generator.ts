@@ -11,6 +11,7 @@ import { defined } from '../base/assert.ts';
 import type { Prng } from '../base/prng.ts';
 import { equalValues, type Fact } from '../exec/value.ts';
 import type { Program } from '../ir/program.ts';
+import { channelNamed } from '../ir/schema.ts';
 import { type Command, commandOn, drawCommand } from '../sim/workload.ts';
 import { LatencyHistogram } from './latency-histogram.ts';
 import type { Load, LoadReading, RetryPolicy } from './load-protocol.ts';
@@ -153,7 +154,7 @@ export class LoadGenerator {
     } else {
       const earlier = client.recent.find(({ command }) => command.isAnswer(channel, fact));
       if (earlier === undefined) this.#totals.stray += 1;
-      else this.#checkLateReply(earlier, member, fact);
+      else this.#checkLateReply(earlier, member, channel, fact);
     }
   }
 
@@ -288,13 +289,17 @@ export class LoadGenerator {
   }
 
   /**
-   * Checks a reply to a closed request. Each member may reply once per attempt, and all replies
-   * must be equal. The exception is a retried read, which may execute again and see a newer write.
+   * Checks a reply to a closed request. All replies must be equal, except that a retried read may
+   * execute again and see a newer write. On a `bag` channel, where clients count the copies, each
+   * member may reply only once per attempt.
    */
-  #checkLateReply(request: Request, member: number, fact: Fact): void {
+  #checkLateReply(request: Request, member: number, channel: string, fact: Fact): void {
     const { repliedBy, attempts, answer, command } = request;
     repliedBy.push(member);
-    if (repliedBy.filter((each) => each === member).length > attempts) this.#totals.duplicated += 1;
+    const isRepeated = repliedBy.filter((each) => each === member).length > attempts;
+    if (isRepeated && channelNamed(this.#options.program, channel)?.flags.bag === true) {
+      this.#totals.duplicated += 1;
+    }
     if (answer === null) request.answer = fact;
     else if (!equalFacts(answer, fact) && !(attempts > 1 && this.#isRead(command))) {
       this.#totals.contradictory += 1;

@@ -2,6 +2,7 @@
 
 import { writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { publishedModel } from '../../cost-models/index.ts';
 import { at } from '../../src/base/assert.ts';
 import type { Source } from '../../src/base/source.ts';
 import { certifyLink, linksOf } from '../../src/certify/chain.ts';
@@ -38,7 +39,7 @@ let plan: PlanDocument;
 
 beforeAll(async () => {
   freshFolder();
-  plan = await planOf(shippedSource('kvs'), { machinesMax: 8, routeClients: true });
+  plan = await planOf(shippedSource('kvs'), { machinesMax: 8, routeClients: true, model: publishedModel });
 });
 
 /** Certifies the plan's only step with another text or witness. */

@@ -61,6 +61,16 @@ test('the calibration programs exercise every term, and the fit recovers known c
   expect(readCostModel(writeCostModel(model), 'model.json')).toEqual({ kind: 'ok', value: model });
 });
 
+test('the profile tells which facts leave the fast path, and which accumulate', async () => {
+  const samples = (await observed()).flatMap((each) => each.samples);
+  const workOf = (name: string) => samples.find(({ role }) => role === name)?.work;
+  // The checker derives several facts of one relation per message, which needs a table.
+  expect(workOf('checker')?.fullTick).toBeCloseTo(workOf('checker')?.fact ?? 0);
+  expect(workOf('register')).toMatchObject({ fullTick: 0, retained: 0 });
+  expect(workOf('collector')).toMatchObject({ stored: 3, retained: 0 });
+  expect(workOf('vault')).toMatchObject({ retained: 1 });
+});
+
 async function planOf(options: OptimizeOptions) {
   const text = readFileSync(join(root, 'protocols/voting.ir'), 'utf8');
   const result = await optimize({ name: 'voting.ir', text }, options);

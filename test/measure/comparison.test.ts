@@ -75,6 +75,12 @@ test('the interval is that of the t distribution on the logarithms', () => {
   expect(interval?.map(Math.log)[1]).toBeCloseTo(1 + 4.303 / Math.sqrt(3));
 });
 
+test('one stalled round in eight does not decide the ratio', () => {
+  const { mean, interval } = estimateRatio([1.4, 1.5, 1.6, 0.05, 1.5, 1.4, 1.6, 1.5]);
+  expect(mean).toBeCloseTo(1.48);
+  expect(interval?.[0]).toBeGreaterThan(1.3);
+});
+
 test('the share leaves room for all processes and for the load generator', () => {
   const usage = { busiestCores: 0.2, totalCores: 1.6, generatorCores: 0.4 };
   expect(shareFor(windowOf(1, usage), 2)).toBeCloseTo(0.14);

@@ -179,8 +179,16 @@ test('an unanswered request is retried at the next member and finally abandoned'
   expect(recorder.events.map(({ type }) => type)).toEqual(['invoke', 'info']);
 });
 
-test('a member may reply once per attempt, and all replies must be equal', () => {
+test('an equal reply may be repeated, because clients cannot observe that', () => {
   const { generator, sent, answer } = setUp();
+  generator.start({ kind: 'closed', clients: 1, commands: 2 });
+  for (const value of ['v', 'v', 'w']) answer(sent[0], value, 0);
+  expect(generator.totals).toMatchObject({ duplicated: 0, contradictory: 1 });
+});
+
+test('on a `bag` channel a member may reply once per attempt', () => {
+  const bag = text.replace('server -> client', 'server -> client bag');
+  const { generator, sent, answer } = setUp({ text: bag });
   generator.start({ kind: 'closed', clients: 1, commands: 2 });
   answer(sent[0], 'v', 0);
   // The other member replies too, as replicas do.

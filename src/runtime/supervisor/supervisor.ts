@@ -38,6 +38,8 @@ export class Supervisor {
   /** The generated code, by role. */
   readonly #sources = new Map<string, RoleSource>();
   #lastLife = 0;
+  /** A throttled process takes this many times as long to report. */
+  #timeFactor = 1;
   #phase: 'starting' | 'running' | 'stopping' = 'starting';
   #problem: StartProblem | null = null;
   #onChange: (() => void) | null = null;
@@ -136,6 +138,7 @@ export class Supervisor {
 
   /** Throttles the running processes for a benchmark (see `throttle.ts`). */
   throttle(setting: ThrottleSetting): void {
+    this.#timeFactor = setting.timeFactor;
     for (const { child } of this.#records) child?.send({ kind: 'throttle', setting });
   }
 
@@ -419,8 +422,8 @@ export class Supervisor {
     const now = systemClock.now();
     for (const record of this.#records) {
       const hasSiblings = this.#memberOf(record).domain.nodes.length > 1;
-      if (hasSiblings && record.phase === 'up' && now - record.lastMessageAt > leaseMs)
-        record.child?.kill();
+      const isSilent = now - record.lastMessageAt > leaseMs * this.#timeFactor;
+      if (hasSiblings && record.phase === 'up' && isSilent) record.child?.kill();
     }
     this.#schedule(Math.max(50, leaseMs / 4), () => this.#checkLeases());
   }
