@@ -18,6 +18,11 @@ export interface RuntimeLimits extends WireLimits {
   /** Maximum number of inputs in one batch. */
   readonly batchMax: number;
   /**
+   * Batches of expensive inputs shrink until they take this long. Otherwise all requests could travel
+   * as one batch, and only one process of a pipeline would work at a time.
+   */
+  readonly batchMs: number;
+  /**
    * High-water mark for queued inputs plus ticks that wait for the disk. Above it the node stops
    * reading from clients; above four times as much, from all peers.
    */
@@ -75,6 +80,7 @@ export const defaultRuntimeLimits: RuntimeLimits = {
   frameMs: 10_000,
   connectionsMax: 512,
   batchMax: 1024,
+  batchMs: 20,
   inboxHigh: 16_384,
   queueHighBytes: 1 << 20,
   queueLossyBytes: 8 << 20,

@@ -85,6 +85,9 @@ interface Marker {
 /** With `batching: none`, the number of inputs evaluated before yielding to the network. */
 const unbatchedMax = 64;
 
+/** A slow batch, perhaps one with a garbage collection, does not shrink the next below this size. */
+const batchMin = 16;
+
 export class Node {
   readonly #options: NodeOptions;
   readonly #counters: Counters = newCounters();
@@ -105,6 +108,8 @@ export class Node {
   #held: HeldMessages[] = [];
   #isScheduled = false;
   #phase: 'waiting' | 'running' | 'stopping' | 'ended' = 'waiting';
+  /** The number of inputs that take `batchMs`, at the speed of the last batch. */
+  #affordable = Number.POSITIVE_INFINITY;
   #idleRounds = 0;
   #isPolling = false;
   #wasPaused = false;
@@ -327,7 +332,8 @@ export class Node {
     // Expiries get their own tick, because a message in the same tick could delete the fact.
     if (this.#expired.length > 0) this.#expire();
     const isUnbatched = this.#options.batching === 'none';
-    const size = isUnbatched ? 1 : this.#options.limits.batchMax;
+    const { clock, limits } = this.#options;
+    const size = isUnbatched ? 1 : Math.min(limits.batchMax, this.#affordable);
     for (
       let batches = isUnbatched ? unbatchedMax : 1;
       batches > 0 && this.#inbox.size > 0;
@@ -335,8 +341,11 @@ export class Node {
     ) {
       const batch = this.#inbox.take(size);
       this.#count(batch);
+      const began = clock.now();
       this.#evaluate(batch);
       if (this.#isEnded()) return;
+      const inputsPerMs = batch.length / (clock.now() - began);
+      this.#affordable = Math.max(batchMin, Math.ceil(limits.batchMs * inputsPerMs));
     }
     this.#passMarkers();
     this.#flush();
