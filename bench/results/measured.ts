@@ -1,6 +1,6 @@
 /** Runs `optimize bench` on the shipped protocols, and tabulates predicted beside measured gains. */
 
-import { execFileSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
@@ -42,11 +42,10 @@ async function measuredTable(cases: readonly Case[]): Promise<string> {
 
 function rowOf([file, ...flags]: Case): readonly string[] {
   const cwd = mkdtempSync(join(tmpdir(), 'compart-'));
-  const run = (...argv: readonly string[]): string =>
-    execFileSync(process.execPath, [join(root, 'dist/src/cli/main.js'), ...argv], {
+  const run = (...argv: readonly string[]) =>
+    spawnSync(process.execPath, [join(root, 'dist/src/cli/main.js'), ...argv], {
       cwd,
       encoding: 'utf8',
-      stdio: 'pipe',
     });
   const functionsAt = flags.includes('--functions') ? flags.indexOf('--functions') : flags.length;
   const label = `\`${[basename(file), ...flags.slice(0, functionsAt)].join(' ')}\``;
@@ -55,10 +54,9 @@ function rowOf([file, ...flags]: Case): readonly string[] {
     const plan: PlanDocument = JSON.parse(readFileSync(join(cwd, 'plan.json'), 'utf8'));
     const machines = `${plan.original.machines} to ${plan.plan.machines}`;
     if (plan.trace.length === 0) return [label, machines, '1.00x', '', '', 'unchanged', '', ''];
-    // A wrong history makes the command fail, and the table is then not written.
-    const { ratio, verdict, original, optimized }: BenchDocument = JSON.parse(
-      run('bench', 'plan.json', ...flags.slice(functionsAt), '--json'),
-    );
+    const { status, stdout } = run('bench', 'plan.json', ...flags.slice(functionsAt), '--json');
+    if (status !== 0) return [label, machines, '', '', '', `exit status ${status}`, '', ''];
+    const { ratio, verdict, original, optimized }: BenchDocument = JSON.parse(stdout);
     const gains = [ratio.predicted, ratio.capacity].map((each) => `${each.toFixed(2)}x`);
     const interval = ratio.interval?.map((bound) => bound.toFixed(2)).join(' to ') ?? '';
     return [label, machines, ...gains, interval, verdict, rates(original), rates(optimized)];

@@ -11,7 +11,7 @@ import { ruleProofs } from '../../src/api/rule-proofs.ts';
 import { withSolver } from '../../src/api/with-solver.ts';
 import { defined } from '../../src/base/assert.ts';
 import { memoized } from '../../src/base/memoized.ts';
-import { type PlanDocument, rules, verify, writePlan } from '../../src/index.ts';
+import { optimize, type PlanDocument, rules, verify, writePlan } from '../../src/index.ts';
 import { defaultScope, type Scope } from '../../src/verify/model/scope.ts';
 import { type CheckedEdit, checkEdits } from '../../test/certify/support/edits.ts';
 import { harmfulMutants } from '../../test/certify/support/mutants.ts';
@@ -35,12 +35,11 @@ interface Protocol extends Case {
 }
 
 const paxos: Protocol = { title: 'Multi-Paxos', name: 'paxos', machines: 20, scope: paxosScope };
-const voting: Protocol = { title: 'Voting', name: 'voting', machines: 26 };
 
 const protocols: readonly Protocol[] = [
   paxos,
   { ...paxos, title: 'Multi-Paxos, small', machines: 10 },
-  voting,
+  { title: 'Voting', name: 'voting', machines: 26 },
   { title: 'Two-phase commit', name: '2pc', machines: 46 },
   { title: '2PC with recovery', name: '2pc-recovery', machines: 46, scope: { retries: 0 } },
   { title: 'Verified key-value store', name: 'verified-kvs', machines: 20 },
@@ -238,7 +237,9 @@ function runOnPlan(document: PlanDocument, command: string, flags: readonly stri
 
 async function picture(): Promise<string> {
   const path = 'docs/images/voting.svg';
-  writeFileSync(join(root, path), runOnPlan(await planOf(voting), 'emit', ['--target', 'svg']));
+  const result = await optimize({ name: 'voting.ir', text: shippedText('voting') });
+  if (result.kind === 'err') throw new Error('voting is optimized');
+  writeFileSync(join(root, path), runOnPlan(result.value.document, 'emit', ['--target', 'svg']));
   return `![The voting protocol before and after optimization](${path})`;
 }
 

@@ -39,7 +39,11 @@ let plan: PlanDocument;
 
 beforeAll(async () => {
   freshFolder();
-  plan = await planOf(shippedSource('kvs'), { machinesMax: 8, routeClients: true, model: publishedModel });
+  plan = await planOf(shippedSource('kvs'), {
+    machinesMax: 8,
+    routeClients: true,
+    model: publishedModel,
+  });
 });
 
 /** Certifies the plan's only step with another text or witness. */
