@@ -2,6 +2,7 @@
 
 import { writeFileSync } from 'node:fs';
 import { beforeAll, expect, test } from 'vitest';
+import { publishedModel } from '../../cost-models/index.ts';
 import {
   analyze,
   load,
@@ -53,7 +54,7 @@ let plan: PlanDocument;
 beforeAll(async () => {
   const source = { name: 'store.ir', text };
   program = unwrap(load(source)).program;
-  plan = unwrap(await optimize(source, { machinesMax: 6 })).document;
+  plan = unwrap(await optimize(source, { machinesMax: 6, model: publishedModel })).document;
   freshFolder();
   writeFileSync('store.ir', text);
   writeFileSync('plan.json', writePlan(plan));

@@ -3,6 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { publishedModel } from '../../cost-models/index.ts';
 import { componentLoad } from '../../src/extract/component-load.ts';
 import { type OptimizeOptions, optimize, type PlanDocument, rules } from '../../src/index.ts';
 import { printProgram } from '../../src/ir/print/program.ts';
@@ -117,6 +118,7 @@ test('a plan that partitions by an expensive function pays for it', async () => 
     functions: { shelf: (k) => k, seal: (k) => k },
     rules: rules.filter(({ name }) => name === 'partition/dependencies'),
     machinesMax: 20,
+    model: publishedModel,
   });
   expect(plan.roles.find(({ name }) => name === 'back')?.partitionKey).toEqual(['shelf(k)']);
   expect(plan.predicted.bottleneck).toBe('front');
