@@ -42,7 +42,7 @@ test('the built command runs a plan', () => {
 
 test('the built command measures a plan against its original', integration, () => {
   const flags = ['--repeats', '1', '--warmup', '0', '--duration', '1'];
-  const report = JSON.parse(built('bench', 'latest', ...flags, '--json'));
+  const report = JSON.parse(built('bench', 'voting.ir', ...flags, '--json'));
   expect(report.ratio.capacity).toBeGreaterThan(0);
 });
 
