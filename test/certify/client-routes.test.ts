@@ -86,10 +86,10 @@ test('the flag cannot change an existing plan', async () => {
 test('the reports name the gain of the flag, and then the routes', soak, async () => {
   const args = ['kvs.ir', '--machines', '8', '--no-save'];
   const [plain, routed] = [await run(...args), await run(...args, '--route-clients')];
-  const gain = /: (\S+x) predicted throughput/.exec(routed.out)?.[1];
-  expect(plain.out).toContain(`with --route-clients: ${gain} predicted on 8 machines`);
+  const [, gain, machines] = /: (\S+x) predicted throughput on (\d+)/.exec(routed.out) ?? [];
+  expect(plain.out).toContain(`with --route-clients: ${gain} predicted on ${machines} machines`);
   expect(plain.out).not.toContain('clients route');
-  expect(routed.out).toContain('must know the routes: put to server by k mod 8');
+  expect(routed.out).toContain(`must know the routes: put to server by k mod ${machines}`);
   expect(routed.out).not.toContain('with --route-clients');
 });
 

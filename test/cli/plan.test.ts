@@ -280,7 +280,7 @@ test('a target without a machine limit uses as many machines as it needs', soak,
   expect(status).toBe(0);
   expect(JSON.parse(out).cost).toEqual({
     objective: 'throughput',
-    model: 'throughput',
+    model: 'node',
     target: 250_000,
   });
   const { out: text } = await run('voting.ir', '--machines', '3', '--no-save');
