@@ -254,13 +254,14 @@ role server {
   seen(x) :- put(_, x)
   seen(x + 1) :- again(x)
   persist seen
-  again@me(x) :~ seen(x), x < 5
+  again@me(x) :~ seen(x), x < 1000000
   told@c(x) :~ seen(x), client(c)
 }
 channel put(c: client, x: int): client -> server
 channel again(x: int): server -> server
 channel told(x: int): server -> client
-workload { issue put(me, 0 - 1000000) to server until told(5) }
+workload { issue put(me, 0) to server until told(1000000) }
 `;
-  expect(check(counting, counting, oneRound).counterexample).toBeNull();
+  const options = { ...oneRound, comparedCommands: 2 };
+  expect(check(counting, counting, options).counterexample).toBeNull();
 });
