@@ -30,8 +30,8 @@ export interface OrderOptions {
   readonly bound: Iterable<string>;
   /** The index of the goal that reads the delta and so must come first, or null. */
   readonly first: number | null;
-  /** Whether a slot is expected to hold few facts. */
-  readonly isSmall: (slot: number) => boolean;
+  /** Whether the goal, which reads `slot`, is expected to match few facts. */
+  readonly isSmall: (slot: number, goal: Goal) => boolean;
 }
 
 /** Converts a literal to a goal. */
@@ -151,7 +151,7 @@ function scoreOf(
       if (!goal.args.every((arg) => canMatch(arg, bound))) return 0;
       const known = goal.args.filter((arg) => isKnown(arg, bound)).length;
       if (known === goal.args.length) return 700;
-      return 1 + (options.isSmall(goal.slot) ? 300 : 0) + Math.min(known, 20) * 10;
+      return 1 + (options.isSmall(goal.slot, goal) ? 300 : 0) + Math.min(known, 20) * 10;
     }
   }
 }

@@ -173,9 +173,10 @@ function* rankPlans(problem: Problem): TimeSliced<Ranking> {
 }
 
 /**
- * The best plan is the smallest one within the model's tolerance of the fastest. The fastest plan is
- * then the runner-up. If that plan is itself within the tolerance of the one with the fewest
- * machines, the latter wins.
+ * Returns the best plan and a runner-up. Machines are spent only on gains above the model's
+ * tolerance, so the best plan is the smallest one within the tolerance of the fastest. If it does
+ * not beat the original by the tolerance either, the original is best. A larger plan that was passed
+ * over in this way is the runner-up.
  */
 function rankByThroughput({
   table,

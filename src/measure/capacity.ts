@@ -112,7 +112,7 @@ const machineUsageMax = 0.7;
 /** The real latency that the default number of clients aims at. Windows must be much longer. */
 const latencyMs = 400;
 const clientsMax = 4096;
-/** A client gives up after this much real time, and not before the slowed clock shows the other. */
+/** A client abandons a request once both the real and the slowed clock have advanced this far. */
 const timeoutMs = { real: 20_000, slowed: 3_000 };
 
 class Run {

@@ -1,7 +1,7 @@
 /**
  * Checks the client history of a benchmark run. A program with a key-value interface is checked for
  * linearizability and lost writes. For any other program, every request must be answered, and its
- * replies must be unique and consistent.
+ * replies must agree. On a `bag` channel, a member must also reply at most once per attempt.
  */
 import { groupBy } from '../base/collections.ts';
 import { compareNumbers, sorted } from '../base/order.ts';

@@ -17,7 +17,6 @@ export interface LoadChildOptions extends Omit<StartLoad, 'kind'> {
 
 type ReplyKind = Exclude<FromLoad['kind'], 'progress' | 'failed'>;
 
-/** Forks a load generator and wraps its IPC protocol in methods. */
 /** With a large young generation, the requests of thousands of clients die before they are copied. */
 const collectorFlags = [
   '--min-semi-space-size=64',
@@ -25,6 +24,7 @@ const collectorFlags = [
   '--single-threaded-gc',
 ];
 
+/** Forks a load generator and wraps its IPC protocol in methods. */
 export class LoadChild {
   readonly #process: ChildProcess;
   readonly #waiting = new Map<ReplyKind, (message: FromLoad) => void>();

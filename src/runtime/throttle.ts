@@ -15,8 +15,7 @@ export interface ThrottleSetting {
 
 /**
  * The most real time for which an unused share is kept. A machine cannot save idle time at all, but
- * a process must be able to make up for its waits in the operating system's run queue. Linux
- * enforces the CPU limit of a control group over the same period.
+ * a process must be able to make up for its waits in the operating system's run queue.
  */
 const creditMs = 100;
 

@@ -147,6 +147,19 @@ test('buffered slots are executed without full ticks', () => {
   expect([machine.runFastPath(inputs, 0), machine.settled]).toEqual([inputs.length, true]);
 });
 
+test('a self-join looks up the new fact and does not scan the table', () => {
+  const clauses = [
+    'b(x, y) :- two(x, y)',
+    'persist b',
+    'out@o(x, y) :~ b(x, y), b(x, z), y != z, other(o)',
+  ];
+  const code = codeOf(programOf(roleWith(clauses)), 'n', { limits: { joinStepsMax: 20 } });
+  const inputs = messages(Array.from({ length: 200 }, (_, x) => ['two', x, 0]));
+  const machine = new Machine(code, 0);
+  settle(machine, []);
+  expect(machine.runFastPath(inputs, 0)).toBe(inputs.length);
+});
+
 /** A role that keeps facts until a bound passes them. */
 function boundedBy(extra: readonly string[]): string {
   return `

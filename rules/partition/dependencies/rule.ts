@@ -45,6 +45,6 @@ export const partitionDependencies: RefinementRule = refinement({
     dependencyLemma,
   ],
   witness: partitionWitness,
-  // test/rules/wrong-plans.test.ts has a program that violates `own-messages-stay`.
+  // `own-messages-stay` is shared with `partition/co-hashing`, and tested there.
   examples,
 });

@@ -200,17 +200,16 @@ function partitioning({ partitionKey }: PlanRole, routes: readonly string[]): re
 
 /** Lists the rejected rewrites of an unchanged program, starting with those of its bottleneck. */
 function whyUnchanged(
-  { declined, original, search, frontier, cost, runnerUp }: PlanDocument,
+  { declined, original, search, frontier, cost }: PlanDocument,
   { reached }: ReportContext,
   columns: number,
 ): readonly string[] {
   if (!reached || (declined.length === 0 && search.stop !== 'saturated')) return [];
   const within = frontier.filter(({ machines }) => machines <= (cost.machinesMax ?? machines));
-  const best = runnerUp?.predicted ?? within.at(-1);
-  const gain = (best?.throughput ?? 0) / original.predicted.throughput;
+  const gain = (within.at(-1)?.throughput ?? 0) / original.predicted.throughput;
   const isTooSmall = cost.objective === 'throughput' && cost.target === undefined && gain >= 1.005;
   const verdict = isTooSmall
-    ? `The best plan is predicted to give ${gain.toFixed(2)}x, which is within the error of the cost model.`
+    ? `The fastest plan is predicted to give ${gain.toFixed(2)}x. Given the error of the cost model, that does not justify more machines.`
     : 'No rewrite helps under this cost model and machine limit.';
   const opening = isTooSmall || declined.length === 0 ? labelled('', verdict, columns, 2) : [];
   if (declined.length === 0) return opening;

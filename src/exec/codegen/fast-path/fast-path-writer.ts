@@ -319,12 +319,10 @@ export class FastPathWriter {
     const isCounting = goals.some(
       (goal) => 'slot' in goal && !this.#context.join.tableOf(goal.slot).isSeekable,
     );
-    const localSlots = goals.flatMap((goal, at) =>
-      !isCounting && goal.kind === 'match' && typeof modes[at] === 'object' ? [goal.slot] : [],
-    );
-    const isSmall = (slot: number): boolean =>
-      localSlots.includes(slot) ||
-      (localSlots.length === 0 && this.#context.plan.isSmall[slot] === true);
+    // A self-join reads one slot both as a local fact and as a table, so goals are told apart.
+    const local = goals.filter((_, at) => !isCounting && typeof modes[at] === 'object');
+    const isSmall = (slot: number, goal: Goal): boolean =>
+      local.length === 0 ? this.#context.plan.isSmall[slot] === true : local.includes(goal);
     for (const at of orderGoals(goals, { bound: writer.bound, first: null, isSmall })) {
       const goal = defined(goals[at], 'a goal');
       const mode = defined(modes[at], 'a goal has a mode');
