@@ -12,11 +12,14 @@ import { decoupleStateMachine } from './decouple/state-machine/rule.ts';
 import { askQuorum } from './normalize/ask-quorum/rule.ts';
 import { batchMessages } from './normalize/batch-messages/rule.ts';
 import { broadcastTree } from './normalize/broadcast-tree/rule.ts';
+import { deadCode } from './normalize/dead-code/rule.ts';
+import { edgeTrigger } from './normalize/edge-trigger/rule.ts';
 import { flexibleQuorums } from './normalize/flexible-quorums/rule.ts';
 import { fuseClauses } from './normalize/fuse-clauses/rule.ts';
 import { fuseRoles } from './normalize/fuse-roles/rule.ts';
 import { gridQuorums } from './normalize/grid-quorums/rule.ts';
 import { joinRigidLast } from './normalize/join-rigid-last/rule.ts';
+import { nameEvents } from './normalize/name-events/rule.ts';
 import { pushAggregation } from './normalize/push-aggregation/rule.ts';
 import { pushProjection } from './normalize/push-projection/rule.ts';
 import { pushSelection } from './normalize/push-selection/rule.ts';
@@ -56,9 +59,12 @@ export const rules: readonly Rule[] = [
   askQuorum,
   quorumFirst,
 
-  // Equations, which expose places to cut a clause.
+  // Equations, which expose places to cut a clause or a role.
   joinRigidLast,
+  deadCode,
   fuseClauses,
+  nameEvents,
+  edgeTrigger,
 
   // Refinements: first decoupling, then partitioning.
   relay,

@@ -3,7 +3,7 @@
  *
  *     load -> measure -> saturate -> measure the cuts -> extract -> certify
  *
- * The search is repeated without each applied pass that is marked `if-cheaper`, and the better plan
+ * The search is repeated without each pass that was applied by default, and the better plan
  * is kept. With `routeClients`, it also runs with and without redirecting clients, because a relay
  * may still be the better choice. Only the best plan is certified. If the checker refuses one of its
  * steps, the step is excluded and the next best plan is extracted.
@@ -18,6 +18,7 @@ import type { Source } from './base/source.ts';
 import { runTimeSliced } from './base/time-slice.ts';
 import { certifyLink, linksOf, withCertificate } from './certify/chain.ts';
 import type { StepCertificate } from './certify/proof.ts';
+import { certifyStep } from './certify/step.ts';
 import type { ExternalFunctions } from './exec/functions.ts';
 import { documentOf } from './extract/build-document.ts';
 import { predictClientRouting } from './extract/client-routing.ts';
@@ -139,7 +140,7 @@ interface Candidate {
   readonly document: UncheckedPlan;
   readonly saturated: Saturated;
   readonly reached: boolean;
-  /** The refinements of the plan, which follow the passes in its trace. */
+  /** The refinement that each step after the passes makes, or prepares by an equation. */
   readonly refinements: readonly Application[];
   /** Predicts the best plan of the same search if clients routed their own messages. */
   readonly ifClientsRouted: () => Promise<FrontierPoint | null>;
@@ -172,23 +173,9 @@ async function bestCheckedPlan(
     const stop = trace.length === 0 ? undefined : signal;
     const links = linksOf(best.document);
     const results = await Promise.all(links.map((link) => certifyLink(link, solver, stop)));
-    const refusals = exclusions.rejected.length;
-    for (const [index, step] of trace.entries()) {
-      const { status, problems } = at(results, index);
-      if (status === 'certified' || (status === 'uncertified' && !certifiedOnly)) continue;
-      exclusions.add(
-        {
-          rule: step.rule,
-          at: step.at,
-          condition: CERTIFICATE_CONDITION,
-          reason: `${step.summary}: ${problems.join('; ')}`,
-          verdict: status === 'refuted' ? status : 'unknown',
-          counterexample: [],
-        },
-        best.refinements[index - best.saturated.normalized.steps.length] ?? null,
-      );
-    }
-    if (exclusions.rejected.length > refusals) continue;
+    if (excludeRefused(best, results, exclusions, certifiedOnly)) continue;
+    // The front and the runner-up must not rest on doubted rewrites that nobody has checked.
+    if (exclusions.closeDoubts(best.saturated)) continue;
 
     const { after } = at(links, links.length - 1);
     const isRefuted = results.some(({ status }) => status === 'refuted');
@@ -199,13 +186,45 @@ async function bestCheckedPlan(
     const plan: UncheckedPlan = {
       ...best.document,
       ...(await routingHint(best, request)),
-      declined: [...exclusions.rejected, ...declined],
+      declined: [
+        ...exclusions.rejected,
+        ...declined.filter((each) => !exclusions.isOverruled(each)),
+      ],
       search: signal?.aborted === true ? { ...stopped, stop: 'interrupted' } : stopped,
     };
     const document = withCertificate(plan, results, solver.engine, assumedBy(best, results));
     const { saturated, reached } = best;
     return ok({ document, saturated, reached, certificates: results });
   }
+}
+
+/** Excludes the steps of a plan that the checker has refused. Returns true if there were any. */
+function excludeRefused(
+  { document, saturated, refinements }: Candidate,
+  results: readonly StepCertificate[],
+  exclusions: Exclusions,
+  certifiedOnly: boolean,
+): boolean {
+  const refused = document.trace.filter((step, index) => {
+    const { status, problems } = at(results, index);
+    const application = refinements[index - saturated.normalized.steps.length] ?? null;
+    if (application?.doubt != null) {
+      exclusions.resolve(application.doubt, status === 'certified');
+      return status !== 'certified';
+    }
+    if (status === 'certified' || (status === 'uncertified' && !certifiedOnly)) return false;
+    const record = {
+      rule: step.rule,
+      at: step.at,
+      condition: CERTIFICATE_CONDITION,
+      reason: `${step.summary}: ${problems.join('; ')}`,
+      verdict: status === 'refuted' ? status : 'unknown',
+      counterexample: [],
+    } as const;
+    exclusions.add(record, application);
+    return true;
+  });
+  return refused.length > 0;
 }
 
 /** Returns the field that tells a user without `routeClients` what that option would gain. */
@@ -283,6 +302,8 @@ async function search(
     solver,
     limits: request.limits,
     routeClients: request.routeClients ?? false,
+    certifies: async (before, after, witness) =>
+      (await certifyStep(before, after, witness, solver, request.signal)).status === 'certified',
     rate: (role, clause) => rateOf(original, role, clause),
     facts: {
       ...factsOf(original),
@@ -336,9 +357,10 @@ async function search(
       run: original,
       before: steps.length === 0 ? [] : [input, ...intermediate.value.map(withShares)],
     });
-    const refinements = stepsOf(extracted.forest).map(({ node }) =>
-      defined(saturated.applications.get(node), 'every step has an application'),
-    );
+    const refinements = stepsOf(extracted.forest).flatMap(({ node }) => {
+      const application = defined(saturated.applications.get(node), 'a step has an application');
+      return [...application.respellings.map(() => application), application];
+    });
     const ifClientsRouted = (): Promise<FrontierPoint | null> =>
       runTimeSliced(
         predictClientRouting(extracted, { ...searched, introduced }, measured, input),

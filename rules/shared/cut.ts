@@ -49,7 +49,7 @@ export const readersIn: (site: Site) => Readers = memoized((site) => {
 });
 
 /** Maximum number of pieces that are each proposed for a cut. n pieces lead to 2^n subsets. */
-const PIECES_MAX = 4;
+export const PIECES_MAX = 4;
 
 /** Returns all pieces if there are few. Otherwise returns the first and records the truncation. */
 export function limitPieces<T>(site: Site, pieces: readonly T[]): readonly T[] {

@@ -87,6 +87,7 @@ export const keyedInputs: Condition = {
  */
 export const messagesCarryKey: Condition = {
   name: 'messages-carry-key',
+  isConservative: true,
   holds: ({ base, declared, site, proposal }) => {
     const policy = proposal.kind === 'partition' ? proposal.policy : {};
     const absorbed = (channel: Channel): Finding =>

@@ -26,6 +26,7 @@ import { derivedOnce, sentIfBest, sentOnce } from './redundancy.ts';
 import type { Accounted, Step } from './rewrite.ts';
 import { settles } from './settling.ts';
 import { sharing } from './sharing.ts';
+import { deadCode, triggered } from './spelling.ts';
 import { tree } from './tree.ts';
 import type { Witness } from './witness.ts';
 
@@ -82,6 +83,8 @@ function argue(step: Step): Accounted {
       throw new NotCovered('the certificate checker has no argument for this rule');
     })
     .with({ kind: 'equivalent' }, () => ({ roles: [], channels: [] }))
+    .with({ kind: 'dead-code' }, (names) => deadCode(step, names))
+    .with({ kind: 'triggered' }, (names) => triggered(step, names))
     .with({ kind: 'split' }, () => split(step))
     .with({ kind: 'partition' }, ({ keys }) => partition(step, keys))
     .with({ kind: 'protocol' }, (witness) => protocol(step, witness))

@@ -99,6 +99,7 @@ const barrier: z.ZodType<BarrierNames> = z.object({
   payloads: list(
     transfer.extend({
       kind: z.enum(['input', 'seed', 'disk']),
+      fresh: name.exactOptional(),
       taken: name,
       now: name,
       held: name,
@@ -130,6 +131,8 @@ const stream: z.ZodType<StreamNames> = names(
 const argument: z.ZodType<Argument> = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('none') }),
   z.object({ kind: z.literal('equivalent') }),
+  z.object({ kind: z.literal('dead-code'), role: name, silent: list(name) }),
+  z.object({ kind: z.literal('triggered'), role: name, channel: name, record: name.nullable() }),
   z.object({ kind: z.literal('split') }),
   z.object({ kind: z.literal('relay') }),
   z.object({ kind: z.literal('tail') }),
@@ -180,6 +183,8 @@ export type Argument =
   | { readonly kind: 'none' }
   /** Only the spelling of clauses changed. */
   | { readonly kind: 'equivalent' }
+  | DeadCode
+  | Triggered
   | { readonly kind: 'split' }
   | { readonly kind: 'relay' }
   | { readonly kind: 'tail' }
@@ -195,6 +200,23 @@ export type Argument =
   | BroadcastTree
   | ProtocolWitness
   | { readonly kind: 'partition'; readonly keys: Keys };
+
+/** The role loses clauses that never fire, or whose results nothing observes. */
+export interface DeadCode {
+  readonly kind: 'dead-code';
+  readonly role: string;
+  /** The role's inbound channels that have no sender. */
+  readonly silent: readonly string[];
+}
+
+/** The role sends on `channel` when an event occurs, instead of when a body becomes true. */
+export interface Triggered {
+  readonly kind: 'triggered';
+  readonly role: string;
+  readonly channel: string;
+  /** The new relation that holds what the previous tick derived, if the plan needs one. */
+  readonly record: string | null;
+}
 
 /** A channel of the plan that carries some messages, and some columns, of an old channel. */
 export interface ChannelImage {
@@ -328,9 +350,15 @@ export interface BarrierNames {
   >;
   readonly process: Names<'free' | 'locking' | 'unlocked' | 'takes' | 'opens' | 'started'>;
   readonly channel: Names<'lock' | 'locked' | 'settled' | 'unlock' | 'turn' | 'taken'>;
-  /** What a round broadcasts. The coordinator applies `taken`, and a partition applies `now`. */
+  /**
+   * What a round broadcasts. The coordinator applies `taken`, and a partition applies `now`. If an
+   * input has a relation `fresh`, only the messages in it wait for a round.
+   */
   readonly payloads: readonly (Transfer &
-    Names<'taken' | 'now' | 'held'> & { readonly kind: 'input' | 'seed' | 'disk' })[];
+    Names<'taken' | 'now' | 'held'> & {
+      readonly kind: 'input' | 'seed' | 'disk';
+      readonly fresh?: string;
+    })[];
   /** The keyed inputs. A partition buffers them in `held`, and applies `now`. */
   readonly gates: readonly Names<'of' | 'now' | 'held'>[];
   readonly copies: readonly Copy[];

@@ -34,7 +34,7 @@ import type { PlanForest } from './cheapest-plan.ts';
 import type { Measured } from './component-load.ts';
 import type { CostModel } from './cost-model.ts';
 import type { Extracted } from './extract.ts';
-import { forestAfterSteps, originalForest, placeForest, stepsOf } from './place.ts';
+import { forestAfterSteps, originalForest, placeForest, respelled, stepsOf } from './place.ts';
 import { type Forecast, predictPlacement } from './predict.ts';
 import { passWitness, refinementWitness } from './step-witness.ts';
 
@@ -260,15 +260,27 @@ function traceOf(extracted: Extracted, saturated: Saturated): readonly Unchecked
   const { table, forest } = extracted;
   const steps = stepsOf(forest);
   let before = lowerForest(extracted, forestAfterSteps(table, forest, 0));
-  return steps.map((step, index): UncheckedStep => {
+  return steps.flatMap((step, index): readonly UncheckedStep[] => {
     const after = lowerForest(extracted, forestAfterSteps(table, forest, index + 1));
     const application = defined(
       saturated.applications.get(step.node),
       'every step has an application',
     );
+    const at = defined(before.roles[step.position], 'a step rewrites a component');
+    const respellings = application.respellings.map(({ view, ...equation }): UncheckedStep => {
+      const { base } = table.searched;
+      const placed = placeForest(table, forestAfterSteps(table, forest, index));
+      const { program } = lowerPlacement(
+        base,
+        respelled(base, placed, step.position, view).placement,
+      );
+      before = { ...before, program };
+      const same = figures(before);
+      return { ...equation, at, before: same, after: same, ir: printProgram(program) };
+    });
     const traceStep: UncheckedStep = {
       rule: application.rule.name,
-      at: defined(before.roles[step.position], 'a step rewrites a component'),
+      at,
       summary: summaryOf(application),
       witness: refinementWitness(application, before, after.roles, step.position),
       before: figures(before),
@@ -276,7 +288,7 @@ function traceOf(extracted: Extracted, saturated: Saturated): readonly Unchecked
       ir: printProgram(after.program),
     };
     before = after;
-    return traceStep;
+    return [...respellings, traceStep];
   });
 }
 

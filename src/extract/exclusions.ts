@@ -1,6 +1,9 @@
 /**
  * Keeps rewrites out of the plan after the certificate checker has refused them. The optimizer then
  * extracts the next best plan.
+ *
+ * A rewrite that fails a conservative condition is *doubted*. It is offered to extraction, and stays
+ * in the final space only if the checker has certified it.
  */
 
 import type { RejectedRewrite } from '../base/search-record.ts';
@@ -21,6 +24,28 @@ export class Exclusions {
   readonly rejected: RejectedRewrite[] = [];
   readonly #applications = new Set<Application>();
   readonly #passes = new Set<string>();
+  /** The checker's verdict on each doubt that a plan has raised. */
+  readonly #doubts = new Map<string, boolean>();
+  #offersDoubted = true;
+
+  /** Records a verdict for all rewrites with the same doubt. A refusal is final. */
+  resolve(doubt: RejectedRewrite, isCertified: boolean): void {
+    const key = keyOf(doubt);
+    this.#doubts.set(key, isCertified && this.#doubts.get(key) !== false);
+  }
+
+  /** Checks whether the checker has certified a rewrite in spite of this rejection. */
+  isOverruled(record: RejectedRewrite): boolean {
+    return this.#doubts.get(keyOf(record)) === true;
+  }
+
+  /** Stops offering the rewrites whose doubts are open. Returns true if there were any. */
+  closeDoubts({ applications }: Saturated): boolean {
+    const wereOffered = this.#offersDoubted;
+    this.#offersDoubted = false;
+    const isOpen = ({ doubt }: Application) => doubt !== null && !this.#doubts.has(keyOf(doubt));
+    return wereOffered && [...applications.values()].some(isOpen);
+  }
 
   /**
    * Excludes a step. `application` is null for a pass. Later passes build on its result, so a pass
@@ -42,9 +67,15 @@ export class Exclusions {
     const isExcluded = (application: Application | undefined): boolean =>
       application !== undefined &&
       (this.#applications.has(application) ||
+        (application.doubt !== null &&
+          !(this.#doubts.get(keyOf(application.doubt)) ?? this.#offersDoubted)) ||
         this.rejected.filter(({ rule }) => rule === application.rule.name).length >= refusalsMax);
     return spaceWithout(space, (node) => isExcluded(applications.get(node)));
   }
+}
+
+function keyOf({ rule, at, condition, reason }: RejectedRewrite): string {
+  return JSON.stringify([rule, at, condition, reason]);
 }
 
 /** Makes a rule reject the matches for which it has no argument that the checker could certify. */

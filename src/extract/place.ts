@@ -3,7 +3,7 @@
  * the rewrites that lead to the plan, and the intermediate plan after each.
  */
 
-import { defined } from '../base/assert.ts';
+import { at, defined } from '../base/assert.ts';
 import { canonicalJson } from '../base/digest.ts';
 import { memoized } from '../base/memoized.ts';
 import type { ClassId, NodeId } from '../egraph/ids.ts';
@@ -11,6 +11,7 @@ import type { Clause } from '../ir/clause.ts';
 import type { Program, Relation } from '../ir/program.ts';
 import { roleNamed } from '../ir/schema.ts';
 import type { PlacedComponent, PlacedForward, Placement } from '../plan/placement.ts';
+import type { ComponentView } from '../rewrite/component-view.ts';
 import {
   clauseTerm,
   type Forward,
@@ -61,6 +62,23 @@ export function placeForest(table: PlanTable, forest: PlanForest): Placed {
   };
   for (const tree of forest.trees) visit(tree, true, null);
   return { placement: { components, forwards, kept: [...kept.values()] }, periods };
+}
+
+/** Replaces the clauses of the component at `position` by another spelling. */
+export function respelled(
+  base: Program,
+  { placement, periods }: Placed,
+  position: number,
+  { component, role }: ComponentView,
+): Placed {
+  const clauses = component.clauses.map(clausesAsWritten(base));
+  const components = placement.components.with(position, {
+    ...at(placement.components, position),
+    clauses,
+  });
+  const known = [...placement.kept, ...(roleNamed(base, component.role)?.relations ?? [])];
+  const added = role.relations.filter(({ name }) => known.every((each) => each.name !== name));
+  return { placement: { ...placement, components, kept: [...placement.kept, ...added] }, periods };
 }
 
 /** Returns the plan's rewrites role by role, in pre-order. */

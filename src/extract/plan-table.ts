@@ -24,7 +24,7 @@ import { busiestShare, heaviestShare } from './skew.ts';
  */
 export interface PlanSpace {
   readonly planNodes: (plan: ClassId) => readonly PlanNode[];
-  readonly viewOf: (component: ClassId) => ComponentView;
+  readonly viewOf: (component: NodeId) => ComponentView;
 }
 
 /** Returns the space without some of its rewrites. */
@@ -190,7 +190,7 @@ function nodesOf(plan: ClassId, context: Context): readonly (Leaf | Cut)[] {
  * Returns the component's leaf without partitioning. An already partitioned role keeps its
  * processes.
  */
-function unpartitionedLeaf(component: ClassId, context: Context): Leaf {
+function unpartitionedLeaf(component: NodeId, context: Context): Leaf {
   const known = context.leaves.get(String(component));
   if (known !== undefined) return known;
   const { searched, measured, model, leaves } = context;

@@ -26,6 +26,12 @@ export function evaluateInteger(
   return typeof value.value === 'number' ? ok(value.value) : err('it is not an integer');
 }
 
+/** Checks whether a condition is false whatever its clause matches. */
+export function isAlwaysFalse(program: Program, condition: Expression): boolean {
+  const value = evaluateConstant(condition, parameterValues(program));
+  return value.kind === 'ok' && value.value === false;
+}
+
 /** Evaluates an integer or boolean expression. Variables and function calls are errors. */
 function evaluateConstant(
   expression: Expression,

@@ -36,12 +36,13 @@ export function lowerPlacement(base: Program, placement: Placement): Lowered {
   }));
   const namedByRole = groupBy(named, ({ component }) => component.role);
   const componentsOf = groupBy(placement.components, (component) => component.role);
+  const watched = new Set(base.invariants.flatMap(relationsIn));
   const roles = base.roles.flatMap((role) => {
     const lowered = namedByRole.get(role.name);
     if (lowered === undefined) return [role];
     const siblings = componentsOf.get(role.name) ?? [];
     return lowered.map(({ component, name }) =>
-      roleOf(role, component, { siblings, placement, name }),
+      roleOf(role, component, { siblings, placement, name, watched }),
     );
   });
   const readers = new Map<string, { readonly name: string; readonly component: PlacedComponent }>();
@@ -148,12 +149,14 @@ interface RoleContext {
   readonly siblings: readonly PlacedComponent[];
   readonly placement: Placement;
   readonly name: string;
+  /** The relations that invariants mention. */
+  readonly watched: ReadonlySet<string>;
 }
 
 function roleOf(
   role: Role,
   component: PlacedComponent,
-  { siblings, placement, name }: RoleContext,
+  { siblings, placement, name, watched }: RoleContext,
 ): Role {
   const read = new Set(component.clauses.flatMap(atomsReadBy).map((atom) => atom.relation));
   const derived = new Set(component.clauses.map((clause) => clause.head.relation));
@@ -163,8 +166,11 @@ function roleOf(
       .filter((other) => other !== component && !isSameComponent(other, component))
       .flatMap((other) => other.clauses.map((clause) => clause.head.relation)),
   );
-  // A relation that no clause mentions stays in the home component, since invariants may use it.
-  const owned = (each: string): boolean => used(each) || (component.home && !elsewhere.has(each));
+  // A relation that an equation has removed disappears, unless an invariant needs it.
+  const isRemoved = (each: string): boolean =>
+    !watched.has(each) && role.clauses.some(({ head }) => head.relation === each);
+  const owned = (each: string): boolean =>
+    used(each) || (component.home && !elsewhere.has(each) && !isRemoved(each));
   const relations = [
     ...role.relations.filter((relation) => owned(relation.name)),
     ...placement.kept.filter((relation) => used(relation.name)),
@@ -237,14 +243,16 @@ function routeUnread(channel: Channel, componentsOf: Indexed['components']): Cha
   return needsRoute ? { ...channel, route: [int(0)] } : channel;
 }
 
+function relationsIn({ body, conclusion }: Invariant): readonly string[] {
+  return [...body, ...conclusion].flatMap((literal) => atomOf(literal)?.relation ?? []);
+}
+
 /**
  * A `now` invariant is about one process, so it survives only if one role has all its relations.
  */
 function isStillLocal(invariant: Invariant, roles: readonly Role[]): boolean {
   if (invariant.scope === 'ever') return true;
-  const names = [...invariant.body, ...invariant.conclusion]
-    .map(atomOf)
-    .flatMap((atom) => (atom === null ? [] : [atom.relation]));
+  const names = relationsIn(invariant);
   return roles.some((role) =>
     names.every((name) => role.relations.some((relation) => relation.name === name)),
   );

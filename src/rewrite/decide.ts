@@ -24,16 +24,25 @@ export type Outcome =
       readonly kind: 'accepted';
       /** What the conditions assume of external functions. */
       readonly assumed: readonly string[];
+      /** The conservative condition that a leniently accepted match fails, if any. */
+      readonly doubt: Rejection | null;
     }
-  | {
-      readonly kind: 'declined';
-      readonly condition: string;
-      readonly reason: string;
-      readonly verdict: 'refuted' | 'unknown' | 'not-applicable';
-      readonly counterexample: readonly string[];
-    };
+  | Rejection;
 
-type Evaluated = { readonly condition: string; readonly holds: ConditionResult };
+export interface Rejection {
+  readonly kind: 'declined';
+  readonly condition: string;
+  readonly reason: string;
+  readonly verdict: 'refuted' | 'unknown' | 'not-applicable';
+  readonly counterexample: readonly string[];
+}
+
+interface Evaluated {
+  readonly condition: string;
+  readonly holds: ConditionResult;
+  /** True if a failure does not reject the match. */
+  readonly isWaived: boolean;
+}
 
 export interface Candidate<R, M> {
   readonly rule: R;
@@ -42,12 +51,14 @@ export interface Candidate<R, M> {
 
 /**
  * Decides a batch of matches and returns the outcomes in the same order. The solver works on the
- * obligations of one match while later matches are generated and evaluated.
+ * obligations of one match while later matches are generated and evaluated. With `isLenient`, a
+ * match that fails only conservative conditions is accepted with a doubt.
  */
 export async function decide<M, R extends ConditionalRule<M>>(
   candidates: Iterable<Candidate<R, M>> | AsyncIterable<Candidate<R, M>>,
   solver: Solver,
   signal?: AbortSignal,
+  isLenient = false,
 ): Promise<readonly Decided<R, M>[]> {
   const options = signal === undefined ? {} : { signal };
   const evaluated: (Candidate<R, M> & { readonly conditions: readonly Evaluated[] | null })[] = [];
@@ -55,10 +66,12 @@ export async function decide<M, R extends ConditionalRule<M>>(
   for await (const { rule, match } of candidates) {
     await yieldToEventLoop();
     const conditions =
-      signal?.aborted === true ? null : await evaluateConditions(rule, match, solver, signal);
+      signal?.aborted === true
+        ? null
+        : await evaluateConditions(rule, match, solver, signal, isLenient);
     evaluated.push({ rule, match, conditions });
     // A match that a condition has already rejected needs no solver.
-    if (conditions === null || conditions.some(({ holds }) => holds.kind === 'no')) continue;
+    if (conditions === null || conditions.some(rejects)) continue;
     for (const { holds } of conditions) {
       for (const obligation of holds.kind === 'ask' ? holds.obligations : []) {
         if (!pending.has(obligation)) pending.set(obligation, solver.check(obligation, options));
@@ -81,21 +94,40 @@ async function evaluateConditions<M>(
   match: M,
   solver: Solver,
   signal: AbortSignal | undefined,
+  isLenient: boolean,
 ): Promise<readonly Evaluated[]> {
   const evaluated: Evaluated[] = [];
   for (const condition of rule.where) {
     const result = condition.holds(match);
     const found = result.kind === 'inquiry' ? await result.run(solver, signal) : [result];
-    evaluated.push(...found.map((holds) => ({ condition: condition.name, holds })));
-    if (found.some(({ kind }) => kind === 'no')) break;
+    const isWaived = isLenient && condition.isConservative === true;
+    evaluated.push(...found.map((holds) => ({ condition: condition.name, holds, isWaived })));
+    if (evaluated.some(rejects)) break;
   }
   return evaluated;
+}
+
+function rejects({ holds, isWaived }: Evaluated): boolean {
+  return holds.kind === 'no' && !isWaived;
 }
 
 function outcomeOf(
   evaluated: readonly Evaluated[],
   verdicts: ReadonlyMap<Obligation, Verdict>,
 ): Outcome {
+  const failure = firstFailure(evaluated, verdicts);
+  const binding = evaluated.filter(({ isWaived }) => !isWaived);
+  if (failure !== null && firstFailure(binding, verdicts) !== null) return failure;
+  const assumed = evaluated.flatMap(({ holds }) =>
+    holds.kind === 'no' ? [] : (holds.assumed ?? []),
+  );
+  return { kind: 'accepted', assumed, doubt: failure };
+}
+
+function firstFailure(
+  evaluated: readonly Evaluated[],
+  verdicts: ReadonlyMap<Obligation, Verdict>,
+): Rejection | null {
   for (const { condition, holds } of evaluated) {
     if (holds.kind !== 'no') continue;
     const { reason, counterexample } = holds;
@@ -107,17 +139,10 @@ function outcomeOf(
       if (verdict.kind !== 'proved') return rejection(condition, obligation, verdict);
     }
   }
-  const assumed = evaluated.flatMap(({ holds }) =>
-    holds.kind === 'no' ? [] : (holds.assumed ?? []),
-  );
-  return { kind: 'accepted', assumed };
+  return null;
 }
 
-function rejection(
-  condition: string,
-  obligation: Obligation,
-  verdict: Verdict,
-): Extract<Outcome, { kind: 'declined' }> {
+function rejection(condition: string, obligation: Obligation, verdict: Verdict): Rejection {
   const word = verdictWord(verdict);
   return {
     kind: 'declined',
@@ -128,7 +153,7 @@ function rejection(
   };
 }
 
-function interrupted(condition: string): Extract<Outcome, { kind: 'declined' }> {
+function interrupted(condition: string): Rejection {
   const reason = 'not checked: interrupted';
   return { kind: 'declined', condition, reason, verdict: 'unknown', counterexample: [] };
 }

@@ -22,6 +22,7 @@
  */
 
 import { canonicalJson } from '../base/digest.ts';
+import type { NodeId } from '../egraph/ids.ts';
 import { type Term, term } from '../egraph/term.ts';
 import type { Atom, Clause, ClauseKind, Head, Literal } from '../ir/clause.ts';
 import { renameInClause } from '../ir/edit.ts';
@@ -58,6 +59,11 @@ export interface ComponentPayload {
    * lattice column, and those that an invariant or an aggregate's default mentions.
    */
   readonly observed: readonly string[];
+  /**
+   * Marks another spelling of a whole role. Without the mark, one side of a cut could be the same
+   * e-node, and the role would become a part of itself.
+   */
+  readonly isRespelled?: true;
 }
 
 /** A channel introduced by a decoupling, between the two components of one member. */
@@ -75,6 +81,13 @@ export interface Forward {
 /** A partitioning policy: the key of every relation and channel of a component, by name. */
 export type Policy = Keys;
 
+export interface PartitionPayload {
+  readonly rule: string;
+  readonly policy: Policy;
+  /** The e-node of the component that the policy is for, if it is not the one as written. */
+  readonly spelling?: NodeId;
+}
+
 export type Payload =
   | ScanPayload
   | ClausePayload
@@ -83,7 +96,7 @@ export type Payload =
   | { readonly expression: Expression }
   | { readonly variable: string; readonly value: Expression }
   | { readonly rule: string; readonly forwards: readonly Forward[] }
-  | { readonly rule: string; readonly policy: Policy };
+  | PartitionPayload;
 
 export type BodyTerm = Term<Payload>;
 

@@ -1,7 +1,7 @@
 /**
  * The interface between the rewrite engine and the rules. There are three kinds of rule:
  *
- * - An *equation* merges equal terms in the e-graph.
+ * - An *equation* merges equal terms in the e-graph: clause bodies, or spellings of a whole role.
  * - A *refinement* adds an implementation to the plans of a component. The implementation is never
  *   merged with the component (docs/theory.md#equations-and-refinements).
  * - A *pass* rewrites the whole program before the search starts (ADR 5).
@@ -122,6 +122,11 @@ export interface Match {
  */
 export interface Condition {
   readonly name: string;
+  /**
+   * True if the condition also rejects correct matches, and the rule's clauses are well-formed
+   * without it. The certificate checker then has the last word on a match that the best plan needs.
+   */
+  readonly isConservative?: true;
   readonly holds: (match: Match) => ConditionResult;
 }
 
@@ -159,14 +164,28 @@ export interface RefinementRule {
   readonly examples: Examples;
 }
 
-/** A set of e-graph rewrites that hold whatever facts the relations contain. */
+/** Other clauses for a whole role, with the same behaviour. */
+export interface Respelling {
+  readonly clauses: readonly Clause[];
+  /** Tells the certificate checker why the behaviour is the same. */
+  readonly argument: Argument;
+  readonly summary: string;
+}
+
+/** A law that merges e-classes. */
 export interface EquationRule {
   readonly kind: 'equation';
   readonly name: string;
   readonly cites: readonly number[];
   /** The algebraic law, in prose. */
   readonly law: string;
+  /** Rewrites of clause bodies, which hold whatever facts the relations contain. */
   readonly rewrites: readonly EGraphRule<Payload>[];
+  /**
+   * Proposes other spellings of an uncut role, best first. The first one that the certificate
+   * checker proves joins the role's e-class (ADR 28). Repeated application must terminate.
+   */
+  readonly respell?: (site: Site) => Iterable<Respelling>;
   /**
    * Equations have no named conditions, so each `condition` describes the required shape in words.
    */
@@ -210,12 +229,11 @@ export interface PassDefinition<Change> {
   /**
    * When the pass is used:
    *
-   * - `always`: it never makes the best plan more expensive.
-   * - `if-cheaper`: it may prevent a cut, so the program is also searched without it.
+   * - `if-cheaper`: by default. It may prevent a cut, so the program is also searched without it.
    * - `on-request`: only when named explicitly. One of its conditions is only tested by simulation,
    *   its plans have too many states to model-check, or the cost model cannot predict its benefit.
    */
-  readonly taken: 'always' | 'if-cheaper' | 'on-request';
+  readonly taken: 'if-cheaper' | 'on-request';
   readonly theorem: string;
   /**
    * Proposes candidates. It must be pure and yield finitely many, in a deterministic order.
@@ -247,6 +265,7 @@ export interface ConditionalRule<M> {
   readonly name: string;
   readonly where: readonly {
     readonly name: string;
+    readonly isConservative?: true;
     readonly holds: (match: M) => ConditionResult | ProofProcedure;
   }[];
 }

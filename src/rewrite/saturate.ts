@@ -20,8 +20,8 @@ import {
 } from '../prove/declared-dependencies.ts';
 import type { Solver } from '../smt/solver.ts';
 import { boundVariablesIn } from './bound-variables.ts';
-import { type ComponentView, type RoleComponent, viewComponent } from './component-view.ts';
-import { type Candidate, type Decided, decide, type Outcome } from './decide.ts';
+import type { ComponentView } from './component-view.ts';
+import { type Candidate, type Decided, decide, type Outcome, type Rejection } from './decide.ts';
 import { type Normalized, normalize, rateAfter } from './normalize.ts';
 import type { ProgramFacts } from './program-facts.ts';
 import type {
@@ -35,6 +35,7 @@ import type {
   Tail,
 } from './rule.ts';
 import { SearchSpace } from './space.ts';
+import { addSpellings, type Certifies, type RespellingStep } from './spellings.ts';
 import { functionalTails } from './tail.ts';
 
 /** Limits on the search. They count work and not time, so results are reproducible. */
@@ -73,6 +74,11 @@ export interface SaturateOptions {
   readonly rate: (role: string, clauseId: string) => number;
   /** Measurements for the passes. The default is `NO_FACTS`. */
   readonly facts?: ProgramFacts;
+  /**
+   * The certificate checker. Without it, roles are searched only as they are written, and a
+   * conservative condition rejects a match like any other.
+   */
+  readonly certifies?: Certifies;
   /** Lets refinements redirect the channels that clients send. */
   readonly routeClients?: boolean;
   readonly signal?: AbortSignal;
@@ -93,6 +99,10 @@ export interface Application {
   readonly match: Match;
   /** What the side conditions assume of external functions. */
   readonly assumed: readonly string[];
+  /** The equations that lead from the role as written to the spelling that was matched. */
+  readonly respellings: readonly RespellingStep[];
+  /** The conservative condition that the match fails, if any. It is also listed as declined. */
+  readonly doubt: RejectedRewrite | null;
   /** Other e-nodes of the same match. A cut that also partitions its moved component has two. */
   readonly siblings: readonly NodeId[];
 }
@@ -143,11 +153,12 @@ class Search {
   readonly #refinements: readonly RefinementRule[];
   readonly #applications = new Map<NodeId, Application>();
   readonly #declined = new Map<string, RejectedRewrite>();
+  readonly #spellings = new Map<NodeId, readonly RespellingStep[]>();
   readonly #expanded = new Set<NodeId>();
   readonly #seenMatches = new Set<string>();
   readonly #applied = new Map<string, number>();
   readonly #cutOff = new Map<string, number>();
-  readonly #sites = new Map<Match['site']['component'], ClassId>();
+  readonly #sites = new Map<Match['site']['component'], NodeId>();
   /** Tails by clause, cached for one iteration. Components share most of their clauses. */
   readonly #tails = new Map<ClassId, readonly Tail[]>();
   readonly #programSize: number;
@@ -176,7 +187,8 @@ class Search {
 
   async run(): Promise<Saturated> {
     const owners = this.#space.base.roles.filter((role) => role.clauses.length > 0);
-    const roots = new Map(owners.map((role) => [role.name, this.#space.addRole(role.name)]));
+    const roots = new Map<string, ClassId>();
+    for (const { name } of owners) roots.set(name, await this.#addRole(name));
     const stop = await this.#loop();
     const { egraph } = this.#space;
     return {
@@ -196,6 +208,22 @@ class Search {
     };
   }
 
+  /** Adds a role in all its spellings, and returns the e-class of its plans. */
+  async #addRole(role: string): Promise<ClassId> {
+    const written = this.#space.addRole(role);
+    const plans = this.#space.planOf(written);
+    const { certifies, limits } = this.#options;
+    const isTooLarge = this.#space.egraph.childrenOf(written).length > limits.clausesMax;
+    if (certifies === undefined || isTooLarge || this.#isAborted()) return plans;
+    const siteOf = (node: NodeId): Site => this.#siteOf(node);
+    const options = { equations: this.#equations, certifies, siteOf };
+    for (const [node, steps] of await addSpellings(this.#space, written, options)) {
+      this.#spellings.set(node, steps);
+      for (const { rule } of steps.slice(-1)) this.#count(rule, 1);
+    }
+    return plans;
+  }
+
   async #loop(): Promise<StopReason> {
     const { limits, signal } = this.#options;
     for (;;) {
@@ -206,7 +234,8 @@ class Search {
       const stop = await this.#equate();
       if (stop !== 'saturated') return stop;
       this.#iterations += 1;
-      const decided = await decide(this.#propose(), this.#options.solver, signal);
+      const isLenient = this.#options.certifies !== undefined;
+      const decided = await decide(this.#propose(), this.#options.solver, signal, isLenient);
       if (decided.length === 0 && !this.#isAborted()) {
         return this.#cutOff.size === 0 ? 'saturated' : 'matches';
       }
@@ -316,13 +345,20 @@ class Search {
     return tails;
   }
 
+  /** Returns the record of a rejection. Matches that fail in the same way share one. */
+  #decline(rule: string, { site }: Match, rejection: Rejection): RejectedRewrite {
+    const at = site.component.role;
+    const { condition, reason, verdict, counterexample } = rejection;
+    const key = JSON.stringify([rule, at, condition, reason]);
+    const known = this.#declined.get(key);
+    const record = known ?? { rule, at, condition, reason, verdict, counterexample };
+    this.#declined.set(key, record);
+    return record;
+  }
+
   #record({ rule, match, outcome }: Decided<RefinementRule, Match>): void {
     if (outcome.kind === 'declined') {
-      const at = match.site.component.role;
-      const { condition, reason, verdict, counterexample } = outcome;
-      const key = JSON.stringify([rule.name, at, condition, reason]);
-      if (this.#declined.has(key)) return;
-      this.#declined.set(key, { rule: rule.name, at, condition, reason, verdict, counterexample });
+      this.#decline(rule.name, match, outcome);
       return;
     }
     const { egraph } = this.#space;
@@ -335,7 +371,13 @@ class Search {
       this.#countCutOff('implementations of two specifications');
       return;
     }
-    const application = { rule, match, assumed: outcome.assumed };
+    const application = {
+      rule,
+      match,
+      assumed: outcome.assumed,
+      respellings: this.#spellings.get(this.#componentOf(match)) ?? [],
+      doubt: outcome.doubt === null ? null : this.#decline(rule.name, match, outcome.doubt),
+    };
     // Several matches may propose one cut, each with another partitioning of the moved component.
     const siblings = this.#addPartitioning(node, rule.name, match);
     if (isNew) {
@@ -348,7 +390,7 @@ class Search {
     }
   }
 
-  #componentOf({ site }: Match): ClassId {
+  #componentOf({ site }: Match): NodeId {
     return defined(this.#sites.get(site.component), 'every match belongs to a site of this search');
   }
 
@@ -358,7 +400,8 @@ class Search {
     if (proposal.kind === 'partition') {
       const component = this.#componentOf(match);
       const { policy } = proposal;
-      return space.egraph.add(rule.name, [component], { rule: rule.name, policy });
+      const spelling = this.#spellings.has(component) ? { spelling: component } : {};
+      return space.egraph.add(rule.name, [component], { rule: rule.name, policy, ...spelling });
     }
     const { role, relayed, observed } = site.component;
     const stay = space.addComponent(
@@ -424,13 +467,13 @@ function matchOf(space: SearchSpace, site: ComponentView, proposal: Proposal): M
     return { base, declared, site, proposal, stay: site, move: site };
   }
   const view = (clauses: readonly DraftClause[], relayed: readonly string[]): ComponentView => {
-    const draft: RoleComponent = {
-      role: site.component.role,
-      observed: site.component.observed,
+    const { role, observed } = site.component;
+    return space.viewOfDraft({
+      role,
+      observed,
       relayed,
       clauses: clauses.map((each) => each.clause),
-    };
-    return viewComponent(space.base, space.introduced, draft);
+    });
   };
   const { relayed } = site.component;
   return {

@@ -16,12 +16,18 @@ import type { Channel, Program, Relation, Role } from '../ir/program.ts';
 import { roleNamed } from '../ir/schema.ts';
 import { variableTypes } from '../ir/typing.ts';
 import { asDeclared, type DependencyProvenance } from '../prove/encode/dependencies.ts';
-import { type ComponentView, type Introduced, viewComponent } from './component-view.ts';
+import {
+  type ComponentView,
+  type Introduced,
+  type RoleComponent,
+  viewComponent,
+} from './component-view.ts';
 import {
   type ComponentPayload,
   clauseTerm,
   type Forward,
   literalsOf,
+  type PartitionPayload,
   type Payload,
   type Policy,
   payloadKey,
@@ -50,13 +56,13 @@ export interface ConstructionInfo {
 
 /** One way to implement a component, as extraction sees it. */
 export type PlanNode =
-  | { readonly kind: 'alone'; readonly component: ClassId }
+  | { readonly kind: 'alone'; readonly component: NodeId }
   | {
       readonly kind: 'partition';
       readonly node: NodeId;
       readonly rule: string;
       readonly policy: Policy;
-      readonly component: ClassId;
+      readonly component: NodeId;
     }
   | {
       readonly kind: 'decouple';
@@ -105,18 +111,18 @@ export class SearchSpace {
     return [...this.#forwards.values()];
   }
 
-  /** Adds a role's clauses as one component, and returns the e-class of its plans. */
-  addRole(role: string): ClassId {
+  /** Adds a role's clauses as one component, and returns its e-node. */
+  addRole(role: string): NodeId {
     const owner = defined(roleNamed(this.base, role), 'roles are taken from the program');
     const clauses = owner.clauses.map((clause) =>
       this.egraph.addTerm(clauseTerm(clause, this.#staticNames)),
     );
     const observed = observedRelations(this.base, owner);
-    return this.planOf(this.addComponent({ role, relayed: [], observed }, clauses));
+    return this.addComponent({ role, relayed: [], observed }, clauses);
   }
 
   /** Adds a component. Its clauses are a set, so they are deduplicated and sorted by age. */
-  addComponent(payload: ComponentPayload, clauses: readonly ClassId[]): ClassId {
+  addComponent(payload: ComponentPayload, clauses: readonly ClassId[]): NodeId {
     const classes = sorted(
       new Set(clauses.map((id) => this.egraph.find(id))),
       (a, b) => compareNumbers(this.oldest(a), this.oldest(b)) || compareNumbers(a, b),
@@ -137,17 +143,6 @@ export class SearchSpace {
     return this.egraph.nodesOf(plan).map((node) => this.#planNode(node));
   }
 
-  /** Returns the e-nodes of a component's e-class, which are equivalent ways to write it. */
-  componentsOf(
-    component: ClassId,
-  ): readonly { payload: ComponentPayload; clauses: readonly ClassId[] }[] {
-    return this.egraph.nodesOf(component).map((node) => {
-      const { op, payload, children } = this.egraph.node(node);
-      invariant(op === 'component', 'component classes hold components only');
-      return { payload: payload as ComponentPayload, clauses: children };
-    });
-  }
-
   /** Returns the oldest form of a clause's e-class, which is closest to the source. */
   clauseOf(id: ClassId): Clause {
     const oldest = this.oldest(id);
@@ -166,13 +161,19 @@ export class SearchSpace {
     return oldestNode(this.egraph, id);
   }
 
-  viewOf(component: ClassId): ComponentView {
-    const [first] = this.componentsOf(component);
-    const { payload, clauses } = defined(first, 'a class has an e-node');
-    return viewComponent(this.base, this.introduced, {
-      ...payload,
+  /** Returns one spelling of a component. */
+  viewOf(component: NodeId): ComponentView {
+    const { op, payload, children: clauses } = this.egraph.node(component);
+    invariant(op === 'component', 'only components have views');
+    return this.viewOfDraft({
+      ...(payload as ComponentPayload),
       clauses: clauses.map((clause) => this.clauseOf(clause)),
     });
+  }
+
+  /** Returns the view of a component that need not be in the e-graph. */
+  viewOfDraft(component: RoleComponent): ComponentView {
+    return viewComponent(this.base, this.introduced, component);
   }
 
   /**
@@ -276,10 +277,10 @@ export class SearchSpace {
     const { op, payload, children } = this.egraph.node(id);
     const [first, second] = children;
     invariant(first !== undefined, 'plans have children');
-    if (op === 'alone') return { kind: 'alone', component: first };
+    if (op === 'alone') return { kind: 'alone', component: this.oldest(first) };
     if (second === undefined) {
-      const { rule, policy } = payload as { rule: string; policy: Policy };
-      return { kind: 'partition', node: id, rule, policy, component: first };
+      const { rule, policy, spelling = this.oldest(first) } = payload as PartitionPayload;
+      return { kind: 'partition', node: id, rule, policy, component: spelling };
     }
     const { rule, forwards } = payload as { rule: string; forwards: readonly Forward[] };
     return { kind: 'decouple', node: id, rule, forwards, stay: first, move: second };

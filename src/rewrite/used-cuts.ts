@@ -20,7 +20,9 @@ export function usedCuts(
 ): UsedCuts {
   const named = new Set<string>();
   for (const { match } of applications) {
-    const { proposal } = match;
+    const { proposal, site } = match;
+    // Another spelling of a role may have relations of its own.
+    for (const name of site.component.clauses.flatMap(readsOf)) named.add(name);
     if (proposal.kind !== 'decouple') continue;
     for (const { name } of proposal.forwards) named.add(name);
     for (const { clause } of [...proposal.stay, ...proposal.move]) {

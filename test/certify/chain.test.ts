@@ -158,7 +158,7 @@ test('a step that is honestly recorded as uncertified gives status 3', soak, asy
 const wrongPass = passRule({
   name: 'normalize/wrong',
   cites: [],
-  taken: 'always',
+  taken: 'if-cheaper',
   theorem: 'none',
   choose: (program) => {
     const [before, after] = [printProgram(program), wrongAnswer(printProgram(program))];

@@ -43,8 +43,8 @@ function asCoordinatedMatch(match: Match): Match {
   return { ...match, site: view, stay: view, move: view, proposal };
 }
 
-function onMovedComponent({ name, holds }: Condition): Condition {
-  return { name, holds: (match) => holds(asCoordinatedMatch(match)) };
+function onMovedComponent(condition: Condition): Condition {
+  return { ...condition, holds: (match) => condition.holds(asCoordinatedMatch(match)) };
 }
 
 export const keyedInputs: Condition = onMovedComponent(coordinated.keyedInputs);

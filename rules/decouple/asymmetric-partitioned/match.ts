@@ -6,7 +6,7 @@
 import { channelsReadBy, referencesOf } from '../../../src/analysis/component.ts';
 import { partitioningPolicies } from '../../../src/analysis/partitioning/policies.ts';
 import { canonicalJson } from '../../../src/base/digest.ts';
-import type { Clause } from '../../../src/ir/clause.ts';
+import { type Clause, readsOf } from '../../../src/ir/clause.ts';
 import type { Relation } from '../../../src/ir/program.ts';
 import type { Column } from '../../../src/ir/type.ts';
 import type { ComponentView } from '../../../src/rewrite/component-view.ts';
@@ -17,9 +17,12 @@ import {
   busyMovableSets,
   channelOf,
   type MovedClauses,
+  replicableNames,
+  setsSharingState,
 } from '../../shared/batching/match.ts';
 import { subsets } from '../../shared/coordinator/match.ts';
 import {
+  downstreamOf,
   neededCopies,
   partitionedView,
   readChannels,
@@ -48,12 +51,17 @@ export function* keyedCuts(site: Site): Iterable<Proposal> {
   const declared = new Set(site.base.channels.map((channel) => channel.name));
   const read = channelsReadBy(asComponent(site.view));
   if ([...read].some((name) => !declared.has(name))) return;
-  for (const moved of busyMovableSets(site)) yield* cutsOf(site, moved);
+  for (const moved of busyMovableSets(site)) yield* cutsOf(site, moved, new Set());
+  for (const moved of setsSharingState(site)) yield* cutsOf(site, moved, replicableNames(site));
 }
 
-function* cutsOf(site: Site, moved: MovedClauses): Iterable<Proposal> {
+function* cutsOf(
+  site: Site,
+  moved: MovedClauses,
+  replicable: ReadonlySet<string>,
+): Iterable<Proposal> {
   const ids = new Set([...moved].map(({ clause }) => clause.id));
-  const sides = sidesBy(site.view, ({ id }) => ids.has(id));
+  const sides = sidesBy(site.view, ({ id }) => ids.has(id), replicable);
   for (const form of keyedForms(site.view, sides)) {
     yield registerKeyedForm(proposalOf(site, moved, form), sides, form);
   }
@@ -62,8 +70,25 @@ function* cutsOf(site: Site, moved: MovedClauses): Iterable<Proposal> {
 function proposalOf(site: Site, moved: MovedClauses, { policy, spec }: KeyedForm): Proposal {
   const ids = [...moved].map((each) => each.id).join();
   const replicatedInputs = spec.split.replicatedInputs.map(({ name }) => name);
-  const key = `batched by key ${ids} ${replicatedInputs.join()} ${canonicalJson(policy)}`;
-  const built = site.construct(key, (fresh) => buildKeyedStreams(spec, fresh));
+  const rest = site.clauses.filter((each) => !moved.has(each));
+  // A staying clause must see a replicated input in the tick of its round.
+  const bystanders = rest.filter(({ clause }) =>
+    readsOf(clause).some((name) => replicatedInputs.includes(name)),
+  );
+  const key = canonicalJson([
+    'batched by key',
+    ids,
+    replicatedInputs,
+    policy,
+    bystanders.map(({ id }) => id),
+  ]);
+  const built = site.construct(key, (fresh) =>
+    buildKeyedStreams(
+      spec,
+      bystanders.map(({ clause }) => clause),
+      fresh,
+    ),
+  );
   const draft = drafterFor(site);
   const numbers = Object.fromEntries(built.numbered.map(({ name }) => [name, []]));
   const crossed = spec.crossings.map(({ name }) => `\`${name}\``).join(', ');
@@ -74,7 +99,7 @@ function proposalOf(site: Site, moved: MovedClauses, { policy, spec }: KeyedForm
   const text = printPolicy(spec.view, policy);
   return {
     kind: 'decouple',
-    stay: [...site.clauses.filter((each) => !moved.has(each)), ...built.stay.map(draft)],
+    stay: [...rest.filter((each) => !bystanders.includes(each)), ...built.stay.map(draft)],
     move: built.move.map(draft),
     relayed: [],
     forwards: forwardsOf(built),
@@ -91,7 +116,7 @@ const KEYS_MAX = 2;
 
 interface CacheEntry {
   readonly moved: readonly Clause[];
-  /** The rest of the cache key: the crossing relations and the relayed channels. */
+  /** The rest of the cache key: the crossing and shared names, and the relayed channels. */
   readonly text: string;
   readonly forms: readonly KeyedForm[];
 }
@@ -104,7 +129,7 @@ function keyedForms(site: ComponentView, sides: CutSides): readonly KeyedForm[] 
   const { moved, crossing } = sides;
   const [first] = moved;
   if (first === undefined || crossing.length === 0) return [];
-  const text = canonicalJson([crossing, site.component.relayed]);
+  const text = canonicalJson([crossing, sides.shared, site.component.relayed]);
   const entries = cache.get(first) ?? [];
   cache.set(first, entries);
   const same = entries.find(
@@ -121,7 +146,7 @@ function keyedForms(site: ComponentView, sides: CutSides): readonly KeyedForm[] 
 
 function formsOf(
   site: ComponentView,
-  { component, moved, crossing }: CutSides,
+  { component, moved, crossing, shared }: CutSides,
 ): readonly KeyedForm[] {
   // The partitions send a crossing relation away and keep no copy, so they must not read it.
   const crosses = new Set(crossing);
@@ -132,6 +157,10 @@ function formsOf(
   const view = deltasAsMessages(site, moved, crosses);
   const crossings = site.role.relations.filter(({ name }) => crosses.has(name));
   for (const split of splitsOf(view)) {
+    const keyed = downstreamOf(new Set(split.inputs.map(({ name }) => name)), asComponent(view));
+    const isReplicated =
+      split.replicatedInputs.length > 0 && !shared.some((each) => keyed.has(each));
+    if (shared.length > 0 && !isReplicated) continue;
     const partitioned = asComponent(partitionedView(view, split));
     const limits = { policiesMax: KEYS_MAX, stepsMax: 20_000 };
     const forms = partitioningPolicies(partitioned, undefined, limits).policies.flatMap(

@@ -12,7 +12,6 @@ import {
   redirectable,
   stayIndependent,
 } from '../../shared/conditions.ts';
-import { cutsClauseAsWritten } from '../../shared/cut-as-written.ts';
 import {
   moveFunctional,
   oneDelivery,
@@ -59,13 +58,10 @@ export const decoupleFunctional: RefinementRule = refinement({
     keepsOrder,
     repeatsHarmless,
     lateSendsMayBeLost,
-    cutsClauseAsWritten,
   ],
   witness: () => ({ kind: 'tail' }),
   // Conditions without a rejected example: the moved clause only reads a new forward and sends, so
   // `redirectable`, `independent(stay, move)` and `one-delivery` hold by construction.
-  // `cut-keeps-the-clause` rejects a cut through a clause with an inlined definition, but the
-  // clause as written is proposed too.
   examples: {
     fires: [{ program: program({}), role: 'server' }],
     rejects: [

@@ -1,5 +1,6 @@
 /** The refinement rule `decouple/mutually-independent`. */
 
+import { sum } from '../../../src/base/collections.ts';
 import { atomsOf } from '../../../src/ir/clause.ts';
 import { externalInputs } from '../../../src/rewrite/component-view.ts';
 import {
@@ -17,10 +18,10 @@ import {
   redirectable,
   stutterInsensitivity,
 } from '../../shared/conditions.ts';
-import { independentGroups, type KnownClause, limitPieces } from '../../shared/cut.ts';
+import { independentGroups, type KnownClause, limitPieces, PIECES_MAX } from '../../shared/cut.ts';
 
 /**
- * Proposes to move all movable groups together, and then each by itself. Groups that clients
+ * Proposes to move all movable groups together, each by itself, and then other subsets. Groups that clients
  * address stay; if there is none, the first group stays.
  */
 function* groupCuts(site: Site): Iterable<Proposal> {
@@ -33,6 +34,32 @@ function* groupCuts(site: Site): Iterable<Proposal> {
   const movable = unaddressed.length === groups.length ? unaddressed.slice(1) : unaddressed;
   if (movable.length > 1) yield moveGroup(site, movable.flat());
   for (const group of limitPieces(site, movable)) yield moveGroup(site, group);
+  for (const subset of subsetsOf(site, groups, movable)) yield moveGroup(site, subset.flat());
+}
+
+type Group = readonly KnownClause[];
+
+/**
+ * Returns subsets of at least two movable groups, but not all. With many groups, these are only the
+ * subsets that come closest to a half and to a third of the work. Later cuts divide them further.
+ */
+function subsetsOf(site: Site, groups: readonly Group[], movable: readonly Group[]) {
+  const workOf = (some: readonly Group[]): number =>
+    sum(some.flat().map(({ clause }) => site.rate(clause.id)));
+  const closestTo = (work: number): readonly Group[] => {
+    const chosen: Group[] = [];
+    for (const group of movable.toSorted((a, b) => workOf([b]) - workOf([a]))) {
+      if (workOf(chosen) + workOf([group]) / 2 < work) chosen.push(group);
+    }
+    return chosen;
+  };
+  const subsets =
+    movable.length <= PIECES_MAX
+      ? Array.from({ length: 2 ** movable.length }, (_, bits) =>
+          movable.filter((_group, index) => (bits >> index) % 2 === 1),
+        )
+      : [2, 3].map((parts) => closestTo(workOf(groups) / parts));
+  return subsets.filter(({ length }) => length > 1 && length < movable.length);
 }
 
 function moveGroup(site: Site, group: readonly KnownClause[]): Proposal {

@@ -33,7 +33,7 @@ import { proposeProjections } from './match.ts';
 export const pushProjection: PassRule = passRule({
   name: 'normalize/push-projection',
   cites: [],
-  taken: 'always',
+  taken: 'if-cheaper',
   theorem:
     'readers get the same bindings without the column; messages that merge were sent in one tick and could have been received in one',
   choose: proposeProjections,

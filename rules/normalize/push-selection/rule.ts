@@ -197,7 +197,7 @@ const examples: Examples = {
 export const pushSelection: PassRule = passRule({
   name: 'normalize/push-selection',
   cites: [],
-  taken: 'always',
+  taken: 'if-cheaper',
   theorem:
     'a message that no clause uses has the effect of an empty tick, so a history without it is a history in which it arrives in a tick of its own',
   choose: proposeSelections,

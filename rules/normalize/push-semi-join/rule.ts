@@ -34,7 +34,7 @@ import { proposeSemiJoins } from './match.ts';
 export const pushSemiJoin: PassRule = passRule({
   name: 'normalize/push-semi-join',
   cites: [],
-  taken: 'always',
+  taken: 'if-cheaper',
   theorem:
     'a message that joins no row has the effect of an empty tick, so a history without it is a history in which it arrives in a tick of its own',
   choose: proposeSemiJoins,

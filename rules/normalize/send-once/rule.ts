@@ -38,7 +38,7 @@ import { proposeSendOnce } from './match.ts';
 export const sendOnce: PassRule = passRule({
   name: 'normalize/send-once',
   cites: [],
-  taken: 'always',
+  taken: 'if-cheaper',
   theorem:
     'a reader that persists its messages and restarts with its sender is unaffected by receiving one again',
   choose: proposeSendOnce,

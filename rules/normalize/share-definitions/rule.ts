@@ -24,7 +24,7 @@ import { proposeSharing } from './match.ts';
 export const shareDefinitions: PassRule = passRule({
   name: 'normalize/share-definitions',
   cites: [],
-  taken: 'always',
+  taken: 'if-cheaper',
   theorem:
     'by induction over ticks and strata, relations with equal definitions and equal initial facts hold the same facts in every tick',
   choose: proposeSharing,

@@ -25,14 +25,14 @@ import { asComponent } from '../cut.ts';
 export const moveIndependent: Condition = {
   name: 'independent(move, stay)',
   holds: (match) => {
-    const { component, moved, rest } = sidesOf(match);
+    const { component, moved, rest, shared: replicated } = sidesOf(match);
     const read = new Set(moved.flatMap((clause) => referencesOf(component, clause)));
     const derived = new Set(moved.map((clause) => clause.head.relation));
     const foreign = rest.flatMap((clause) => [
       ...(clause.kind === 'send' ? [] : [clause.head.relation]),
       ...referencesOf(component, clause).filter((name) => !derived.has(name)),
     ]);
-    const shared = foreign.find((name) => read.has(name));
+    const shared = foreign.find((name) => read.has(name) && !replicated.includes(name));
     if (shared === undefined) return yes();
     return no(`both components need \`${shared}\``);
   },
@@ -147,6 +147,8 @@ export interface CutSides {
   readonly rest: readonly Clause[];
   /** The relations that moved clauses derive and staying clauses read. */
   readonly crossing: readonly string[];
+  /** The replicated channels and relations that both sides read. */
+  readonly shared: readonly string[];
 }
 
 /** Returns the sides of a match, in terms of the clauses before the cut. */
@@ -157,8 +159,12 @@ export function sidesOf({ site, stay, proposal }: Match): CutSides {
   return sidesBy(site, (clause) => !staying.has(clause.id));
 }
 
-/** Splits the clauses of a component by a predicate. */
-export function sidesBy(site: ComponentView, isMoved: (clause: Clause) => boolean): CutSides {
+/** Splits the clauses of a component by a predicate. The `replicable` names never cross the cut. */
+export function sidesBy(
+  site: ComponentView,
+  isMoved: (clause: Clause) => boolean,
+  replicable: ReadonlySet<string> = new Set(),
+): CutSides {
   const component = asComponent(site);
   const moved = site.component.clauses.filter(isMoved);
   const rest = site.component.clauses.filter((clause) => !isMoved(clause));
@@ -168,7 +174,9 @@ export function sidesBy(site: ComponentView, isMoved: (clause: Clause) => boolea
   const names = namesOf(component);
   const derived = moved.flatMap(({ kind, head }) => (kind === 'send' ? [] : [head.relation]));
   const crossing = [...new Set(derived)].filter(
-    (name) => names.get(name)?.kind === 'relation' && isRead(name),
+    (name) => names.get(name)?.kind === 'relation' && isRead(name) && !replicable.has(name),
   );
-  return { component, moved, rest, crossing };
+  const used = new Set(moved.flatMap((clause) => referencesOf(component, clause)));
+  const shared = [...used].filter((name) => replicable.has(name) && isRead(name));
+  return { component, moved, rest, crossing, shared };
 }

@@ -11,7 +11,7 @@ import { eventRelations } from '../../../src/analysis/events.ts';
 import { defined } from '../../../src/base/assert.ts';
 import { groupBy } from '../../../src/base/collections.ts';
 import { memoized } from '../../../src/base/memoized.ts';
-import type { Clause } from '../../../src/ir/clause.ts';
+import { type Clause, readsOf } from '../../../src/ir/clause.ts';
 import type { Channel } from '../../../src/ir/program.ts';
 import { externalInputs } from '../../../src/rewrite/component-view.ts';
 import { RATE_MIN, type Site } from '../../../src/rewrite/rule.ts';
@@ -23,30 +23,74 @@ export type MovedClauses = ReadonlySet<KnownClause>;
 /**
  * Returns the distinct movable sets that send enough messages. Memoized, because two rules use it.
  */
-export const busyMovableSets: (site: Site) => readonly MovedClauses[] = memoized((site) => {
+export const busyMovableSets: (site: Site) => readonly MovedClauses[] = memoized((site) =>
+  busyAmong(site, movableSets(site, new Set())),
+);
+
+/**
+ * Returns the further movable sets that share replicable state with the staying clauses. Only a cut
+ * with barrier rounds can move them.
+ */
+export function setsSharingState(site: Site): readonly MovedClauses[] {
+  const plain = busyMovableSets(site);
+  const shareable = replicableNames(site);
+  const sharing = shareable.size === 0 ? [] : busyAmong(site, movableSets(site, shareable));
+  // A set that can move with everything that it reads is better left whole.
+  const fixed = new Set(externalInputs(site.view));
+  const isFree = (moved: MovedClauses): boolean =>
+    [...moved].every(({ clause }) => readsOf(clause).every((name) => !fixed.has(name)));
+  return sharing.filter(
+    (moved) => !plain.some((other) => isFree(other) && [...moved].every((each) => other.has(each))),
+  );
+}
+
+/** Returns the channels with little traffic, and the relations that depend on nothing else. */
+export const replicableNames: (site: Site) => ReadonlySet<string> = memoized((site) => {
+  const component = asComponent(site.view);
+  const declared = new Set(site.base.channels.map(({ name }) => name));
+  const readers = readersIn(site);
+  const isQuiet = (name: string): boolean =>
+    (readers.get(name) ?? []).every(({ clause }) => site.rate(clause.id) < RATE_MIN);
+  const names = new Set([
+    ...[...readers.keys()].filter((name) => declared.has(name) && isQuiet(name)),
+    ...site.view.role.relations.map(({ name }) => name),
+  ]);
+  for (let size = -1; size !== names.size; ) {
+    size = names.size;
+    for (const { clause } of site.clauses.filter((each) => !isSend(each))) {
+      const isReplicable =
+        referencesOf(component, clause).every((name) => names.has(name)) &&
+        clause.body.every(({ kind }) => kind !== 'expired');
+      if (!isReplicable) names.delete(clause.head.relation);
+    }
+  }
+  return names;
+});
+
+function busyAmong(site: Site, sets: Iterable<MovedClauses>): readonly MovedClauses[] {
   const found = new Map<string, MovedClauses>();
-  for (const moved of movableSets(site)) {
+  for (const moved of sets) {
     const key = [...moved].map((each) => each.id).join();
     const sent = [...moved].filter(({ clause }) => clause.kind === 'send');
     const isBusy = sent.some(({ clause }) => site.rate(clause.id) >= RATE_MIN);
     if (isBusy && !found.has(key)) found.set(key, moved);
   }
   return [...found.values()];
-});
+}
 
 /**
  * Yields the closure of the readers of each declared channel, followed by its downstream extension
- * if that is larger.
+ * if that is larger. The readers of the `shared` names may stay.
  */
-function* movableSets(site: Site): Iterable<MovedClauses> {
-  const index = indexClauses(site);
+function* movableSets(site: Site, shared: ReadonlySet<string>): Iterable<MovedClauses> {
+  const index = indexClauses(site, shared);
   // Generated channels already connect two components, so they do not start a new cut.
   const declared = new Set(site.base.channels.map((channel) => channel.name));
   const sentByClients = new Set(externalInputs(site.view));
   const isFixed = (clause: KnownClause): boolean =>
     index.reads(clause).some((name) => sentByClients.has(name));
   for (const [input, readers] of index.readers) {
-    if (!declared.has(input)) continue;
+    if (!declared.has(input) || shared.has(input)) continue;
     const inside = closure(index, readers);
     if (inside.size === site.clauses.length) continue;
     yield inOrder(site, inside);
@@ -74,7 +118,7 @@ function extendDownstream(
     before = inside.size;
     for (const name of new Set([...inside].map(({ clause }) => clause.head.relation))) {
       const outside = (index.readers.get(name) ?? []).filter((each) => !inside.has(each));
-      if (outside.length === 0) continue;
+      if (outside.length === 0 || index.shared.has(name)) continue;
       const wider = closure(index, [...inside, ...outside]);
       if (![...wider].some(isFixed)) inside = wider;
     }
@@ -92,9 +136,11 @@ interface ClauseIndex {
   readonly senders: ReadonlyMap<string, readonly KnownClause[]>;
   /** Checks whether a relation can be sent as a per-tick delta, so that its readers may stay. */
   readonly isDelta: (relation: string) => boolean;
+  /** The names that both components may read, because they are replicated. */
+  readonly shared: ReadonlySet<string>;
 }
 
-function indexClauses(site: Site): ClauseIndex {
+function indexClauses(site: Site, shared: ReadonlySet<string>): ClauseIndex {
   const { view, clauses } = site;
   const component = asComponent(view);
   const reads = ({ clause }: KnownClause): readonly string[] => referencesOf(component, clause);
@@ -103,6 +149,7 @@ function indexClauses(site: Site): ClauseIndex {
   const events = eventRelations(component);
   return {
     reads,
+    shared,
     readers: readersIn(site),
     derivers: groupBy(
       clauses.filter((each) => !isSend(each)),
@@ -138,7 +185,9 @@ function closure(index: ClauseIndex, start: readonly KnownClause[]): MovedClause
     }
     const needed = [...fresh].flatMap((name) => [
       ...(index.derivers.get(name) ?? []),
-      ...(derived.has(name) && index.isDelta(name) ? [] : (index.readers.get(name) ?? [])),
+      ...(index.shared.has(name) || (derived.has(name) && index.isDelta(name))
+        ? []
+        : (index.readers.get(name) ?? [])),
     ]);
     const before = inside.size;
     for (const each of needed) inside.add(each);

@@ -3,7 +3,7 @@
  * original clauses, not the generated protocol.
  */
 
-import { hasLattice } from '../../../src/analysis/clause-shape.ts';
+import { hasLattice, persistenceOf } from '../../../src/analysis/clause-shape.ts';
 import { readsOf } from '../../../src/analysis/component.ts';
 import { defined } from '../../../src/base/assert.ts';
 import { groupBy } from '../../../src/base/collections.ts';
@@ -20,7 +20,7 @@ import {
   keyedInputs as plainKeyedInputs,
   messagesCarryKey as plainMessagesCarryKey,
 } from '../partitioning.ts';
-import { onlyPersists, partitionedView, type Split } from './split.ts';
+import { neededCopies, partitionedView, type Split } from './split.ts';
 
 /** The split and the policy from which a proposal was built. */
 export interface Candidate {
@@ -62,6 +62,7 @@ export const keyedInputs: Condition = {
 
 export const messagesCarryKey: Condition = {
   name: 'messages-carry-key',
+  isConservative: true,
   holds: (match) => plainMessagesCarryKey.holds(partitionedMatch(match)),
 };
 
@@ -93,9 +94,11 @@ export const keepsOrder: Condition = {
 export const replicatedAlike: Condition = {
   name: 'replicated-alike',
   holds: (match) => {
-    const { replicated, replicatedSends, replicatedInputs, inputs, sums } =
-      candidateOf(match).split;
+    const { split } = candidateOf(match);
+    const { replicatedInputs, inputs, sums } = split;
     const component = asComponent(match.site);
+    // The other clauses of the coordinator run only there.
+    const replicated = neededCopies(split, component);
     const counted = [
       ...[...replicatedInputs, ...inputs, ...sums.map((sum) => sum.relation)].map(
         ({ name }) => name,
@@ -106,7 +109,7 @@ export const replicatedAlike: Condition = {
     // count.
     const merged = counted.find((name) => hasLattice(component, name));
     if (merged !== undefined) return no(`\`${merged}\` merges its facts in a lattice column`);
-    for (const clause of [...replicated, ...replicatedSends]) {
+    for (const clause of replicated) {
       const reads = readsOf(component, clause);
       const timer = reads.find((read) => read.source === 'timer' || read.mode === 'expired');
       if (timer !== undefined) {
@@ -174,6 +177,7 @@ function readsOne(clause: Clause, channels: readonly Channel[]): boolean {
  */
 export const restoredAlike: Condition = {
   name: 'restored-alike',
+  isConservative: true,
   holds: (match) => {
     const { partitioned, replicated, replicatedInputs } = candidateOf(match).split;
     const { relations } = match.site.role;
@@ -189,7 +193,7 @@ export const restoredAlike: Condition = {
     );
     for (const clause of written) {
       const { relation } = clause.head;
-      if (!onlyPersists(clause)) {
+      if (persistenceOf(clause) === null) {
         if (requiresInput(clause, inputDriven)) continue;
         return no(`a partition may write \`${relation}\` to its disk during a barrier round`);
       }

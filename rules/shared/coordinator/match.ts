@@ -30,7 +30,7 @@ import {
 
 /**
  * Maximum number of channels for which all 2^n subsets are tried. Above it, only singletons and
- * their complements are.
+ * their complements are, and the set of all busy channels.
  */
 const CHANNELS_MAX = 5;
 
@@ -99,7 +99,9 @@ function keyedSets(site: Site): readonly ReadonlySet<string>[] {
     readers.get(name)?.some((clause) => site.rate(clause.id) >= RATE_MIN),
   );
   const interacts = interactionFilter(component);
-  return subsets(channels)
+  const allBusy =
+    channels.length > CHANNELS_MAX && busy.length > 1 && busy.length < channels.length - 1;
+  return [...subsets(channels), ...(allBusy ? [new Set(busy)] : [])]
     .filter((keyed) => busy.some((name) => keyed.has(name)) && interacts(keyed))
     .sort((a, b) => b.size - a.size);
 }

@@ -3,6 +3,8 @@
  */
 
 import type { BarrierNames, CounterNames } from '../../../src/certify/witness.ts';
+import { type Clause, readsOf } from '../../../src/ir/clause.ts';
+import { isConstant } from '../../../src/ir/predicate.ts';
 import type { Channel, Relation } from '../../../src/ir/program.ts';
 import { type Column, INT } from '../../../src/ir/type.ts';
 import type { ComponentView } from '../../../src/rewrite/component-view.ts';
@@ -42,6 +44,10 @@ export interface RoundPayload {
   readonly now: string;
   /** At the coordinator: inputs that wait for a round. */
   readonly held: string;
+  /** At the coordinator: the inputs that may change something. Absent if all of them may. */
+  readonly fresh?: string;
+  /** The clauses that read the input, if it has `fresh`. */
+  readonly stores: readonly Clause[];
 }
 
 /**
@@ -148,9 +154,11 @@ export interface NamingContext {
   readonly split: Split;
   /** The replicated clauses that every partition evaluates too. */
   readonly copies: Split['replicated'];
+  /** The coordinator's clauses that are not part of `view`. */
+  readonly bystanders: readonly Clause[];
 }
 
-export function namesFor({ view, split, copies }: NamingContext, fresh: Fresh): Names {
+export function namesFor({ view, split, copies, bystanders }: NamingContext, fresh: Fresh): Names {
   const stem = split.role;
   const named = <K extends string>(names: readonly K[]): Readonly<Record<K, string>> =>
     Object.fromEntries(
@@ -163,9 +171,16 @@ export function namesFor({ view, split, copies }: NamingContext, fresh: Fresh): 
     counted: fresh(`${stem}${side}Ticks`),
   });
   const payloads = [
-    ...split.replicatedInputs.map(({ name, columns }) =>
-      payloadNames('input', name, columns, fresh),
-    ),
+    ...split.replicatedInputs.map(({ name, columns }) => {
+      const payload = payloadNames('input', name, columns, fresh);
+      const readers = [...view.component.clauses, ...bystanders].filter((each) =>
+        readsOf(each).includes(name),
+      );
+      const isStored = readers.every(
+        (each) => onlyStores(each) && !split.partitioned.includes(each),
+      );
+      return isStored ? { ...payload, fresh: fresh(`${name}Fresh`), stores: readers } : payload;
+    }),
     ...seeds(view, copies).map(({ name, columns }) => payloadNames('seed', name, columns, fresh)),
     ...disk.map((name) => payloadNames('disk', name, relationNamed(view, name).columns, fresh)),
   ];
@@ -207,6 +222,14 @@ export function namesFor({ view, split, copies }: NamingContext, fresh: Fresh): 
   };
 }
 
+/** Matches `r(x, 1) :- input(_, x)`, which a message cannot affect if `r` already has its fact. */
+function onlyStores({ kind, head, body: [first, ...rest] }: Clause): boolean {
+  if (kind !== 'now' || first?.kind !== 'atom' || rest.length > 0) return false;
+  return head.args.every(
+    (arg) => arg.kind === 'plain' && (arg.value.kind === 'variable' || isConstant(arg.value)),
+  );
+}
+
 function payloadNames(
   kind: RoundPayload['kind'],
   of: string,
@@ -219,6 +242,7 @@ function payloadNames(
     of,
     columns,
     variables: numbered(columns),
+    stores: [],
     taken: fresh(`${stem}Taken`),
     size: fresh(`${stem}Size`),
     sent: fresh(`${stem}Told`),
@@ -272,8 +296,8 @@ export function relationsOf(names: Names, { view }: NamingContext): readonly Rel
     ...[c.lockedCount, c.takenCount].map((name) => relation(name, one)),
     relation(c.takenBy, [PARTITION, ...sizes(sums)]),
     relation(p.unlocked, [PARTITION, ...sizes(payloads)]),
-    ...payloads.flatMap(({ columns, taken, size, received, receivedCount, now, held }) => [
-      ...[taken, received, now, held].map((name) => relation(name, columns)),
+    ...payloads.flatMap(({ columns, taken, size, received, receivedCount, now, held, fresh }) => [
+      ...[taken, received, now, held, fresh ?? []].flat().map((name) => relation(name, columns)),
       ...[size, receivedCount].map((name) => relation(name, one)),
     ]),
     ...sums.flatMap(({ sum, shares, size, received, receivedCount, total }) => [
@@ -355,7 +379,9 @@ export function barrierWitness(names: Names, collectsGarbage: boolean): BarrierN
     process,
     channel,
     counters,
-    payloads: names.payloads.map(({ columns: _, variables: __, ...payload }) => payload),
+    payloads: names.payloads.map(
+      ({ columns: _, variables: __, stores: ___, ...payload }) => payload,
+    ),
     gates: names.gates.map(({ channel: { name }, now, held }) => ({ of: name, now, held })),
     copies: pairs(names.copies),
     diskCopies: pairs(names.diskCopies),

@@ -83,27 +83,30 @@ const PARTITIONS_ASSUMED = 8;
 
 /**
  * Generates the coordinator and the partitions. `copies` are the replicated clauses that every
- * partition evaluates too.
+ * partition evaluates too. `bystanders` are further clauses of the coordinator that read replicated
+ * inputs.
  */
 export function buildCoordinated(
   view: ComponentView,
   split: Split,
   copies: readonly Clause[],
   fresh: Fresh,
+  bystanders: readonly Clause[] = [],
 ): Coordinated {
-  const names = namesFor({ view, split, copies }, fresh);
+  const context = { view, split, copies, bystanders };
+  const names = namesFor(context, fresh);
   const channels = channelsOf(split.role, names);
   const forCoordinator = rewriteForCoordinator(names);
   const protocol = partitionProtocol(names);
-  const process = rewriteForPartition(split, copies, names);
+  const process = rewriteForPartition(view, split, copies, names);
   const sent = new Set(broadcasts(names));
   return {
-    relations: relationsOf(names, { view, split, copies }),
+    relations: relationsOf(names, context),
     channels,
     parameters: [names.partitionCount],
     measured: profilingClauses(names, process.slice(0, copies.length)),
     stay: [
-      ...[...split.replicated, ...split.replicatedSends].map(forCoordinator),
+      ...[...split.replicated, ...split.replicatedSends, ...bystanders].map(forCoordinator),
       ...coordinatorProtocol(names),
       ...sumSendClauses(split, names),
     ],
@@ -183,7 +186,7 @@ function broadcastClauses(payload: RoundPayload, { coordinator: c }: Names): rea
   switch (kind) {
     case 'input':
       return [
-        now(held, x, [holds(of, x)]),
+        ...bufferClauses(payload),
         persistWhile(held, x, lacks(c.grants, [])),
         now(c.wants, [], [holds(held, wildcardsFor(x))], `${c.wants}${of}`),
         now(taken, x, [holds(held, x), holds(c.grants, [])]),
@@ -197,6 +200,26 @@ function broadcastClauses(payload: RoundPayload, { coordinator: c }: Names): rea
         ...all,
       ];
   }
+}
+
+/**
+ * Generates the clauses that put arriving inputs into the buffer. A message whose facts are all
+ * stored already needs no round, which spares a repeated heartbeat or watermark the barrier.
+ */
+function bufferClauses({ of, fresh, stores, held, taken, variables: columns }: RoundPayload) {
+  const x = variables(columns);
+  if (fresh === undefined) return [now(held, x, [holds(of, x)])];
+  const tests = stores.map((clause, index) => {
+    const used = new Set(variablesIn(clause.body));
+    const named = (arg: Expression, at: number): Expression =>
+      arg.kind === 'wildcard' ? variable(unusedName(`x${at + 1}`, used)) : arg;
+    const message = atomsOf(clause).flatMap(({ args }) => args.map(named));
+    const stored = clause.head.args.flatMap((arg) => (arg.kind === 'plain' ? arg.value : []));
+    const body = [holds(of, message), lacks(clause.head.relation, stored)];
+    return now(fresh, message, body, `${fresh}${index + 1}`);
+  });
+  // The test reads what a round derives, so the buffer must be filled in the next tick.
+  return [...tests, next(held, x, [holds(fresh, x), lacks(taken, x)])];
 }
 
 /** Generates the clauses that collect the shares of a round, count them and combine them. */
@@ -421,6 +444,7 @@ function partitionReads({ copies, gates, payloads }: Names): ReadonlyMap<string,
  * clause that needs no input and does more than persist waits for the first round.
  */
 function rewriteForPartition(
+  view: ComponentView,
   split: Split,
   copied: readonly Clause[],
   names: Names,
@@ -446,10 +470,20 @@ function rewriteForPartition(
       written: 'clause',
     };
   };
+  // A disk must outlast the wait, even if the clauses that keep its facts need derived ones.
+  const outlasting = view.role.relations.flatMap(({ name, durable, columns }) => {
+    const keeping = split.partitioned.filter(
+      ({ kind, head }) => kind === 'next' && head.relation === name,
+    );
+    if (!durable || keeping.length === 0 || keeping.some(onlyPersists)) return [];
+    const x = columns.map((_, at) => variable(`x${at + 1}`));
+    return next(name, x, [holds(name, x), lacks(names.process.started, [])], `${name}Waits`);
+  });
   return [
     ...copied.map((clause) => ({ ...renameRelations(clause, over), id: `${clause.id}Copy` })),
     ...flushed,
     ...split.partitioned.map(gated),
+    ...outlasting,
     ...split.sums.map(({ clause }) => gated(clause)),
   ];
 }

@@ -260,11 +260,13 @@ export function seeds(view: ComponentView, copies: readonly Clause[]): readonly 
 }
 
 /**
- * Checks whether the clause only persists a relation. Such a clause may run before a partition's
- * first round.
+ * Checks whether the clause persists a relation, and needs no other fact for it. Such a clause may
+ * run before a partition's first round.
  */
 export function onlyPersists(clause: Clause): boolean {
-  return persistenceOf(clause) !== null;
+  const persistence = persistenceOf(clause);
+  if (persistence?.kind !== 'guarded') return persistence !== null;
+  return persistence.guards.every(({ kind }) => ['negated', 'condition', 'bind'].includes(kind));
 }
 
 /** Checks whether a round may delete facts from the disk of a partition. */

@@ -43,7 +43,7 @@ import { proveProtocol } from './induction.ts';
 import { Layout, type Ticks } from './layout.ts';
 import type { Member } from './member.ts';
 import { isSilentInRounds, recovers } from './recovery.ts';
-import { replicasAgree, waitsForFirstRound } from './replicas.ts';
+import { droppedInputsAreAbsorbed, replicasAgree, waitsForFirstRound } from './replicas.ts';
 import type { Side } from './state.ts';
 import { hasNone, streamOf, streamSpecification, streamVariable } from './stream.ts';
 import { hasOpenBatches, streamHints } from './stream-invariants.ts';
@@ -68,6 +68,7 @@ export function protocol(step: Step, witness: ProtocolWitness): Accounted {
   faultsAgree(layout, member, ticks, sealed);
   if (barrier !== null) {
     replicasAgree(barrier, ticks);
+    droppedInputsAreAbsorbed(layout, barrier, ticks);
     waitsForFirstRound(layout, barrier, member);
     recovers(layout, barrier);
     const replicated = barrier.payloads.filter(({ kind }) => kind === 'input');

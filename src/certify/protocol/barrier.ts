@@ -140,7 +140,7 @@ function coordinatorEffect(
     (fact) => or([before.set(name)(fact), and([round, isPartition(at(fact, 0))])]),
   ];
   const none = (name: string): Formula => all([intSort], (fact) => not(before.set(name)(fact)));
-  const broadcasts = payloads.map(({ kind, of, taken, size }, index): Effect => {
+  const broadcasts = payloads.map(({ kind, of, taken, size, fresh }, index): Effect => {
     const sorts = transition.sorts(taken);
     const counted = transition.counted(size, sorts);
     const seed = run.tick.read({
@@ -157,7 +157,7 @@ function coordinatorEffect(
     });
     return together([
       transition.assign(barrierVariable.payload(index), [], () => round, counted),
-      kind === 'input' ? buffer(transition, of, taken) : {},
+      kind === 'input' ? buffer(transition, of, taken, fresh) : {},
       { requirements: [{ text: `\`${taken}\` holds exactly the facts of a round`, formula }] },
     ]);
   });

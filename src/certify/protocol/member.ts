@@ -254,12 +254,20 @@ export function sends({ run, before, side, partition }: Transition, channel: str
   };
 }
 
-/** The specification of a buffer: each input is applied once, and not before it has arrived. */
-export function buffer(transition: Transition, channel: string, applied: string): Effect {
+/**
+ * The specification of a buffer: each input is applied once, and not before it has arrived. Only the
+ * messages in `arriving` enter it.
+ */
+export function buffer(
+  transition: Transition,
+  channel: string,
+  applied: string,
+  arriving: string = channel,
+): Effect {
   const { before, partition } = transition;
   const name = pendingInputs(channel);
   const isAvailable: FactSet = (fact) =>
-    smt.or([before.holds(name, partition, ...fact), transition.holds(channel, ...fact)]);
+    smt.or([before.holds(name, partition, ...fact), transition.holds(arriving, ...fact)]);
   const isApplied = transition.run.facts(applied);
   return {
     sets: [

@@ -3,12 +3,12 @@
 import { and, implies, not, or } from '../../smt/build.ts';
 import type { Formula } from '../../smt/formula.ts';
 import { headSorts } from '../clause.ts';
-import { derivationsOf, everything, PARTITION, sameFacts } from '../compare.ts';
+import { derivationsOf, everything, PARTITION, sameFacts, sameTypes } from '../compare.ts';
 import { nothing } from '../execution.ts';
 import { all, arbitrary, type FactSet } from '../logic.ts';
 import { mayDerive } from '../product.ts';
 import { covered, demand } from '../proof.ts';
-import { clausesOf, type Derivation, relationNamed, Tick, union } from '../tick.ts';
+import { clausesOf, type Derivation, namesReadBy, relationNamed, Tick, union } from '../tick.ts';
 import type { BarrierNames } from '../witness.ts';
 import type { Layout, Ticks } from './layout.ts';
 import type { Member } from './member.ts';
@@ -54,6 +54,57 @@ export function replicasAgree({ copies, diskCopies }: BarrierNames, ticks: Ticks
   for (const { of, copy } of diskCopies) {
     covered(clausesOf(original.role, 'next', of).length > 0, `\`stable ${of}\` reads a log`);
     agree(of, copy, [], original.read({ kind: 'stable', relation: of, delayMs: 0 }));
+  }
+}
+
+/**
+ * Shows that the messages which the coordinator leaves out of its rounds derive only facts that the
+ * tick has anyway. The original takes them in that tick, and its fixpoint stays the same.
+ */
+export function droppedInputsAreAbsorbed(
+  layout: Layout,
+  barrier: BarrierNames,
+  ticks: Ticks,
+): void {
+  const { original, staying, proof } = ticks;
+  for (const { kind, of, fresh } of barrier.payloads) {
+    if (fresh === undefined) continue;
+    demand(
+      kind === 'input' &&
+        relationNamed(staying.role, fresh) !== undefined &&
+        relationNamed(original.role, fresh) === undefined &&
+        clausesOf(staying.role, 'next', fresh).length === 0 &&
+        sameTypes(staying.columns(fresh), staying.columns(of)),
+      `\`${fresh}\` is not a generated filter of \`${of}\``,
+    );
+    const [arrived, passed] = [staying.facts(of), union(staying.derivations('now', fresh))];
+    const dropped: FactSet = (fact) => and([arrived(fact), not(passed(fact))]);
+    const alone = new Tick(original.program, original.role, (source) =>
+      source.relation === of ? dropped : original.read(source),
+    );
+    const readers = original.role.clauses.filter((clause) => namesReadBy(clause).includes(of));
+    const absorbed = readers.map((clause) => {
+      const { relation } = clause.head;
+      covered(
+        clause.kind === 'now' &&
+          clause.body.length === 1 &&
+          clause.body[0]?.kind === 'atom' &&
+          layout.relationsAt('staying').includes(relation),
+        `the coordinator cannot tell whether \`${of}\` changes \`${relation}\``,
+      );
+      const derived = union([alone.derivation(clause)]);
+      return all(original.sorts(relation), (fact) =>
+        implies(derived(fact), original.facts(relation)(fact)),
+      );
+    });
+    proof.claim({
+      lemma: 'rounds',
+      title: `a message on \`${of}\` starts no round only if it derives nothing new`,
+      goal: and([
+        all(staying.sorts(of), (fact) => implies(passed(fact), arrived(fact))),
+        ...absorbed,
+      ]),
+    });
   }
 }
 

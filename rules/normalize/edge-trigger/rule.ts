@@ -1,0 +1,204 @@
+/** The equation rule `normalize/edge-trigger`. */
+
+import { isAggregating, persistenceOf } from '../../../src/analysis/clause-shape.ts';
+import { canonicalJson } from '../../../src/base/digest.ts';
+import { holds, lacks, next, now, variables } from '../../../src/ir/build.ts';
+import {
+  type Atom,
+  type Clause,
+  headVariables,
+  type Literal,
+  variablesIn,
+  widthOf,
+} from '../../../src/ir/clause.ts';
+import { dropUnusedVariables } from '../../../src/ir/edit.ts';
+import { eventRelations, isEventClause } from '../../../src/ir/events.ts';
+import { type Expression, WILDCARD } from '../../../src/ir/expression.ts';
+import type { Role } from '../../../src/ir/program.ts';
+import { isStatic, roleNamed, visibleIn } from '../../../src/ir/schema.ts';
+import {
+  type EquationRule,
+  equation,
+  RATE_MIN,
+  type Respelling,
+  type Site,
+} from '../../../src/rewrite/rule.ts';
+import { nameAfter, relationOver } from '../../shared/subquery.ts';
+
+/** Proposes a trigger for each busy clause without an event, first without a record. */
+function* addTriggers(site: Site): Iterable<Respelling> {
+  const { program, role } = site.view;
+  const events = eventRelations(program, role);
+  for (const clause of role.clauses) {
+    const isLevel = clause.kind === 'send' && !isEventClause(clause, events);
+    if (!isLevel || isAggregating(clause) || site.rate(clause.id) < RATE_MIN) continue;
+    const causes = causesOf(site, clause, (name) => name, []);
+    if (causes === null || causes.length === 0) continue;
+    for (const withRecord of [false, true]) yield triggered(site, clause, causes, withRecord);
+  }
+}
+
+/**
+ * Returns the inputs from which a clause can get a new solution, as atoms over the variables of the
+ * sending clause. `outer` translates the clause's variables to those. Returns null if a solution
+ * can appear in a later tick than its input.
+ */
+function causesOf(
+  site: Site,
+  clause: Clause,
+  outer: (variable: string) => string | undefined,
+  above: readonly string[],
+): readonly Atom[] | null {
+  const { program, role } = site.view;
+  const causes: Atom[] = [];
+  for (const literal of clause.body) {
+    if (literal.kind === 'stable' || literal.kind === 'expired') return null;
+    if (literal.kind !== 'atom' || above.includes(literal.atom.relation)) continue;
+    const { relation } = literal.atom;
+    const args = literal.atom.args.map((arg): Expression => {
+      const name = arg.kind === 'variable' ? outer(arg.name) : undefined;
+      return name === undefined ? WILDCARD : { kind: 'variable', name };
+    });
+    const kind = visibleIn(program, role).get(relation)?.kind;
+    if (kind !== undefined && kind !== 'relation' && !isStatic(kind))
+      causes.push({ relation, args, at: null });
+    for (const deriver of kind === 'relation' ? deriversOf(role, relation) : []) {
+      const isKept = deriver.kind === 'next';
+      const found = isKept
+        ? null
+        : causesOf(site, deriver, headBinding(deriver, args), [...above, relation]);
+      // A `:+` clause that keeps a maximum or a filtered copy adds nothing. The checker decides.
+      if (found === null && !isKept) return null;
+      causes.push(...(found ?? []));
+    }
+  }
+  return [...new Map(causes.map((each) => [canonicalJson(each), each])).values()];
+}
+
+function deriversOf({ clauses }: Role, relation: string): readonly Clause[] {
+  return clauses.filter((each) => each.head.relation === relation && persistenceOf(each) === null);
+}
+
+/** Maps the plain variables of a head to the variables that an atom has in their columns. */
+function headBinding({ head }: Clause, args: readonly Expression[]) {
+  const columns = head.args.flatMap((arg) =>
+    arg.kind === 'plain' ? [arg.value] : Array<Expression>(widthOf(arg)).fill(WILDCARD),
+  );
+  return (name: string): string | undefined => {
+    const arg = args[columns.findIndex((each) => each.kind === 'variable' && each.name === name)];
+    return arg?.kind === 'variable' ? arg.name : undefined;
+  };
+}
+
+function triggered(
+  site: Site,
+  clause: Clause,
+  causes: readonly Atom[],
+  withRecord: boolean,
+): Respelling {
+  const { role, program } = site.view;
+  const channel = clause.head.relation;
+  // The record leaves out a join with the receivers, which would multiply its facts.
+  const isBroadcast = (literal: Literal): boolean =>
+    literal.kind === 'atom' &&
+    roleNamed(program, literal.atom.relation) !== undefined &&
+    variablesIn(clause.body.filter((each) => each !== literal)).every(
+      (name) => !variablesIn([literal]).includes(name),
+    );
+  const body = clause.body.filter((each) => !isBroadcast(each));
+  const sent = [...new Set(headVariables(clause))].filter((name) =>
+    variablesIn(body).includes(name),
+  );
+  const literals = causes.map((atom): Literal => ({ kind: 'atom', atom }));
+  const shared = sent.filter((name) =>
+    literals.every((each) => variablesIn([each]).includes(name)),
+  );
+  const built = site.construct(canonicalJson(['trigger', clause, withRecord]), (fresh) => {
+    const [event, record] = [
+      fresh(nameAfter(channel, 'Trigger')),
+      fresh(nameAfter(channel, 'Before')),
+    ];
+    const triggers = literals.map((each, at) =>
+      dropUnusedVariables(now(event, variables(shared), [each], `${event}${at + 1}`)),
+    );
+    const [only] = triggers.length === 1 ? triggers.flatMap((each) => each.body) : [];
+    return {
+      relations: [relationOver(site, event, body, shared), relationOver(site, record, body, sent)],
+      channels: [],
+      measured: [
+        ...(only ? [] : triggers),
+        ...(withRecord ? [next(record, variables(sent), body)] : []),
+      ],
+      guards: [
+        only ?? holds(event, variables(shared)),
+        ...(withRecord ? [lacks(record, variables(sent))] : []),
+      ],
+      record: withRecord ? record : null,
+    };
+  });
+  const edge = { ...clause, body: [...built.guards, ...clause.body] };
+  const inputs = [...new Set(causes.map(({ relation }) => `\`${relation}\``))];
+  return {
+    clauses: [...role.clauses.map((each) => (each === clause ? edge : each)), ...built.measured],
+    argument: { kind: 'triggered', role: role.name, channel, record: built.record },
+    summary: `sends \`${channel}\` on the arrival of ${inputs.join(' or ')}, instead of on a change`,
+  };
+}
+
+const program = (keep: string): string => `
+role client external
+role server {
+  relation votes(id: int, c: client)
+  relation tally(n: int, id: int)
+  relation chosen(id: int)
+  ${keep}
+  tally(count<c>, id) :- votes(id, c)
+  chosen(id) :- tally(n, id), n >= 2
+  done@c(id) :~ chosen(id), client(c)
+}
+channel vote(c: client, id: int): client -> server
+channel done(id: int): server -> client
+`;
+
+const counted = 'votes(id, c) :- vote(c, id)';
+
+/**
+ * Turns a level-triggered send, which fires when its body becomes true, into an edge-triggered one,
+ * which fires on an input. Only the latter can wait for a batch in asymmetric decoupling.
+ *
+ *     before   out@r(x, s) :~ commit(x, s), replica(r)
+ *     after    out@r(x, s) :~ vote(_, x, s), commit(x, s), replica(r)
+ *
+ * The two agree if the body holds only in ticks with such an input, as when a quorum of votes is
+ * deleted at once. If the votes are kept, a record of the previous tick suppresses repeats:
+ *
+ *     after    out@r(x, s) :~ vote(_, x, s), !outBefore(x, s), commit(x, s), replica(r)
+ *              outBefore(x, s) :+ commit(x, s)
+ *
+ * The rule only guesses the inputs. The certificate checker decides whether the guess is right.
+ */
+export const edgeTrigger: EquationRule = equation({
+  name: 'normalize/edge-trigger',
+  cites: [],
+  law: 'a body that becomes true only in ticks with some input can name that input',
+  rewrites: [],
+  respell: addTriggers,
+  examples: {
+    fires: [
+      { program: program(`${counted}  persist votes(id, _) until chosen(id)`), role: 'server' },
+      { program: program(`${counted}  persist votes`), role: 'server' },
+    ],
+    rejects: [
+      {
+        program: program(`${counted}  votes(id + 1, c) :+ vote(c, id)  persist votes`),
+        role: 'server',
+        condition: 'the body becomes true in the tick of an input',
+      },
+      {
+        program: program(`${counted}  persist votes`).replace('relation votes', 'durable $&'),
+        role: 'server',
+        condition: 'a restart sends nothing',
+      },
+    ],
+  },
+});
