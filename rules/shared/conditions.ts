@@ -5,7 +5,6 @@
 
 import { type Component, referencesOf } from '../../src/analysis/component.ts';
 import { independent, mutuallyIndependent } from '../../src/analysis/independence.ts';
-import { stutterInsensitive } from '../../src/analysis/stutter.ts';
 import { canonicalJson } from '../../src/base/digest.ts';
 import { memoized } from '../../src/base/memoized.ts';
 import { atomsOf, type Clause, mayAddressSelf } from '../../src/ir/clause.ts';
@@ -13,25 +12,10 @@ import { type Expression, substitute, WILDCARD } from '../../src/ir/expression.t
 import { keyExpression } from '../../src/ir/partition-key.ts';
 import type { Channel, Program, Role } from '../../src/ir/program.ts';
 import { no, yes } from '../../src/prove/condition-result.ts';
-import { fromFinding } from '../../src/prove/questions.ts';
 import { type ComponentView, externalInputs } from '../../src/rewrite/component-view.ts';
 import type { Condition, Match } from '../../src/rewrite/rule.ts';
 import type { Obligation } from '../../src/smt/obligation.ts';
 import { asComponent } from './cut.ts';
-
-/**
- * The number of ticks is unobservable. Otherwise
- * `s(k, n + 1) :+ s(k, n); out@c(k, n) :~ q(k), s(k, n)` would reveal that one process ticks
- * several times during one tick of another (docs/theory.md#stuttering).
- */
-export const stutterInsensitivity: Condition = {
-  name: 'stutter-insensitive',
-  holds: (match) =>
-    fromFinding(stutterInsensitive(asComponent(match.site)), {
-      ...match,
-      program: match.site.program,
-    }),
-};
 
 /** No sender outside the program has to learn a new address. */
 export const redirectable: Condition = {

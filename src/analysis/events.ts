@@ -14,7 +14,6 @@
 
 import { groupBy } from '../base/collections.ts';
 import { memoized } from '../base/memoized.ts';
-import { sortedStrings } from '../base/order.ts';
 import type { Clause } from '../ir/clause.ts';
 import { isPositive, persistenceOf, requiredReads } from './clause-shape.ts';
 import {
@@ -27,7 +26,7 @@ import {
   readsOf,
   sentBy,
 } from './component.ts';
-import { conjunction, type Finding, fails, HOLDS, type Question, reason } from './finding.ts';
+import { conjunction, type Finding, fails, HOLDS, reason } from './finding.ts';
 
 /**
  * For each reference and head, checks that it is empty in every tick in which all inputs are empty.
@@ -211,27 +210,11 @@ function unchanged(
   const guards = readsOf(component, clause).filter((read) => read.relation !== name);
   const moving = guards.filter((read) => isPositive(read) || !isEmpty(read));
   if (moving.length === 0) return HOLDS;
-  return { kind: 'open', questions: [settlesQuestion(component, name, [clause.id])] };
+  const text = `\`${name}\` may lose facts in a tick without input`;
+  return fails(reason('forgets', clause.id, [name], text));
 }
 
-/** Builds the open question whether ticks without input eventually stop changing a relation. */
-export function settlesQuestion(
-  component: Component,
-  relation: string,
-  clauses: readonly string[],
-  among: Iterable<string> = [relation],
-): Question {
-  return {
-    kind: 'settles',
-    role: component.role.name,
-    relation,
-    among: sortedStrings(among),
-    clauses,
-    text: `ticks without input stop changing \`${relation}\``,
-  };
-}
-
-/** Propagates failures and open questions to the relations derived from them in the same tick. */
+/** Propagates failures to the relations derived from them in the same tick. */
 function propagateChange(
   component: Component,
   derived: ReadonlyMap<string, readonly Clause[]>,
@@ -257,18 +240,11 @@ function propagateChange(
     const finding = found.get(name);
     if (finding === undefined || finding.kind === 'holds') continue;
     for (const head of readers.get(name) ?? []) {
-      const before = found.get(head);
-      if (before === undefined || !isBetter(before, finding)) continue;
+      if (found.get(head)?.kind !== 'holds') continue;
       found.set(head, finding);
       work.push(head);
     }
   }
-}
-
-/** Compares findings in the order `holds`, `open`, `fails`. */
-function isBetter(before: Finding, after: Finding): boolean {
-  const rank = { holds: 0, open: 1, fails: 2 } as const;
-  return rank[before.kind] < rank[after.kind];
 }
 
 /**

@@ -24,7 +24,6 @@ export type ReasonKind =
   | 'input-read-elsewhere'
   | 'forgets-elsewhere'
   | 'forgets'
-  | 'counts-ticks'
   | 'ephemeral'
   | 'not-durable'
   | 'repeats'
@@ -46,20 +45,13 @@ export interface Reason {
 }
 
 /**
- * A semantic property that the syntactic analyses could not decide.
- *
- * - `forgetting`: the facts that the clause deletes from `relation` cannot lead to a new output
- *   (docs/theory.md#garbage-collection).
- * - `settles`: from every state, ticks without input reach a fixpoint (docs/theory.md#stuttering).
+ * A semantic property that the syntactic analyses could not decide: the facts that the clause
+ * deletes from `relation` cannot lead to a new output (docs/theory.md#garbage-collection).
  */
 export interface Question {
-  readonly kind: 'forgetting' | 'settles';
+  readonly kind: 'forgetting';
   readonly role: string;
   readonly relation: string;
-  /**
-   * For `settles`, the mutually recursive relations. For `forgetting`, those that the guard reads.
-   */
-  readonly among: readonly string[];
   /** The ids of the clauses involved. */
   readonly clauses: readonly string[];
   readonly text: string;

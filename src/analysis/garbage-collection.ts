@@ -88,7 +88,6 @@ function deletionQuestion(
     kind: 'forgetting',
     role: component.role.name,
     relation,
-    among: guards,
     clauses: [clause.id],
     text: `facts deleted from \`${relation}\`${when} cannot lead to a new output`,
   };

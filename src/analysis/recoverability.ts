@@ -11,8 +11,8 @@
 import type { Clause } from '../ir/clause.ts';
 import { isPositive, persistenceOf } from './clause-shape.ts';
 import { type Component, derivations, isDurable, namesOf, readsOf } from './component.ts';
+import { ephemeralRelations } from './ephemeral.ts';
 import { type Finding, finding, type Reason, reason } from './finding.ts';
-import { ephemeralRelations } from './stutter.ts';
 
 export function recoverable(component: Component): Finding {
   const ephemeral = ephemeralRelations(component);

@@ -14,6 +14,7 @@ import {
 import { type Delivery, deliveries } from './delivery.ts';
 import { columnsOf } from './dependencies/congruence.ts';
 import { closure, equationsOf, inferDependencies } from './dependencies/inference.ts';
+import { ephemeralRelations } from './ephemeral.ts';
 import { eventClause, existence, noChange, stateMachine } from './events.ts';
 import { type Finding, HOLDS } from './finding.ts';
 import { functional } from './functional.ts';
@@ -26,7 +27,6 @@ import { messagesFollowKey } from './partitioning/duplicate-sends.ts';
 import { type KeySearch, partitioningPolicies } from './partitioning/policies.ts';
 import { recoverable } from './recoverability.ts';
 import { type Strata, strata } from './strata.ts';
-import { ephemeralRelations, stutterInsensitive } from './stutter.ts';
 
 export interface DependencyReport {
   readonly from: readonly string[];
@@ -73,7 +73,6 @@ export interface RoleReport {
   readonly monotone: Monotonicity;
   readonly functional: Finding;
   readonly stateMachine: Finding;
-  readonly stutterInsensitive: Finding;
   readonly recoverable: Finding;
   /** The role's garbage collection clauses. */
   readonly forgettings: readonly GarbageCollection[];
@@ -121,7 +120,6 @@ function reportRole(component: Component): RoleReport {
     monotone: monotone(component),
     functional: functional(component),
     stateMachine: stateMachine(component),
-    stutterInsensitive: stutterInsensitive(component),
     recoverable: recoverable(component),
     forgettings: garbageCollections(component),
     keys,

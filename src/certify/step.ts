@@ -24,7 +24,6 @@ import { Mismatch, NotCovered, Proof, type StepCertificate } from './proof.ts';
 import { protocol } from './protocol/argument.ts';
 import { derivedOnce, sentIfBest, sentOnce } from './redundancy.ts';
 import type { Accounted, Step } from './rewrite.ts';
-import { settles } from './settling.ts';
 import { sharing } from './sharing.ts';
 import { tree } from './tree.ts';
 import type { Witness } from './witness.ts';
@@ -74,8 +73,6 @@ const withMemberIds = memoized(
 );
 
 function argue(step: Step): Accounted {
-  // In these arguments one process ticks while the others rest.
-  if (['split', 'partition', 'protocol'].includes(step.witness.argument.kind)) settles(step);
   if (step.witness.subject !== null && step.witness.argument.kind !== 'none') ownMessagesStay(step);
   return match(step.witness.argument)
     .with({ kind: 'none' }, () => {

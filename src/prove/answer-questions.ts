@@ -22,8 +22,6 @@ export interface Answer {
 export function questionsOf({ roles, channels }: ProgramReport): readonly Question[] {
   const findings = [
     ...roles.flatMap((role) => [
-      role.stutterInsensitive,
-      role.stateMachine,
       role.monotone.finding,
       ...role.forgettings.map((each) => each.finding),
       ...role.messagesFollowKey,

@@ -1,10 +1,10 @@
 /**
  * Translates the open questions of the analyses into proof obligations. For example, no syntactic
- * test shows that `s(n + 1) :+ s(n), n < 10` settles, or that facts deleted below a rising
- * watermark are never read again. A question that cannot be encoded stays unproved.
+ * test shows that facts deleted below a rising watermark are never read again. A question that
+ * cannot be encoded stays unproved.
  */
 
-import { hasLattice, isAggregating, persistenceOf } from '../analysis/clause-shape.ts';
+import { isAggregating, persistenceOf } from '../analysis/clause-shape.ts';
 import {
   type Component,
   componentOfRole,
@@ -15,7 +15,6 @@ import {
 import type { Finding, Question } from '../analysis/finding.ts';
 import type { Direction } from '../analysis/monotonicity/direction.ts';
 import { inflationaryRelations } from '../analysis/monotonicity/inflationary.ts';
-import { silentClauses } from '../analysis/stutter.ts';
 import type { Clause, Literal } from '../ir/clause.ts';
 import type { Program } from '../ir/program.ts';
 import { not } from '../smt/build.ts';
@@ -26,7 +25,6 @@ import { type DependencyProvenance, dependenciesIn } from './encode/dependencies
 import { unfold } from './encode/inline.ts';
 import type * as smt from './encode/relational.ts';
 import { type Drift, deletedFactIsDead } from './lemmas/garbage-collection.ts';
-import { settles } from './lemmas/settles.ts';
 
 /** The program that questions refer to, and the provenance of its declared dependencies. */
 export interface QuestionContext {
@@ -73,56 +71,10 @@ export function obligationsFor(
   const component = componentOfRole(program, question.role);
   const dependencies = dependenciesIn(component, declared);
   const encode: Encode = (clause) => encodeClause(component, clause, dependencies);
-  switch (question.kind) {
-    case 'settles':
-      return settlingObligations(component, question, encode);
-    case 'forgetting':
-      return deletionObligations(component, question, encode);
-  }
+  return deletionObligations(component, question, encode);
 }
 
 type Encode = (clause: Clause) => smt.Clause;
-
-/** Returns one obligation for all mutually recursive relations, because they settle together. */
-function settlingObligations(
-  component: Component,
-  { among, clauses }: Question,
-  encode: Encode,
-): Obligation[] | null {
-  const silent = silentClauses(component).filter((clause) => clause.kind !== 'send');
-  const members = new Set(among);
-  const carried = new Set(
-    silent.flatMap(({ kind, head }) =>
-      kind === 'next' && members.has(head.relation) ? [head.relation] : [],
-    ),
-  );
-  const within = new Set(among.filter((name) => !carried.has(name)));
-  const definingClauses = silent.filter(
-    ({ kind, head }) => kind === 'now' && members.has(head.relation),
-  );
-  const onCycle = new Set(clauses);
-  const steps = silent.filter(({ id, kind }) => onCycle.has(id) && kind === 'next');
-  // A carried relation that is also derived within the tick would need a level that no measure here
-  // provides.
-  const isMixed = definingClauses.some(
-    ({ id, head }) => onCycle.has(id) && carried.has(head.relation),
-  );
-  const isUnsupported = [...steps, ...definingClauses].some(
-    (clause) => isAggregating(clause) || readsDisk(clause),
-  );
-  const hasLatticeColumn = among.some((name) => hasLattice(component, name));
-  if (isMixed || isUnsupported || hasLatticeColumn) return null;
-  const definitions = definingClauses.filter(({ head }) => within.has(head.relation)).map(encode);
-  const alternatives = steps.map((step) => unfold(encode(step), within, definitions));
-  if (alternatives.some((each) => each === null)) return null;
-  const unfolded = alternatives.flatMap((each) => each ?? []);
-  if (unfolded.some(({ negated }) => negated.some((each) => within.has(each.relation.name))))
-    return null;
-  const moving = unfolded.filter(({ body, negated }) =>
-    [...body, ...negated].some(({ relation }) => carried.has(relation.name)),
-  );
-  return [settles({ rule: 'stutter-insensitive', relations: carried, steps: moving })];
-}
 
 /** Returns one obligation for each pair of a deletion condition and a read of the relation. */
 function deletionObligations(
@@ -243,8 +195,4 @@ function driftsOf(component: Component, durable: boolean): ReadonlyMap<string, r
 
 function driftOf(direction: Direction): Drift {
   return direction === 'mixed' ? 'free' : direction;
-}
-
-function readsDisk({ body }: Clause): boolean {
-  return body.some((literal) => literal.kind === 'stable' || literal.kind === 'expired');
 }

@@ -132,7 +132,7 @@ function diagramEventOf(
   const sent = newMessages(before, next);
   for (const input of sent) senders.set(input, at);
   const took = move.inputs.map((input) => printInput(system, input));
-  const parts = [`${at} takes ${took.length === 0 ? 'nothing' : took.join(' and ')}`];
+  const parts = [`${at} takes ${took.join(' and ')}`];
   if (sends.length > 0) parts[0] += ` from ${[...new Set(clients)].join(' and ')}`;
   if (move.duplicated >= 0) parts.push('leaves a duplicate in flight');
   if (move.crash !== null) {

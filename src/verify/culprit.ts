@@ -138,7 +138,7 @@ function dependencyBrokenBy(
         for (const { channel, fact } of tick.sent) monitor.afterSend(channel.name, fact);
       };
       const batch = inputs.map((input) => system.nodeInput(input));
-      cluster.react(process, batch, { ticksMax: null, onTick });
+      cluster.react(process, batch, { ticksMax: scope.settleTicksMax + 1, onTick });
     }
     const [first] = broken.map(describeBrokenDependency);
     if (first !== undefined) return `the declared ${first.dependency} of ${first.relation}`;

@@ -63,7 +63,6 @@ export const examples: Examples = {
     rejectedBy('replicated-alike', {
       'ranks(n) :- raise': 'timer beat every 9  ranks(9) :- beat()  $&',
     }),
-    rejectedBy('stutter-insensitive', { 'persist ranks': '$&  ranks(n + 1) :+ ranks(n)' }),
     rejectedBy('keeps-order', {
       'front -> server\nchannel ask': 'front -> server ordered\nchannel ask',
     }),

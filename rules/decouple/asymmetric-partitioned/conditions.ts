@@ -9,7 +9,6 @@ import { no, yes } from '../../../src/prove/condition-result.ts';
 import type { ComponentView } from '../../../src/rewrite/component-view.ts';
 import type { Condition, Match, Proposal } from '../../../src/rewrite/rule.ts';
 import { type CutSides, registerSides } from '../../shared/batching/conditions.ts';
-import { stutterInsensitivity as plainStutterInsensitivity } from '../../shared/conditions.ts';
 import * as coordinated from '../../shared/coordinator/conditions.ts';
 import { asComponent } from '../../shared/cut.ts';
 import { isDeltaChannel, type KeyedForm } from './construct.ts';
@@ -50,8 +49,6 @@ function onMovedComponent({ name, holds }: Condition): Condition {
 export const keyedInputs: Condition = onMovedComponent(coordinated.keyedInputs);
 
 export const replicatedAlike: Condition = onMovedComponent(coordinated.replicatedAlike);
-
-export const stutterInsensitivity: Condition = onMovedComponent(plainStutterInsensitivity);
 
 export const keepsOrder: Condition = onMovedComponent(coordinated.keepsOrder);
 

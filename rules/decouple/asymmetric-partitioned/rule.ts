@@ -18,7 +18,6 @@ import {
   mayBeLost,
   messagesCarryKey,
   replicatedAlike,
-  stutterInsensitivity,
 } from './conditions.ts';
 import { keyedCuts } from './match.ts';
 
@@ -63,7 +62,6 @@ export const decoupleAsymmetricPartitioned: RefinementRule = refinement({
     nothingOnDisk,
     keyedInputs,
     replicatedAlike,
-    stutterInsensitivity,
     keepsOrder,
     messagesCarryKey,
     mayBeLost,

@@ -35,13 +35,6 @@ export const examples: Examples = {
       role: 'server',
       condition: 'monotonic(late)',
     },
-    {
-      program: program({
-        also: 'relation ticks(n: int) init ticks(0) ticks(n + 1) :+ ticks(n)  told@c(n) :~ ask(c, _), ticks(n)',
-      }),
-      role: 'server',
-      condition: 'stutter-insensitive',
-    },
     { program: program({ flags: 'ordered' }), role: 'server', condition: 'keeps-order' },
     {
       program: program({ also: 'owns@c(x) :~ put(c, x)', flags: 'bag' }),

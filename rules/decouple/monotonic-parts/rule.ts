@@ -1,12 +1,7 @@
 /** The refinement rule `decouple/monotonic-parts`. */
 
 import { type RefinementRule, refinement } from '../../../src/rewrite/rule.ts';
-import {
-  keepsOrder,
-  lateSendsMayBeLost,
-  mutualIndependence,
-  stutterInsensitivity,
-} from '../../shared/conditions.ts';
+import { keepsOrder, lateSendsMayBeLost, mutualIndependence } from '../../shared/conditions.ts';
 import { latticesLawful, singleSender } from '../../shared/monotonic.ts';
 import { examples } from './cases.ts';
 import { joinsOnlyPersistent, lateMonotonic, unwatched } from './conditions.ts';
@@ -49,7 +44,6 @@ export const decoupleMonotonicParts: RefinementRule = refinement({
     mutualIndependence,
     joinsOnlyPersistent,
     lateMonotonic,
-    stutterInsensitivity,
     keepsOrder,
     singleSender,
     lateSendsMayBeLost,

@@ -36,13 +36,6 @@ export const examples: Examples = {
       condition: 'monotonic(move)',
     },
     {
-      program: program({
-        also: 'relation ticks(n: int) init ticks(0) ticks(n + 1) :+ ticks(n)  told@c(n) :~ ask(c), ticks(n)',
-      }),
-      role: 'server',
-      condition: 'stutter-insensitive',
-    },
-    {
       program: program({ also: 'told@c(0) :~ ask(c)', flags: 'ordered' }),
       role: 'server',
       condition: 'keeps-order',

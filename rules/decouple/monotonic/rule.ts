@@ -6,7 +6,6 @@ import {
   lateSendsMayBeLost,
   redirectable,
   stayIndependent,
-  stutterInsensitivity,
 } from '../../shared/conditions.ts';
 import { latticesLawful, singleSender } from '../../shared/monotonic.ts';
 import { examples } from './cases.ts';
@@ -51,7 +50,6 @@ export const decoupleMonotonic: RefinementRule = refinement({
     stayIndependent,
     inputsPersist,
     moveMonotonic,
-    stutterInsensitivity,
     keepsOrder,
     singleSender,
     lateSendsMayBeLost,

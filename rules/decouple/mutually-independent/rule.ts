@@ -15,7 +15,6 @@ import {
   ownMessagesStay,
   ownsState,
   redirectable,
-  stutterInsensitivity,
 } from '../../shared/conditions.ts';
 import { independentGroups, type KnownClause, limitPieces } from '../../shared/cut.ts';
 
@@ -73,13 +72,6 @@ const examples: Examples = {
   fires: [{ program: program({}), role: 'leader' }],
   rejects: [
     {
-      program: program({
-        voting: 'relation ticks(n: int) init ticks(0) ticks(n + 1) :+ ticks(n), votes(_, _)',
-      }),
-      role: 'leader',
-      condition: 'stutter-insensitive',
-    },
-    {
       program: program({ voting: 'reply@c(0) :~ req(c, id), id < 0', reply: 'ordered' }),
       role: 'leader',
       condition: 'keeps-order',
@@ -105,8 +97,6 @@ const examples: Examples = {
  *
  * - `mutually-independent`: if both sides read `in`, then `o@c(x) :~ in(x)` could answer before the
  *   other side has received `in(x)`.
- * - `stutter-insensitive`: `ticks(n + 1) :+ ticks(n)` counts ticks, which would reveal that the two
- *   processes have separate clocks (docs/theory.md#stuttering).
  * - `own-messages-stay`: another process could act on a message to the own member, although a
  *   crash then loses what the sender wrote in that tick.
  * - `keeps-order`: two processes that send on one `ordered` channel have no common order.
@@ -115,16 +105,9 @@ export const decoupleMutuallyIndependent: RefinementRule = refinement({
   name: 'decouple/mutually-independent',
   cites: [1],
   theorem:
-    'two stutter-insensitive components without common references, each with its own clock, process their inputs in an order that is also possible with a single clock (technical report, A.1)',
+    'two components without common references, each with its own clock, process their inputs in an order that is also possible with a single clock (technical report, A.1)',
   choose: groupCuts,
-  where: [
-    redirectable,
-    mutualIndependence,
-    ownsState,
-    stutterInsensitivity,
-    keepsOrder,
-    ownMessagesStay,
-  ],
+  where: [redirectable, mutualIndependence, ownsState, keepsOrder, ownMessagesStay],
   witness: () => ({ kind: 'split' }),
   // Conditions without a rejected example: the matcher proposes groups with disjoint names and
   // leaves the group that clients address in place, so `redirectable`, `owns-its-state` and

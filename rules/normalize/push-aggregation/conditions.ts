@@ -18,11 +18,7 @@ import {
   isReadAsPresent,
   type LocatedClause,
 } from '../../shared/channel/channel-use.ts';
-import {
-  analyzeReaderStuttering,
-  requireFinding,
-  unwatchedAtoms,
-} from '../../shared/channel/conditions.ts';
+import { requireFinding, unwatchedAtoms } from '../../shared/channel/conditions.ts';
 import { bodyHolds, member, wholeRoleView } from '../../shared/channel/encoding.ts';
 import { groupDeterminesFacts } from '../../shared/channel/pre-aggregation.ts';
 import { repeatsUnanswered } from '../../shared/repeats.ts';
@@ -49,9 +45,7 @@ export const repeatsHarmless: PassCondition<Aggregation> = {
       'same-incarnation',
     );
     if (found.kind !== 'holds') return requireFinding(found);
-    const answered = repeatsUnanswered(changedChannel(match));
-    if (answered.kind === 'no') return answered;
-    return requireFinding(analyzeReaderStuttering(match));
+    return repeatsUnanswered(changedChannel(match));
   },
 };
 

@@ -14,11 +14,7 @@ import {
   columnArguments,
   type LocatedClause,
 } from '../../shared/channel/channel-use.ts';
-import {
-  analyzeReaderStuttering,
-  requireFinding,
-  unwatchedAtoms,
-} from '../../shared/channel/conditions.ts';
+import { unwatchedAtoms } from '../../shared/channel/conditions.ts';
 import type { Projection } from './match.ts';
 
 /** No invariant refers to the dropped column, as `copy(_, x, y) => y == hash(x)` does to `y`. */
@@ -88,7 +84,7 @@ export const oneMessageEach: PassCondition<Projection> = {
         `\`${stateDriven.clause.id}\` would send messages that differ only in \`${name}\` once, and the reader can observe that`,
       );
     }
-    return requireFinding(analyzeReaderStuttering(match));
+    return yes();
   },
 };
 

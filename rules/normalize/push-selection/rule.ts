@@ -21,12 +21,7 @@ import {
   internalChannels,
   sends,
 } from '../../shared/channel/channel-use.ts';
-import {
-  readAsPresent,
-  readerStutterInsensitive,
-  senderDecides,
-  unwatched,
-} from '../../shared/channel/conditions.ts';
+import { readAsPresent, senderDecides, unwatched } from '../../shared/channel/conditions.ts';
 import {
   encodeInRole,
   sameBindings,
@@ -160,13 +155,6 @@ const examples: Examples = {
       condition: 'sender-decides',
     },
     {
-      program: program({
-        also: 'init many(0)  many(n + 1) :+ many(n)  big@c(n) :~ ask(c), many(n)',
-      }),
-      role: 'server',
-      condition: 'stutter-insensitive',
-    },
-    {
       program: program({ also: 'big@c(0) :~ copy(c, x), x < 1' }),
       role: 'server',
       condition: 'every-reader-asks',
@@ -191,7 +179,6 @@ const examples: Examples = {
  * - `read-as-present`: a reader that observes one by negation, `!copy(_, _)`.
  * - `sender-decides`: an aggregating sender, `copy@n(k, count<x>)`, whose body has no value to
  *   test.
- * - `stutter-insensitive`: a reader that counts its ticks.
  * - `every-reader-asks`: a second reader that uses the messages with `x < 1`.
  */
 export const pushSelection: PassRule = passRule({
@@ -201,7 +188,7 @@ export const pushSelection: PassRule = passRule({
   theorem:
     'a message that no clause uses has the effect of an empty tick, so a history without it is a history in which it arrives in a tick of its own',
   choose: proposeSelections,
-  where: [unwatched, readAsPresent, senderDecides, readerStutterInsensitive, readersImplyPredicate],
+  where: [unwatched, readAsPresent, senderDecides, readersImplyPredicate],
   witness: ({ change: { channel, predicate } }) => ({
     kind: 'mapping',
     channel,

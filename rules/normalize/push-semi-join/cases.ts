@@ -43,13 +43,6 @@ export const examples: Examples = {
       condition: 'sender-decides',
     },
     {
-      program: program({
-        also: 'init many(0)  many(n + 1) :+ many(n)  big@c(n) :~ ask(c), many(n)',
-      }),
-      role: 'server',
-      condition: 'stutter-insensitive',
-    },
-    {
       program: program({ also: 'big@c(0) :~ copy(c, x), x < 1' }),
       role: 'server',
       condition: 'every-reader-asks',

@@ -1,12 +1,7 @@
 /** The whole-program pass `normalize/push-semi-join`. */
 
 import { type PassRule, passRule } from '../../../src/rewrite/rule.ts';
-import {
-  readAsPresent,
-  readerStutterInsensitive,
-  senderDecides,
-  unwatched,
-} from '../../shared/channel/conditions.ts';
+import { readAsPresent, senderDecides, unwatched } from '../../shared/channel/conditions.ts';
 import { examples } from './cases.ts';
 import { readersJoin } from './conditions.ts';
 import { proposeSemiJoins } from './match.ts';
@@ -28,7 +23,6 @@ import { proposeSemiJoins } from './match.ts';
  * - `unwatched`: an invariant that needs a dropped message.
  * - `read-as-present`: a reader that observes one by negation.
  * - `sender-decides`: an aggregating sender, whose body has no value to join.
- * - `stutter-insensitive`: a reader that counts its ticks.
  * - `every-reader-asks`: a second reader that uses messages without the join.
  */
 export const pushSemiJoin: PassRule = passRule({
@@ -38,7 +32,7 @@ export const pushSemiJoin: PassRule = passRule({
   theorem:
     'a message that joins no row has the effect of an empty tick, so a history without it is a history in which it arrives in a tick of its own',
   choose: proposeSemiJoins,
-  where: [unwatched, readAsPresent, senderDecides, readerStutterInsensitive, readersJoin],
+  where: [unwatched, readAsPresent, senderDecides, readersJoin],
   witness: ({ change: { channel, row } }) => ({
     kind: 'mapping',
     channel,

@@ -19,13 +19,6 @@ export const examples: Examples = {
     },
     { program: program({ flags: 'ordered' }), role: 'front', condition: 'keeps-order' },
     { program: program({ flags: 'reliable' }), role: 'front', condition: 'may-be-lost' },
-    {
-      program: program({
-        store: 'relation ticks(n: int)  init ticks(0)  ticks(n + 1) :+ ticks(n)',
-      }),
-      role: 'front',
-      condition: 'stutter-insensitive',
-    },
     { program: program({ again: '' }), role: 'front', condition: 'told-again' },
   ],
 };

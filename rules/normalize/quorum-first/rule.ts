@@ -1,7 +1,7 @@
 /** The whole-program pass `normalize/quorum-first`. */
 
 import { type PassRule, passRule } from '../../../src/rewrite/rule.ts';
-import { notOrdered, readerStutterInsensitive } from '../../shared/channel/conditions.ts';
+import { notOrdered } from '../../shared/channel/conditions.ts';
 import {
   maybeLost,
   mayTakeLonger,
@@ -32,7 +32,6 @@ import { proposeDeferrals } from './match.ts';
  * - `unwatched`: an invariant that requires the message's effect in the tick of its arrival.
  * - `keeps-order`: an ordered channel, where the next message would overtake a deferred one.
  * - `may-be-lost`: a reliable channel, because a restart loses the deferred messages.
- * - `stutter-insensitive`: a reader that counts ticks, because deferring adds one.
  * - `told-again`: a sender that never retransmits, so a stopped member would keep delaying
  *   commands.
  */
@@ -47,7 +46,6 @@ export const quorumFirst: PassRule = passRule({
     unwatchedArrival,
     notOrdered,
     maybeLost,
-    readerStutterInsensitive,
     retransmits,
     rotationBalanced,
     mayTakeLonger,

@@ -8,7 +8,7 @@ import { baseRole } from '../../../src/ir/schema.ts';
 import { no, yes } from '../../../src/prove/condition-result.ts';
 import type { PassCondition } from '../../../src/rewrite/rule.ts';
 import { changedChannel } from '../../shared/channel/channel-use.ts';
-import { analyzeReaderStuttering, requireFinding } from '../../shared/channel/conditions.ts';
+import { requireFinding } from '../../shared/channel/conditions.ts';
 import { repeatsUnanswered } from '../../shared/repeats.ts';
 import type { SendOnce } from './match.ts';
 
@@ -25,7 +25,7 @@ export const nothingLost: PassCondition<SendOnce> = {
   },
 };
 
-/** The reader is insensitive to duplicates, does not answer them, and cannot count ticks. */
+/** The reader is insensitive to duplicates, and does not answer them. */
 export const repeatsHarmless: PassCondition<SendOnce> = {
   name: 'repeats-harmless',
   holds: (match) => {
@@ -35,9 +35,7 @@ export const repeatsHarmless: PassCondition<SendOnce> = {
     // copy.
     const found = duplicateInsensitive(before, channel, 'same-incarnation');
     if (found.kind !== 'holds') return requireFinding(found);
-    const answered = repeatsUnanswered(changedChannel(match));
-    if (answered.kind === 'no') return answered;
-    return requireFinding(analyzeReaderStuttering(match));
+    return repeatsUnanswered(changedChannel(match));
   },
 };
 

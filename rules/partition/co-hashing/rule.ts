@@ -7,7 +7,7 @@ import {
   refinement,
   type Site,
 } from '../../../src/rewrite/rule.ts';
-import { keepsOrder, ownMessagesStay, stutterInsensitivity } from '../../shared/conditions.ts';
+import { keepsOrder, ownMessagesStay } from '../../shared/conditions.ts';
 import { asComponent } from '../../shared/cut.ts';
 import {
   coHashLemma,
@@ -38,8 +38,6 @@ import {
  *   different partitions, and the answer is lost.
  * - `keyed-inputs`: a timer firing or an initial fact has no key, so it would have to be on every
  *   partition at once.
- * - `stutter-insensitive`: `cell(k, x + 1) :+ cell(k, x)` counts ticks, and partitions tick
- *   independently.
  * - `own-messages-stay`: another process could act on a message to the own member, although a
  *   crash then loses what the sender wrote in that tick.
  * - `keeps-order`: messages of an `ordered` channel that go to different partitions lose their
@@ -50,16 +48,9 @@ export const partitionCoHashing: RefinementRule = refinement({
   name: 'partition/co-hashing',
   cites: [1],
   theorem:
-    'if all facts of every proof tree are on one partition, each partition derives what the original derives from its share, and the partitions of a stutter-insensitive component interleave freely (technical report, B.1)',
+    'if all facts of every proof tree are on one partition, each partition derives what the original derives from its share, and the partitions interleave freely (technical report, B.1)',
   choose: columnPartitionings,
-  where: [
-    keyedInputs,
-    stutterInsensitivity,
-    keepsOrder,
-    ownMessagesStay,
-    messagesCarryKey,
-    coHashLemma,
-  ],
+  where: [keyedInputs, keepsOrder, ownMessagesStay, messagesCarryKey, coHashLemma],
   witness: partitionWitness,
   // test/rules/wrong-plans.test.ts has a program that violates `own-messages-stay`.
   examples: {
@@ -71,11 +62,6 @@ export const partitionCoHashing: RefinementRule = refinement({
         }),
         role: 'server',
         condition: 'keyed-inputs',
-      },
-      {
-        program: program({ state: 'cell(k, x + 1) :+ cell(k, x)' }),
-        role: 'server',
-        condition: 'stutter-insensitive',
       },
       { program: program({ flags: 'ordered' }), role: 'server', condition: 'keeps-order' },
       {

@@ -43,11 +43,6 @@ export const examples: Examples = {
       role: 'server',
       condition: 'keyed-inputs',
     },
-    {
-      program: program({ also: 'cell(k, x + 1) :+ cell(k, x)' }),
-      role: 'server',
-      condition: 'stutter-insensitive',
-    },
     { program: program({ flags: 'ordered' }), role: 'server', condition: 'keeps-order' },
     {
       program: program({ sent: '0, 0', answers: 'bag' }),

@@ -1,7 +1,7 @@
 /** The refinement rule `partition/dependencies`. */
 
 import { type RefinementRule, refinement } from '../../../src/rewrite/rule.ts';
-import { keepsOrder, ownMessagesStay, stutterInsensitivity } from '../../shared/conditions.ts';
+import { keepsOrder, ownMessagesStay } from '../../shared/conditions.ts';
 import { keyedInputs, messagesCarryKey, partitionWitness } from '../../shared/partitioning.ts';
 import { examples } from './cases.ts';
 import { dependencyLemma, totalKeys } from './conditions.ts';
@@ -35,15 +35,7 @@ export const partitionDependencies: RefinementRule = refinement({
   theorem:
     'if the key functions are total and agree on all facts of every proof tree, facts that meet are on one partition, and each partition derives what the original derives from its share (technical report, B.2)',
   choose: functionPartitionings,
-  where: [
-    keyedInputs,
-    stutterInsensitivity,
-    keepsOrder,
-    ownMessagesStay,
-    messagesCarryKey,
-    totalKeys,
-    dependencyLemma,
-  ],
+  where: [keyedInputs, keepsOrder, ownMessagesStay, messagesCarryKey, totalKeys, dependencyLemma],
   witness: partitionWitness,
   // `own-messages-stay` is shared with `partition/co-hashing`, and tested there.
   examples,

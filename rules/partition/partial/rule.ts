@@ -7,7 +7,7 @@ import {
   refinement,
   type Site,
 } from '../../../src/rewrite/rule.ts';
-import { redirectable, stutterInsensitivity } from '../../shared/conditions.ts';
+import { redirectable } from '../../shared/conditions.ts';
 import {
   coHashed,
   keepsOrder,
@@ -71,7 +71,6 @@ const examples: Examples = {
     rejectedBy('replicated-alike', {
       'top(max': 'timer beat every 9  raised(9) :- beat()  top(max',
     }),
-    rejectedBy('stutter-insensitive', { 'persist raised': 'raised(n + 1) :+ raised(n)' }),
     rejectedBy('keeps-order', { 'server\nchannel level': 'server ordered\nchannel level' }),
     rejectedBy('messages-carry-key', {
       'done@c(k, n)': 'done@c(0, n)',
@@ -130,7 +129,6 @@ export const partitionPartial: RefinementRule = refinement({
     redirectable,
     keyedInputs,
     replicatedAlike,
-    stutterInsensitivity,
     keepsOrder,
     messagesCarryKey,
     mayBeLost,

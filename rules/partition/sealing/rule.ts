@@ -11,7 +11,7 @@ import {
   refinement,
   type Site,
 } from '../../../src/rewrite/rule.ts';
-import { redirectable, stutterInsensitivity } from '../../shared/conditions.ts';
+import { redirectable } from '../../shared/conditions.ts';
 import {
   candidateOf,
   coHashed,
@@ -142,7 +142,6 @@ export const partitionSealing: RefinementRule = refinement({
     redirectable,
     keyedInputs,
     replicatedAlike,
-    stutterInsensitivity,
     keepsOrder,
     messagesCarryKey,
     sumsAddUp,
@@ -152,8 +151,8 @@ export const partitionSealing: RefinementRule = refinement({
   ],
   witness: protocolWitness,
   // Conditions without a rejected example here are covered by `partition/partial`: `redirectable`,
-  // `keyed-inputs`, `replicated-alike`, `stutter-insensitive`, `keeps-order`, `messages-carry-key`,
-  // `restored-alike` and `co-hashing`.
+  // `keyed-inputs`, `replicated-alike`, `keeps-order`, `messages-carry-key`, `restored-alike` and
+  // `co-hashing`.
   examples,
 });
 

@@ -6,7 +6,6 @@
 import { componentOfRole } from '../../../src/analysis/component.ts';
 import { eventClause } from '../../../src/analysis/events.ts';
 import type { Finding } from '../../../src/analysis/finding.ts';
-import { stutterInsensitive } from '../../../src/analysis/stutter.ts';
 import { type Atom, atomOf, type Literal } from '../../../src/ir/clause.ts';
 import { variablesOf } from '../../../src/ir/expression.ts';
 import { membersOf } from '../../../src/ir/size.ts';
@@ -101,20 +100,6 @@ export const readAsPresent: PassCondition<ChannelChange> = {
     return no(`\`${absent.clause.id}\` tests for the absence of \`${channel.name}\``);
   },
 };
-
-/**
- * The reader cannot count ticks. Even an ignored message causes a tick, so
- * `ticks(n + 1) :+ ticks(n)` would count fewer of them (docs/theory.md#stuttering).
- */
-export const readerStutterInsensitive: PassCondition<ChannelChange> = {
-  name: 'stutter-insensitive',
-  holds: (match) => requireFinding(analyzeReaderStuttering(match)),
-};
-
-/** Runs the stutter-insensitivity analysis on the channel's receiving role. */
-export function analyzeReaderStuttering(match: PassMatch<ChannelChange>): Finding {
-  return stutterInsensitive(componentOfRole(match.before, changedChannel(match).channel.to));
-}
 
 /**
  * Every sender can test a message in its clause body. `copy@n(k, index<x>) :~ put(k, x), store(n)`

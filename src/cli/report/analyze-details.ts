@@ -136,7 +136,6 @@ function roleLines(
     ...row('functional', findingText(role.functional, detail)),
     ...row('monotone', findingText(role.monotone.finding, detail)),
     ...row('state machine', findingText(role.stateMachine, detail)),
-    ...row('stutter-insensitive', findingText(role.stutterInsensitive, detail)),
     ...row('recoverable', findingText(role.recoverable, detail)),
     ...role.forgettings.flatMap((each) =>
       row('safe to collect', `${each.relation}: ${findingText(each.finding, detail)}`),

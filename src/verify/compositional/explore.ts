@@ -21,8 +21,8 @@ import {
 import { SpecificationTraces } from './specification-traces.ts';
 
 /**
- * Checks one configuration compositionally. Returns null if the search must be repeated, because a
- * role turned out never to settle or an ample set of the original turned out to be invalid.
+ * Checks one configuration compositionally. Returns null if the search must be repeated, because an
+ * ample set of the original turned out to be invalid.
  */
 export function exploreCompositionally(
   options: ExploreOptions,
@@ -39,7 +39,7 @@ export function exploreCompositionally(
     limits.statesMax,
   );
   const { comparison, broken } = observer;
-  if (plan.nonSettlingRoles.size > 0 || comparison.isStale) return null;
+  if (comparison.isStale) return null;
   return { ...comparison.result, ...searchResult, broken };
 }
 
@@ -64,9 +64,7 @@ class RefinementObserver implements Observer {
   }
 
   isOver(): boolean {
-    return (
-      this.broken !== null || this.comparison.isOver || this.#options.plan.nonSettlingRoles.size > 0
-    );
+    return this.broken !== null || this.comparison.isOver;
   }
 
   onHistory(view: ClientView, before: ClientView, run: LazyRun): void {

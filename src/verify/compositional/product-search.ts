@@ -81,8 +81,7 @@ export interface ProductSearchResult {
 /**
  * Searches all runs of a setting, up to `statesMax` states. For every history, the observer sees
  * that history or one that subsumes it (more outputs, or more outputs before a command). For every
- * terminal state, it sees such a history with the same outputs. All roles must settle
- * (`System.nonSettlingRoles`).
+ * terminal state, it sees such a history with the same outputs.
  */
 export function searchProduct(
   setting: Setting,

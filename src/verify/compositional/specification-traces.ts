@@ -39,10 +39,10 @@ export class SpecificationTraces {
     const observer: Observer = {
       onHistory: terminalStatesOf,
       onTerminalStates: (view, states) => terminalStatesOf(view).push(states),
-      isOver: () => original.system.nonSettlingRoles.size > 0,
+      isOver: () => false,
     };
     searchProduct(original, observer, statesMax);
-    this.#bySends = groupBy(observer.isOver() ? [] : this.#terminalStates.keys(), keyOfSends);
+    this.#bySends = groupBy(this.#terminalStates.keys(), keyOfSends);
   }
 
   has(view: ClientView): boolean {

@@ -61,8 +61,8 @@ export class ClientInterface {
   }
 
   /** Returns the pseudo-output that makes a runtime error visible in the history. */
-  failureOf(role: string, kind: string): number {
-    const id = this.outputOf(`${failurePrefix}${role}`, 0, [kind], { bag: false });
+  failureOf(role: string, cause: string): number {
+    const id = this.outputOf(`${failurePrefix}${role}`, 0, [cause], { bag: false });
     this.#failures.add(id);
     return id;
   }

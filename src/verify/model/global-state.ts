@@ -20,7 +20,7 @@ export interface GlobalState {
 }
 
 export interface Used {
-  /** Firings of periodic timers, plus input-free ticks of non-settling processes. */
+  /** Firings of periodic timers. */
   readonly firings: number;
   /** Firings of per-fact timers. */
   readonly expiries: number;

@@ -95,7 +95,7 @@ export interface Scope {
    * produces one within `quietRounds`.
    */
   readonly stalledRounds: number;
-  /** Ticks without input after which a role is considered never to settle. */
+  /** Ticks without input within which a process must settle, or else it faults. */
   readonly settleTicksMax: number;
 }
 
@@ -130,5 +130,13 @@ export const defaultScope: Scope = {
   deadStatesMax: 1_000,
   quietRounds: 8,
   stalledRounds: 64,
-  settleTicksMax: 32,
+  settleTicksMax: 256,
 };
+
+/**
+ * Returns the scope for executing a plan. Generated clauses add a few ticks, so a plan gets twice as
+ * many to settle. It would otherwise fault where its original just stays within the limit.
+ */
+export function scopeOfPlan(scope: Scope): Scope {
+  return { ...scope, settleTicksMax: 2 * scope.settleTicksMax };
+}

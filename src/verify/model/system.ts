@@ -27,10 +27,7 @@ interface LocalState {
 }
 
 export interface SystemLimits {
-  /**
-   * Ticks without input within which a process must settle. A role that does not is searched tick
-   * by tick.
-   */
+  /** Ticks without input within which a process must settle, or else it faults. */
   readonly settleTicksMax: number;
   readonly reductions: Reductions;
 }
@@ -58,8 +55,6 @@ export class System {
   stepsMet = 0;
   /** A deterministic measure of effort. A cached step counts 1, and an executed tick more. */
   work = 0;
-  /** Roles found never to settle. Their processes may consume a batch between any two ticks. */
-  readonly nonSettlingRoles: Set<string> = new Set();
 
   constructor(engine: Engine, clients: ClientInterface, limits: SystemLimits) {
     this.engine = engine;
@@ -75,6 +70,10 @@ export class System {
 
   get reduces(): boolean {
     return this.#limits.reductions !== 'none';
+  }
+
+  get settleTicksMax(): number {
+    return this.#limits.settleTicksMax;
   }
 
   place(process: number): Place {
@@ -164,9 +163,7 @@ export class System {
     return result;
   }
 
-  /**
-   * Consumes the batch and ticks until the process settles. A non-settling role executes one tick.
-   */
+  /** Consumes the batch and ticks until the process settles. */
   advance(process: number, local: number, batch: readonly number[]): LocalStep {
     this.work++;
     return this.#steps.of(local, batch, () => this.#compute(process, local, batch));
@@ -174,11 +171,10 @@ export class System {
 
   /**
    * Returns the intermediate results of `advance` after each tick but the last. These are the
-   * points at which a crash can interrupt the step.
+   * points at which a crash can interrupt the step. A step that does not settle has none, because
+   * its fault decides the comparison.
    */
   stages(process: number, local: number, batch: readonly number[]): readonly LocalStep[] {
-    // Run the whole step first, which detects a non-settling role.
-    this.advance(process, local, batch);
     return this.#stages.of(local, batch, () => this.#computeStages(process, local, batch));
   }
 
@@ -193,10 +189,6 @@ export class System {
   /** Caches whether a batch is redundant (batches.ts). */
   redundant(local: number, batch: readonly number[], decide: () => boolean): boolean {
     return this.#redundant.of(local, batch, decide);
-  }
-
-  isSettled(local: number): boolean {
-    return this.localState(local)?.settled ?? true;
   }
 
   /**
@@ -304,7 +296,7 @@ export class System {
       from = this.#localOf(process, state, { kind: 'tick', from, batch: taken });
       stages.push(stepTo(from, sent));
     });
-    return stages;
+    return stages.length > this.settleTicksMax ? [] : stages;
   }
 
   /**
@@ -321,25 +313,26 @@ export class System {
     const { role } = this.place(process);
     let state = this.localState(local);
     invariant(state !== null, 'a stopped process takes no batch');
-    for (let tick = 0; tick <= this.#limits.settleTicksMax; tick++) {
+    for (let tick = 0; tick <= this.settleTicksMax; tick++) {
       this.work += tickWork;
       const inputs = tick === 0 ? batch.map((id) => this.nodeInput(id)) : [];
       const result = this.engine.step(process, state, inputs);
-      if (result.kind === 'fault') return this.#failed(role, result.fault, sent);
+      if (result.kind === 'fault') return this.#failed(role, result.fault.kind, sent);
       const fault = this.#gather(process, result.outbox, sent);
-      if (fault !== null) return this.#failed(role, fault, sent);
+      if (fault !== null) return this.#failed(role, fault.kind, sent);
       state = result.state;
-      if (state.settled || this.nonSettlingRoles.has(role)) return state;
+      if (state.settled) return state;
       onIntermediate(state);
     }
-    this.nonSettlingRoles.add(role);
+    // Nothing is claimed after a fault, and the messages of so many ticks would swamp the search.
     for (const list of [sent.flight, sent.queued, sent.outputs]) list.length = 0;
-    return this.#settle(process, local, batch, sent, onIntermediate);
+    const cause = `tick-limit: not settled after ${this.settleTicksMax} ticks without input`;
+    return this.#failed(role, cause, sent);
   }
 
   /** A runtime error stops the process and appears in the client history. */
-  #failed(role: string, fault: RuntimeFault, sent: SendBuffer): null {
-    sent.outputs.push(this.clients.failureOf(role, fault.kind));
+  #failed(role: string, cause: string, sent: SendBuffer): null {
+    sent.outputs.push(this.clients.failureOf(role, cause));
     return null;
   }
 

@@ -106,7 +106,6 @@ export function transitionsWithin(
   for (const process of processes) {
     const local = defined(state.nodes[process], 'a process of the global state');
     if (system.isCrashing(local)) continue;
-    if (!system.isSettled(local)) takeEmpty(context, process);
     const inputs = waiting.get(process) ?? [];
     const isInternal = ({ input }: Waiting): boolean => {
       const info = system.input(input);
@@ -344,12 +343,6 @@ function isPossible(context: Context, batch: readonly Waiting[]): boolean {
   });
 }
 
-/** Lets a non-settling process tick without input, which counts as a timer firing. */
-function takeEmpty(context: Context, process: number): void {
-  if (context.state.used.firings < context.environment.bounds.firings) take(context, process, []);
-  else context.bounded = true;
-}
-
 function take(context: Context, process: number, batch: readonly Waiting[]): void {
   const { system, state, environment } = context;
   const local = defined(state.nodes[process], 'a process of the global state');
@@ -419,7 +412,6 @@ function withoutBatch(system: System, state: GlobalState, batch: readonly Waitin
   const queued = state.queued.slice();
   let { firings, expiries } = state.used;
   let { sent } = state;
-  if (batch.length === 0) firings++;
   for (const { input, from, choice } of batch) {
     if (from === 'flight') flight.splice(flight.indexOf(input), 1);
     else if (from === 'queue') queued.splice(queued.indexOf(input), 1);
@@ -496,7 +488,6 @@ export function firstEager(
     if (info.kind !== 'message' || !info.eager) continue;
     const { process } = info;
     if (system.isCrashing(defined(state.nodes[process], 'a process of the global state'))) continue;
-    if (system.nonSettlingRoles.has(system.place(process).role)) continue;
     if (crashes.some((target) => mayLose(system, target, info))) continue;
     return { process, input };
   }

@@ -11,7 +11,7 @@
  */
 import { defined } from '../../base/assert.ts';
 import type { Place } from './engine.ts';
-import { type GlobalState, unused } from './global-state.ts';
+import { type GlobalState, stopped, unused } from './global-state.ts';
 import type { LocalRun } from './local-steps.ts';
 import type { System } from './system.ts';
 
@@ -128,6 +128,10 @@ function push(
   input: number,
 ): void {
   const local = defined(state.nodes[process], 'a process of the global state');
+  if (local === stopped) {
+    path.push({ state, runs: [] });
+    return;
+  }
   const batch = [input];
   const step = system.advance(process, local, batch);
   const next = system.applied(state, process, step.next, step);

@@ -13,6 +13,7 @@ import { type BoundaryValues, boundaryValuesOf, clientChannels } from '../model/
 import type { CrashTarget } from '../model/crash.ts';
 import { makeEngine } from '../model/engine.ts';
 import { faultAssignments } from '../model/faults.ts';
+import { type Scope, scopeOfPlan } from '../model/scope.ts';
 import { System } from '../model/system.ts';
 import { trailOf } from '../model/trail.ts';
 import type { Systems } from '../search/configuration.ts';
@@ -83,9 +84,6 @@ const originalFailsMax = 8;
 /** The number of runs spent on shrinking. */
 const shrinkRunsMax = 120;
 
-/** A role that ticks this often without input is taken never to settle, which ends a run. */
-const settleTicksMax = 256;
-
 /** Describes a round as a task. */
 export function roundTask(kind: 'compared' | 'raced', seed: number, commands: number): RandomTask {
   return { kind, run: { seed, commands, clients: null, faults: [], keptFaults: null } };
@@ -127,18 +125,21 @@ class Round {
   constructor(subject: RandomSubject, seed: number) {
     const { original, plan, functions, scope } = subject;
     const clients = new ClientInterface(original);
-    const systemOf = (program: Program): System =>
+    const systemOf = (program: Program, { settleTicksMax }: Scope): System =>
       new System(makeEngine(program, { functions, clients: scriptClients }), clients, {
         settleTicksMax,
         reductions: 'all',
       });
-    const system = systemOf(plan);
+    const system = systemOf(plan, original === plan ? scope : scopeOfPlan(scope));
     const faults = { ...scope, crashes: 1, crashing: null };
     this.#subject = subject;
     this.#seed = seed;
     this.#prng = Prng.fromSeed(seed);
     this.#values = boundaryValuesOf(original, plan);
-    this.#systems = { plan: system, original: original === plan ? system : systemOf(original) };
+    this.#systems = {
+      plan: system,
+      original: original === plan ? system : systemOf(original, scope),
+    };
     this.#restarts = faultAssignments(system, faults).flatMap(({ crash }) =>
       crash?.target.how === 'restart' ? [crash.target] : [],
     );
@@ -153,7 +154,7 @@ class Round {
   /** Runs scripts of one kind until its budget is spent, and returns the first finding. */
   runFor(kind: ScriptKind, length: (prng: Prng) => number): RoundFinding | null {
     const start = this.#work;
-    for (let runs = 0; this.#work < start + budgets[kind] && this.#settles; runs++) {
+    for (let runs = 0; this.#work < start + budgets[kind]; runs++) {
       if (kind.endsWith('race') && this.#work - start > raceWorkMax * (runs + 10)) break;
       const found = this.runOne(kind, length(this.#prng));
       if (found !== null) return found;
@@ -169,19 +170,12 @@ class Round {
     const drawn = drawScript(this.#subject.original, this.#values, request, this.#prng);
     const run = this.#schedule(drawn, budgets[kind]);
     this.#systems.plan.work += scriptWork;
-    if (!this.#settles) return null;
     counts.scheduled++;
     for (const { channel } of run.commands) this.channels.add(channel);
     const defect = this.#defectOf(drawn, run, { compares: !kind.endsWith('race'), counts });
     if (defect === null) return null;
     const commands = drawn.commands.filter((each) => run.commands.includes(each));
     return this.#investigate({ ...drawn, commands }, defect);
-  }
-
-  /** False once a role has failed to settle, after which no check is exact. */
-  get #settles(): boolean {
-    const { original, plan } = this.#systems;
-    return original.nonSettlingRoles.size + plan.nonSettlingRoles.size === 0;
   }
 
   #schedule(script: Script, work = Number.POSITIVE_INFINITY): ScheduledRun {
@@ -195,7 +189,6 @@ class Round {
     { compares, counts }: { readonly compares: boolean; readonly counts: Round['counts'] },
   ): Defect | null {
     const { original, plan } = this.#systems;
-    if (!this.#settles) return null;
     const { start, transitions } = run;
     const broken = script.followsWorkload
       ? this.#invariants?.firstViolation(start, transitions)
@@ -206,9 +199,16 @@ class Round {
       const what = `invariant ${violation.invariant}`;
       return { what, claim: invariantClaim(violation), run: prefix };
     }
-    const fails = plan.clients.includesFailure((transitions.at(-1)?.next ?? start).emitted);
-    if (fails && script.followsWorkload && this.#subject.original.workload !== null) {
-      return { what: 'fault', claim: 'A process stops with a runtime error.', run };
+    const { emitted } = transitions.at(-1)?.next ?? start;
+    const failure = emitted.find((output) => plan.clients.includesFailure([output]));
+    const fails = failure !== undefined;
+    // Generated commands cannot be the cause of a fault at the start.
+    const isOwnFault =
+      plan.clients.includesFailure(start.emitted) ||
+      (script.followsWorkload && this.#subject.original.workload !== null);
+    if (fails && isOwnFault) {
+      const claim = `A process stops with a ${plan.clients.printOutput(failure)}.`;
+      return { what: 'fault', claim, run };
     }
     if (original === plan) counts.originalFails += Number(fails);
     if (original === plan || !(compares || fails)) return null;

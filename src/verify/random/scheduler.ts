@@ -102,9 +102,7 @@ class Scheduler {
     const system = this.#system;
     const start = this.#state;
     for (let steps = 0; steps < stepsWithoutProgressMax; steps++) {
-      if (system.nonSettlingRoles.size > 0 || system.clients.includesFailure(this.#state.emitted)) {
-        break;
-      }
+      if (system.clients.includesFailure(this.#state.emitted)) break;
       this.#openCommands();
       const progress = this.#sent.length + this.#answered;
       if (!this.#step()) break;

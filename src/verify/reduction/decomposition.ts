@@ -12,9 +12,6 @@
  *   history (`marked`), so that the original's runs can be combined. If one process restarts alone,
  *   the original may only lose messages (`uncrashed`). These checks are stricter than refinement,
  *   so after a failure the configuration is searched as a whole.
- *
- * The argument needs all keys to tick together, so a program with a non-settling role is not
- * decomposed.
  */
 import { keyOfFact } from '../../exec/value.ts';
 import type { FaultAssignment } from '../model/faults.ts';
@@ -44,14 +41,9 @@ export function decompose(
   });
 }
 
-/**
- * Returns whether decomposition is still sound: no non-settling role and no runtime error has been
- * seen so far.
- */
-export function mayDecompose({ original, plan }: Systems): boolean {
-  return (
-    original.nonSettlingRoles.size + plan.nonSettlingRoles.size === 0 && !plan.clients.hasFailures
-  );
+/** Returns whether decomposition is still sound: no runtime error has been seen so far. */
+export function mayDecompose({ plan }: Systems): boolean {
+  return !plan.clients.hasFailures;
 }
 
 /** Returns a key that is equal for configurations with the same runs. */

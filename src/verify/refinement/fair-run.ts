@@ -12,15 +12,14 @@ const deliveriesMax = 1_000;
 
 /**
  * Simulates `rounds` rounds from a state with no messages in flight. Returns `no` (not quiescent)
- * if there is a new output, and `quiet` if there is none. Returns `unknown` if a role never settles
- * or the deliveries do not end.
+ * if there is a new output, and `quiet` if there is none. Returns `unknown` if the deliveries do
+ * not end.
  */
 export function fairRun(
   system: System,
   from: GlobalState,
   rounds: number,
 ): 'no' | 'quiet' | 'unknown' {
-  if (system.nonSettlingRoles.size > 0) return 'unknown';
   let state = from;
   for (let round = 0; round < rounds; round++) {
     const { nodes } = state;

@@ -74,9 +74,7 @@ export function searchHistory(
   ];
   let matched = 0;
   for (let top = stack.at(-1); top !== undefined; top = stack.at(-1)) {
-    if (system.work > workMax || system.nonSettlingRoles.size > 0) {
-      return { kind: 'unknown', matched };
-    }
+    if (system.work > workMax) return { kind: 'unknown', matched };
     const next = top.rest.next();
     if (next.done === true) {
       onPath.delete(top.key);

@@ -112,7 +112,7 @@ export class QuiescenceChecker {
 
 /**
  * Counts the messages that must be lost for a run to end in this state. Returns infinity if it
- * cannot end: a reliable message is in flight, or a process is unsettled or about to restart.
+ * cannot end: a reliable message is in flight, or a process is about to restart.
  */
 export function lossesToEnd(
   system: System,
@@ -121,8 +121,7 @@ export function lossesToEnd(
 ): number {
   const pending = [...state.flight, ...state.queued].map((id) => system.input(id));
   const counted = pending.filter((info) => !free(info, state));
-  const isIdle = (local: number): boolean =>
-    local === stopped || (system.isSettled(local) && !system.isCrashing(local));
+  const isIdle = (local: number): boolean => local === stopped || !system.isCrashing(local);
   const mayEnd = counted.every(isLossy) && state.nodes.every(isIdle);
   return mayEnd ? counted.length : Number.POSITIVE_INFINITY;
 }

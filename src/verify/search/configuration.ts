@@ -24,7 +24,7 @@ import {
 import type { GlobalState } from '../model/global-state.ts';
 import type { LocalRun } from '../model/local-steps.ts';
 import { scaleDown } from '../model/scale-down.ts';
-import type { Scope } from '../model/scope.ts';
+import { type Scope, scopeOfPlan } from '../model/scope.ts';
 import { System } from '../model/system.ts';
 import type { Bounds, Environment } from '../model/transitions.ts';
 import { advanceToTimeout, type WarmUpState, warmUp } from '../model/warm-up.ts';
@@ -53,7 +53,8 @@ export function systemsOf(
 ): Systems {
   const clients = new ClientInterface(scaleDown(original, scope));
   const options = { scope, functions, clients };
-  return { original: systemOf(original, options), plan: systemOf(plan, options) };
+  const planOptions = original === plan ? options : { ...options, scope: scopeOfPlan(scope) };
+  return { original: systemOf(original, options), plan: systemOf(plan, planOptions) };
 }
 
 export interface SystemOptions {
@@ -153,10 +154,10 @@ const secondTryMax = 400_000;
 /**
  * Searches one configuration.
  *
- * A deep search with a large budget is compositional, unless crashes are marked or a role never
- * settles. All other searches are explicit-state, and the deep ones use partial-order reduction. A
- * truncated compositional search is followed by an explicit-state one, because a member that sends
- * messages to itself can use up the budget before its first action.
+ * A deep search with a large budget is compositional, unless crashes are marked. All other searches
+ * are explicit-state, and the deep ones use partial-order reduction. A truncated compositional
+ * search is followed by an explicit-state one, because a member that sends messages to itself can
+ * use up the budget before its first action.
  */
 export function runSearch(
   systems: Systems,
@@ -167,7 +168,7 @@ export function runSearch(
   const { reductions } = scope;
   const enabled = reductions === 'eager' || (reductions === 'all' && depth === 'deep');
   const isLarge = depth === 'deep' && scope.statesPerSearchMax >= compositionalFrom;
-  const fits = configuration.mode !== 'marked' && systems.plan.nonSettlingRoles.size === 0;
+  const fits = configuration.mode !== 'marked';
   const isCompositional = fits && (reductions === 'all' ? isLarge : reductions === 'members');
   const first = searchUntilValid(systems, configuration, scope, { enabled, isCompositional });
   if (!isCompositional || isConclusive(first)) return first;
@@ -242,10 +243,9 @@ function searchUntilValid(
       from,
       limits: scope,
     };
-    const found =
-      isCompositional && plan.nonSettlingRoles.size === 0
-        ? exploreCompositionally(options, plainRunsOf(original, specificationOptions))
-        : explore(options);
+    const found = isCompositional
+      ? exploreCompositionally(options, plainRunsOf(original, specificationOptions))
+      : explore(options);
     if (found !== null && (found.unknown === null || isLast)) return found;
     if (found !== null) width++;
     ampleSets.restart();

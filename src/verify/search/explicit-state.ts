@@ -44,8 +44,8 @@ export interface ExploreOptions extends ComparisonOptions {
 }
 
 /**
- * Checks one configuration. Returns null if the search must be repeated, because a role turned out
- * never to settle or an ample set of the original turned out to be invalid.
+ * Checks one configuration. Returns null if the search must be repeated, because an ample set of
+ * the original turned out to be invalid.
  */
 export function explore(options: ExploreOptions): Exploration | null {
   const search = new ExplicitStateSearch(options);
@@ -113,12 +113,12 @@ class ExplicitStateSearch {
     const broken = this.#broken;
     const found = { ...this.#comparison.result, states: this.#nodes.size, complete, broken };
     if (broken !== null) return { ...found, violation: null };
-    return this.#options.ampleSets.outdated || this.#comparison.isStale ? null : found;
+    return this.#comparison.isStale ? null : found;
   }
 
   /**
    * Yields the nodes in breadth-first order, and again each node whose ample set turned out to be
-   * invalid. Stops early if the search must be restarted.
+   * invalid.
    */
   *#nodesToExpand(): Generator<number> {
     const { ampleSets } = this.#options;
@@ -126,7 +126,6 @@ class ExplicitStateSearch {
     for (let node = 0; ; ) {
       const isEnd = node === this.#nodes.size;
       if (isEnd || node > checkAt) {
-        if (ampleSets.outdated) return;
         if (!isEnd) checkAt *= staleCheckGrowth;
         const invalid = isEnd ? ampleSets.revalidateFully() : ampleSets.revalidateOnce();
         for (const again of invalid) yield again.node;

@@ -176,9 +176,7 @@ export class InvariantChecker {
     const itself = defined(system.engine.deployment.processes[process], 'a process of the system');
     const state = system.localState(local);
     invariant(state !== null, 'a stopped process does nothing');
-    const ticksMax = system.nonSettlingRoles.has(itself.role)
-      ? 1
-      : (ticks ?? Number.POSITIVE_INFINITY);
+    const ticksMax = ticks ?? system.settleTicksMax + 1;
     const observations: Observation[] = [];
     machine.load(state);
     system.work += replayWork;

@@ -128,7 +128,6 @@ export class AmpleSets {
   #decisions: Decision[] = [];
   /** The version of the known steps at the last revalidation. */
   #checked = 0;
-  #restless: number;
   #stale = false;
 
   constructor(system: System, options: AmpleSetOptions) {
@@ -146,7 +145,6 @@ export class AmpleSets {
       eligibility: this.#eligibility,
       preciseBudget: this.#preciseBudget,
     });
-    this.#restless = system.nonSettlingRoles.size;
   }
 
   /** The number of known local steps. */
@@ -156,13 +154,8 @@ export class AmpleSets {
 
   /** Revalidates all decisions. True if one was invalid, so that the search must restart. */
   get stale(): boolean {
-    this.#stale ||= this.outdated || this.revalidateFully().length > 0;
+    this.#stale ||= this.revalidateFully().length > 0;
     return this.#stale;
-  }
-
-  /** True if a role has since been found never to settle, which invalidates its known steps. */
-  get outdated(): boolean {
-    return this.#decisions.length > 0 && this.#restless !== this.#system.nonSettlingRoles.size;
   }
 
   /**
@@ -211,7 +204,6 @@ export class AmpleSets {
   /** Discards the decisions but keeps the known steps. */
   restart(): void {
     this.#stale = false;
-    this.#restless = this.#system.nonSettlingRoles.size;
     this.#decisions = [];
     this.#checked = 0;
     this.#last = null;

@@ -1,6 +1,6 @@
 /**
  * Decides which processes and messages are eligible for an ample set (ample-sets.ts): those that no
- * crash can affect, of roles that settle.
+ * crash can affect.
  */
 import { groupBy } from '../../../base/collections.ts';
 import type { CrashTarget } from '../../model/crash.ts';
@@ -46,11 +46,10 @@ export class Eligibility {
     return free(info, state) || !free(info, crashed);
   }
 
-  /** Returns whether the process is live, its role settles, and it cannot crash any more. */
+  /** Returns whether the process is live and cannot crash any more. */
   mayAct(state: GlobalState, process: number): boolean {
     const system = this.#system;
     const { bounds, crashes } = this.#options;
-    if (system.nonSettlingRoles.has(system.place(process).role)) return false;
     const local = state.nodes[process];
     if (local === undefined || local === stopped || system.isCrashing(local)) return false;
     if (!budgetOf(system, bounds, state, process).crashes) return true;

@@ -224,7 +224,7 @@ export class MayArriveAnalysis {
   }
 
   #mayAct(process: number, { local, left, budget }: AnalysisNode): boolean {
-    if (left !== emptySet || !this.#system.isSettled(local)) return true;
+    if (left !== emptySet || this.#isCrashing(local)) return true;
     return ownInputsLeft(this.#system, { process, local, ...budget }).length > 0;
   }
 
