@@ -296,14 +296,21 @@ async function search(
 ): Promise<Result<Extractor, readonly Diagnostic[]>> {
   const { program: base, profile: original } = input;
   const slowProfile = memoized((changed: Program) => measureAtLowRate(changed, request));
+  // The search asks about guesses, and the slow strategies would spend minutes on a wrong one.
+  const quick: Solver = {
+    ...solver,
+    checkValidity: (query, options) => solver.checkValidity(query, { ...options, isQuick: true }),
+  };
   report(request, 'saturate', `${request.rules.length} rules`);
   const saturated = await saturate(base, {
     rules: request.rules,
     solver,
     limits: request.limits,
     routeClients: request.routeClients ?? false,
-    certifies: async (before, after, witness) =>
-      (await certifyStep(before, after, witness, solver, request.signal)).status === 'certified',
+    certifies: async (before, after, witness) => {
+      const { status } = await certifyStep(before, after, witness, quick, request.signal);
+      return status === 'certified';
+    },
     rate: (role, clause) => rateOf(original, role, clause),
     facts: {
       ...factsOf(original),

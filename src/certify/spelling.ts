@@ -6,10 +6,11 @@
 import { at } from '../base/assert.ts';
 import { reachable } from '../base/graph.ts';
 import { isSilent, withoutDeadCode } from '../ir/dead-code.ts';
-import { and, iff, not, or } from '../smt/build.ts';
+import type { Role } from '../ir/program.ts';
+import { and, falsity, iff, not, or } from '../smt/build.ts';
 import type { Formula } from '../smt/formula.ts';
 import { messageSorts } from './clause.ts';
-import { Execution, nothing, operatorOf, subsetLemma } from './execution.ts';
+import { Execution, nothing, operatorOf, type Situation, subsetLemma } from './execution.ts';
 import { all, arbitrary, type FactSet } from './logic.ts';
 import { equivalent, relatedTicks, sameOutputs, sameState } from './product.ts';
 import { covered, demand } from './proof.ts';
@@ -33,117 +34,92 @@ export function deadCode(step: Step, { role: name, silent }: DeadCode): Accounte
  * every tick. They must also send the same messages in a tick, whichever tick came before it.
  */
 export function triggered(step: Step, { role: name, channel, record }: Triggered): Accounted {
-  const { before, after, proof } = step;
   const role = internalRole(step, name);
   const image = onlyImageOf(step, role);
-  if (record !== null) {
-    const declared = relationNamed(image, record);
-    demand(
-      declared?.durable === false &&
-        relationNamed(role, record) === undefined &&
-        clausesOf(image, 'now', record).length === 0 &&
-        image.initial.every(({ relation }) => relation !== record),
-      `\`${record}\` is not a new volatile relation that records the previous tick`,
-    );
-    covered(!hasLattice(declared.columns), `\`${record}\` merges what it records`);
-    // A record that fed itself could keep the role from settling.
-    const sources = (each: string) => clausesOf(image, 'now', each).flatMap(namesReadBy);
-    const read = reachable(clausesOf(image, 'next', record).flatMap(namesReadBy), sources);
-    covered(!read.has(record), `\`${record}\` is derived from itself`);
-  }
+  checkRecord(role, image, record);
   const supplies = (each: string) => (each === record ? arbitrary('the record') : null);
   const processes = [{ role: image, supplies }];
   const related = relatedTicks(step, role, processes);
-  sameState(related, processes, record === null ? [] : [record]);
+  sameState(related, processes, [record]);
   sameOutputs(step, related, [oldChannel(step, channel).name]);
 
-  const run = (
-    label: string,
-    kept: (relation: string) => FactSet,
-    hasInput: boolean,
-    mayBeFirst = false,
-  ) =>
-    new Execution(proof, before, role, {
-      label,
-      kept,
-      input: (input) => (hasInput ? arbitrary(`${label} receives ${input}`) : nothing),
-      initializes: (relation) => (mayBeFirst ? arbitrary(`init ${relation}`) : nothing)([]),
-      override: ({ kind, relation, delayMs }) =>
-        kind === 'expired' && hasInput ? arbitrary(`${label} ${delayMs} since ${relation}`) : null,
-    });
   /** The plan's tick, which has the original's facts. Its own views are unfolded. */
   const imageOf = ({ tick }: Execution, recorded: FactSet): Tick =>
-    new Tick(after, image, (source) => {
-      if (source.relation === record) {
-        covered(source.kind === 'atom', `a delay reads \`${record}\``);
-        return recorded;
+    new Tick(step.after, image, (source) => {
+      if (source.relation !== record) {
+        const isNew = relationNamed(image, source.relation) && !relationNamed(role, source.relation);
+        return isNew ? null : tick.read(source);
       }
-      const isNew = relationNamed(image, source.relation) && !relationNamed(role, source.relation);
-      return isNew ? null : tick.read(source);
+      covered(source.kind === 'atom', `a delay reads \`${record}\``);
+      return recorded;
     });
-  const sent =
-    (earlier: Tick | null, later: Tick): FactSet =>
-    (message) =>
-      or(
-        later.derivations('send', channel).map((each) => {
-          const isNew = each.isEvent || earlier === null;
-          const wasDerived = isNew ? nothing : union([earlier.derivation(each.clause)]);
-          return and([union([each])(message), not(wasDerived(message))]);
-        }),
-      );
-  const upstream = [
-    ...reachable([channel], (each) =>
-      role.clauses.filter(({ head }) => head.relation === each).flatMap(namesReadBy),
-    ),
-  ];
-  const compare = (
-    when: string,
-    earlier: Execution | null,
-    later: Execution,
-    given: Formula[] = [],
-  ) => {
-    const planBefore = earlier && imageOf(earlier, arbitrary('the record'));
-    const recorded = union(record === null ? [] : (planBefore?.derivations('next', record) ?? []));
-    const [wanted, found] = [
-      sent(earlier?.tick ?? null, later.tick),
-      sent(planBefore, imageOf(later, recorded)),
-    ];
-    const lemmas =
-      earlier === null ? [] : upstream.flatMap((each) => countLemmas(earlier, later, each));
-    proof.claim({
+  const compare = (when: string, earlier: Execution | null, later: Execution): void => {
+    const planEarlier = earlier && imageOf(earlier, arbitrary('the record'));
+    const planLater = imageOf(later, union(planEarlier?.derivations('next', record) ?? []));
+    const wanted = sent(channel, earlier?.tick ?? null, later.tick);
+    const found = sent(channel, planEarlier, planLater);
+    const lemmas = role.relations.flatMap((each) =>
+      earlier !== null && feeds(role, each.name, channel) ? countLemmas(earlier, later, each.name) : [],
+    );
+    step.proof.claim({
       lemma: 'messages',
       title: `the same \`${channel}\` messages are sent ${when}`,
-      goal: all(messageSorts(later.tick, channel), (message) =>
-        iff(wanted(message), found(message)),
-      ),
-      given: [
-        ...given.map((formula) => ({ text: 'the role has settled', formula })),
-        ...lemmas.map((formula) => ({ text: 'a subset has no larger count', formula })),
-      ],
+      goal: all(messageSorts(later.tick, channel), (each) => iff(wanted(each), found(each))),
+      given: lemmas.map((formula) => ({ text: 'a subset has no larger count', formula })),
       // The counterexample may start in a state that no run reaches.
       isSufficient: true,
     });
   };
 
-  const kept = (relation: string): FactSet => arbitrary(`kept ${relation}`);
-  const restored = (relation: string) =>
-    relationNamed(role, relation)?.durable ? kept(relation) : nothing;
-  compare('in the first tick', null, run('first', restored, false, true));
-  const any = run('any', kept, true, true);
-  compare(
-    'in a tick without input',
-    any,
-    run('idle', (each) => any.next(each), false),
-  );
-  // A role takes a batch only after a tick without input has changed nothing.
-  const settled = run('settled', kept, false);
-  const unchanged = upstream
-    .filter((each) => clausesOf(role, 'next', each).length > 0)
-    .map((each) =>
-      all(settled.tick.sorts(each), (fact) => iff(settled.next(each)(fact), kept(each)(fact))),
-    );
-  compare('in a tick with input', settled, run('batch', kept, true), unchanged);
+  const run = (label: string, situation: Partial<Situation>): Execution =>
+    new Execution(step.proof, step.before, role, {
+      label,
+      kept: (relation) => arbitrary(`kept ${relation}`),
+      input: (input) => arbitrary(`${label} receives ${input}`),
+      initializes: (relation) => arbitrary(`initializes ${relation}`)([]),
+      override: ({ kind, relation, delayMs }) =>
+        kind === 'expired' ? arbitrary(`${label} ${delayMs} since ${relation}`) : null,
+      ...situation,
+    });
+  const restored = (relation: string): FactSet =>
+    relationNamed(role, relation)?.durable === true ? arbitrary(`kept ${relation}`) : nothing;
+  compare('after a start', null, run('first', { kept: restored, input: () => nothing }));
+  const earlier = run('earlier', {});
+  const later = run('later', { kept: (each) => earlier.next(each), initializes: () => falsity });
+  compare('in any later tick', earlier, later);
   return { roles: [name], channels: [] };
+}
+
+function checkRecord(role: Role, image: Role, record: string): void {
+  const declared = relationNamed(image, record);
+  demand(
+    declared?.durable === false &&
+      relationNamed(role, record) === undefined &&
+      clausesOf(image, 'now', record).length === 0 &&
+      image.initial.every(({ relation }) => relation !== record),
+    `\`${record}\` is not a new volatile relation that records the previous tick`,
+  );
+  covered(!hasLattice(declared.columns), `\`${record}\` merges what it records`);
+  // A record that fed itself could keep the role from settling.
+  covered(!feeds(image, record, record), `\`${record}\` is derived from itself`);
+}
+
+/** Checks whether the clauses of `target` read `source`, directly or through other relations. */
+function feeds({ clauses }: Role, source: string, target: string): boolean {
+  const sourcesOf = (name: string): readonly string[] =>
+    clauses.filter(({ head }) => head.relation === name).flatMap(namesReadBy);
+  return reachable(sourcesOf(target), sourcesOf).has(source);
+}
+
+/** Returns the messages of the later tick. A clause without an event omits those of the earlier. */
+function sent(channel: string, earlier: Tick | null, later: Tick): FactSet {
+  return (message) =>
+    or(
+      later.derivations('send', channel).map((each) => {
+        const remembered = each.isEvent || earlier === null ? [] : [earlier.derivation(each.clause)];
+        return and([union([each])(message), not(union(remembered)(message))]);
+      }),
+    );
 }
 
 /** Relates the counts that a relation has in two ticks, if it is defined by one `count`. */

@@ -132,7 +132,7 @@ const argument: z.ZodType<Argument> = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('none') }),
   z.object({ kind: z.literal('equivalent') }),
   z.object({ kind: z.literal('dead-code'), role: name, silent: list(name) }),
-  z.object({ kind: z.literal('triggered'), role: name, channel: name, record: name.nullable() }),
+  z.object({ kind: z.literal('triggered'), role: name, channel: name, record: name }),
   z.object({ kind: z.literal('split') }),
   z.object({ kind: z.literal('relay') }),
   z.object({ kind: z.literal('tail') }),
@@ -214,8 +214,8 @@ export interface Triggered {
   readonly kind: 'triggered';
   readonly role: string;
   readonly channel: string;
-  /** The new relation that holds what the previous tick derived, if the plan needs one. */
-  readonly record: string | null;
+  /** The new relation that holds what the previous tick derived. */
+  readonly record: string;
 }
 
 /** A channel of the plan that carries some messages, and some columns, of an old channel. */

@@ -24,7 +24,7 @@ export function* baselineOf(measured: Measured, model: CostModel): TimeSliced<Ba
     .filter((role) => role.clauses.length > 0)
     .map(({ name }): { role: string; plan: ClassId } => ({
       role: name,
-      plan: space.addRole(name),
+      plan: space.planOf(space.addRole(name)),
     }));
   const table = yield* planTable({ base, space, roots }, measured, model);
   return { table, path: commandPath(measured), forest: originalForest(table) };

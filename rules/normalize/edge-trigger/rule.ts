@@ -25,7 +25,7 @@ import {
 } from '../../../src/rewrite/rule.ts';
 import { nameAfter, relationOver } from '../../shared/subquery.ts';
 
-/** Proposes a trigger for each busy clause without an event, first without a record. */
+/** Proposes a trigger for each busy clause without an event. */
 function* addTriggers(site: Site): Iterable<Respelling> {
   const { program, role } = site.view;
   const events = eventRelations(program, role);
@@ -34,7 +34,7 @@ function* addTriggers(site: Site): Iterable<Respelling> {
     if (!isLevel || isAggregating(clause) || site.rate(clause.id) < RATE_MIN) continue;
     const causes = causesOf(site, clause, (name) => name, []);
     if (causes === null || causes.length === 0) continue;
-    for (const withRecord of [false, true]) yield triggered(site, clause, causes, withRecord);
+    yield triggered(site, clause, causes);
   }
 }
 
@@ -63,13 +63,10 @@ function causesOf(
     if (kind !== undefined && kind !== 'relation' && !isStatic(kind))
       causes.push({ relation, args, at: null });
     for (const deriver of kind === 'relation' ? deriversOf(role, relation) : []) {
-      const isKept = deriver.kind === 'next';
-      const found = isKept
-        ? null
-        : causesOf(site, deriver, headBinding(deriver, args), [...above, relation]);
-      // A `:+` clause that keeps a maximum or a filtered copy adds nothing. The checker decides.
-      if (found === null && !isKept) return null;
-      causes.push(...(found ?? []));
+      if (deriver.kind === 'next') return null;
+      const found = causesOf(site, deriver, headBinding(deriver, args), [...above, relation]);
+      if (found === null) return null;
+      causes.push(...found);
     }
   }
   return [...new Map(causes.map((each) => [canonicalJson(each), each])).values()];
@@ -94,7 +91,6 @@ function triggered(
   site: Site,
   clause: Clause,
   causes: readonly Atom[],
-  withRecord: boolean,
 ): Respelling {
   const { role, program } = site.view;
   const channel = clause.head.relation;
@@ -113,7 +109,7 @@ function triggered(
   const shared = sent.filter((name) =>
     literals.every((each) => variablesIn([each]).includes(name)),
   );
-  const built = site.construct(canonicalJson(['trigger', clause, withRecord]), (fresh) => {
+  const built = site.construct(canonicalJson(['trigger', clause]), (fresh) => {
     const [event, record] = [
       fresh(nameAfter(channel, 'Trigger')),
       fresh(nameAfter(channel, 'Before')),
@@ -125,15 +121,9 @@ function triggered(
     return {
       relations: [relationOver(site, event, body, shared), relationOver(site, record, body, sent)],
       channels: [],
-      measured: [
-        ...(only ? [] : triggers),
-        ...(withRecord ? [next(record, variables(sent), body)] : []),
-      ],
-      guards: [
-        only ?? holds(event, variables(shared)),
-        ...(withRecord ? [lacks(record, variables(sent))] : []),
-      ],
-      record: withRecord ? record : null,
+      measured: [...(only ? [] : triggers), next(record, variables(sent), body)],
+      guards: [only ?? holds(event, variables(shared)), lacks(record, variables(sent))],
+      record,
     };
   });
   const edge = { ...clause, body: [...built.guards, ...clause.body] };
@@ -167,15 +157,11 @@ const counted = 'votes(id, c) :- vote(c, id)';
  * which fires on an input. Only the latter can wait for a batch in asymmetric decoupling.
  *
  *     before   out@r(x, s) :~ commit(x, s), replica(r)
- *     after    out@r(x, s) :~ vote(_, x, s), commit(x, s), replica(r)
- *
- * The two agree if the body holds only in ticks with such an input, as when a quorum of votes is
- * deleted at once. If the votes are kept, a record of the previous tick suppresses repeats:
- *
  *     after    out@r(x, s) :~ vote(_, x, s), !outBefore(x, s), commit(x, s), replica(r)
  *              outBefore(x, s) :+ commit(x, s)
  *
- * The rule only guesses the inputs. The certificate checker decides whether the guess is right.
+ * The record of the previous tick suppresses repeats. The rule only guesses the inputs. The
+ * certificate checker decides whether the body can become true without one of them.
  */
 export const edgeTrigger: EquationRule = equation({
   name: 'normalize/edge-trigger',
