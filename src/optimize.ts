@@ -167,6 +167,9 @@ async function bestCheckedPlan(
     const found = await bestCandidate(exclusions);
     if (found.kind === 'err') return found;
     const best = found.value;
+    // The front and the runner-up must not rest on doubted rewrites that nobody has checked.
+    const isDoubted = best.refinements.some(({ doubt }) => doubt !== null);
+    if (!isDoubted && exclusions.closeDoubts(best.saturated)) continue;
     const { trace } = best.document;
     report(request, 'certify', counted(trace.length, 'rewrite'));
     // After an interrupt, a plan without rewrites is the last resort, so it is always checked.
@@ -174,7 +177,6 @@ async function bestCheckedPlan(
     const links = linksOf(best.document);
     const results = await Promise.all(links.map((link) => certifyLink(link, solver, stop)));
     if (excludeRefused(best, results, exclusions, certifiedOnly)) continue;
-    // The front and the runner-up must not rest on doubted rewrites that nobody has checked.
     if (exclusions.closeDoubts(best.saturated)) continue;
 
     const { after } = at(links, links.length - 1);

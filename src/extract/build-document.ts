@@ -270,10 +270,10 @@ function traceOf(extracted: Extracted, saturated: Saturated): readonly Unchecked
     const respellings = application.respellings.map(({ view, ...equation }): UncheckedStep => {
       const { base } = table.searched;
       const placed = placeForest(table, forestAfterSteps(table, forest, index));
-      const { program } = lowerPlacement(
-        base,
-        respelled(base, placed, step.position, view).placement,
-      );
+      const { placement } = respelled(base, placed, step.position, view);
+      // Lowering drops the invariants that a cut may invalidate, but an equation keeps all.
+      const { invariants } = index === 0 ? base : before.program;
+      const program = { ...lowerPlacement(base, placement).program, invariants };
       before = { ...before, program };
       const same = figures(before);
       return { ...equation, at, before: same, after: same, ir: printProgram(program) };

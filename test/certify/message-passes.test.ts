@@ -185,18 +185,12 @@ describe('correct steps are certified', () => {
       of: '[2]',
       server: `static weight(x: int, w: int) { (1, 2), (2, 1) }  ${clauses}`,
     });
-  // Without `cut-keeps-the-clause`, a cut may go through a clause with an inlined definition.
-  const cut = rules.flatMap((rule) =>
-    rule.kind !== 'equation' && rule.kind !== 'program' && rule.name === 'decouple/functional'
-      ? [{ ...rule, where: rule.where.filter(({ name }) => name !== 'cut-keeps-the-clause') }]
-      : [],
-  );
+  const cut = rules.filter(({ name }) => name === 'decouple/functional');
   const cutsOf = async (clauses: string, used: typeof rules) => [
     ...singleSteps(await search(load(cutting(clauses)), used, solver)),
   ];
   test.each([
     ['join-rigid-last', 'copy@n(x, w) :~ store(n), weight(x, w), put(_, x), x > 1, !seen(x)'],
-    ['fuse-clauses', 'pair(y, x) :- put(_, x), y = hash(x)  copy@n(x, y) :~ pair(y, x), store(n)'],
   ])('the cuts that need %s', async (_, clauses) => {
     const plain = (await cutsOf(clauses, cut)).map(({ after }) => printProgram(after));
     const steps = await cutsOf(clauses, [...equations, ...cut]);

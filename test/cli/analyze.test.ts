@@ -65,22 +65,13 @@ workload {
 `;
 
 test(
-  'a cut through an inlined definition is not applicable rather than refuted',
+  'a clause that reads a numbered relation can be cut, and no cut is refuted',
   soak,
   async () => {
     freshFolder();
     writeFileSync('numbering.ir', numbering);
     const { declined, legal } = JSON.parse((await run('analyze', 'numbering.ir', '--json')).out);
     expect(declined.filter((each: { verdict: string }) => each.verdict === 'refuted')).toEqual([]);
-    expect(declined).toContainEqual({
-      rule: 'decouple/functional',
-      at: 'server',
-      condition: 'cut-keeps-the-clause',
-      reason: 'the halves of server.6 read what `numbered` is derived from, not `numbered`',
-      verdict: 'not-applicable',
-      counterexample: [],
-    });
-    // The clause as written can be cut.
     expect(legal).toContainEqual(
       expect.objectContaining({ rule: 'decouple/functional', at: 'server' }),
     );

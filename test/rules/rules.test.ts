@@ -11,7 +11,7 @@ import { compiledPath } from '../support/compiled.ts';
 import { filesUnder, root } from '../support/files.ts';
 import { soakUnless } from '../support/tiers.ts';
 import { load } from '../verify/support.ts';
-import { pairsOf, search, verifyTiny } from './support/apply-rules.ts';
+import { pairsOf, search, searchSpellings, verifyTiny } from './support/apply-rules.ts';
 import { choosing, planProgram } from './support/choose-plan.ts';
 
 const solver = createSolver({ workersMax: 1 });
@@ -266,7 +266,7 @@ for (const rule of refinements) {
 for (const rule of equations) {
   test(`${rule.name} applies to its examples, and not to its counterexamples`, async () => {
     const timesOf = async (program: string): Promise<number> => {
-      const { report } = await search(load(program), [rule], solver);
+      const { report } = await searchSpellings(load(program), [rule], solver);
       return report.rules[rule.name] ?? 0;
     };
     const { fires, rejects: declines } = rule.examples;

@@ -1,4 +1,5 @@
 /** Programs that once got a wrong plan (test/cases/wrong-plans), and their neighbours. */
+import { fuseClauses } from '../../rules/normalize/fuse-clauses/rule.ts';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
@@ -15,7 +16,7 @@ import { root } from '../support/files.ts';
 import { shipped, shippedNames } from '../support/protocols.ts';
 import { soak } from '../support/tiers.ts';
 import { commandSet, load } from '../verify/support.ts';
-import { search, verifyTiny } from './support/apply-rules.ts';
+import { search, searchSpellings, verifyTiny } from './support/apply-rules.ts';
 import { choosing, planProgram, randomChoices } from './support/choose-plan.ts';
 import { tinyProgram } from './support/tiny-programs.ts';
 
@@ -191,7 +192,7 @@ describe('partial operations and lookups', () => {
       'persist cell',
       `relation last(x: ${type})  ${init}  last(x) :- get(x)`,
     );
-    const { report } = await searchWith(text, 'fuse-clauses');
+    const { report } = await searchSpellings(load(text), [fuseClauses], solver);
     expect((report.rules['normalize/fuse-clauses'] ?? 0) > 0).toBe(isInlined);
   });
 });

@@ -1,4 +1,5 @@
 /** Helpers that apply rules to small programs and verify the resulting plans. */
+import { certifyStep } from '../../../src/certify/step.ts';
 import type { Program, Relation } from '../../../src/ir/program.ts';
 import { NO_FACTS, type ProgramFacts } from '../../../src/rewrite/program-facts.ts';
 import type { Rule } from '../../../src/rewrite/rule.ts';
@@ -21,6 +22,26 @@ export function search(
   solver: Solver,
 ): Promise<Saturated> {
   return saturate(program, { rules, solver, limits: searchLimits, rate: () => 1, facts: runFacts });
+}
+
+/**
+ * Like `search`, but with the certificate checker, so roles get their other spellings. Sending
+ * clauses fire once per command, and the others rarely.
+ */
+export function searchSpellings(
+  program: Program,
+  rules: readonly Rule[],
+  solver: Solver,
+): Promise<Saturated> {
+  const sends = program.roles.flatMap(({ clauses }) => clauses.filter(({ kind }) => kind === 'send'));
+  return saturate(program, {
+    rules,
+    solver,
+    limits: searchLimits,
+    rate: (_, clause) => (sends.some(({ id }) => id === clause) ? 1 : 0),
+    certifies: async (before, after, witness) =>
+      (await certifyStep(before, after, witness, solver)).status === 'certified',
+  });
 }
 
 /**
