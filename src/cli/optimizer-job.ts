@@ -37,10 +37,14 @@ export async function runJob(
   const missing = missingFunctions(original.value.program, job.functions);
   if (missing !== null) return err(inputError(missing));
   const interrupt = watchInterrupts(terminal, limitMs);
+  const functions = Object.fromEntries(
+    Object.entries(job.functions).map(([name, call]) => [name, interrupt.unguarded(call)]),
+  );
   const view = progressView(terminal);
   try {
     const result = await optimize({
       ...request,
+      functions,
       source,
       signal: interrupt.userSignal,
       searchSignal: interrupt.signal,

@@ -124,10 +124,14 @@ function observationsOf(
     obstacles.push(`${name} answered no command in a round; use a longer --duration`);
   } else if (saturation < saturationMin) {
     const used = `the busiest process of ${name} used only ${Math.round(saturation * 100)} % of its share`;
+    // The cores that the side would use if its busiest process had its whole share.
+    const needed = typical((each) => each.totalCores + each.generatorCores) / saturation;
     if (typical(({ machineCores }) => machineCores) > machineUsageMax * cores) {
       obstacles.push(`the machine was too busy: ${used}; stop other work or lower --cap`);
     } else if (typical(({ generatorCores }) => generatorCores) > generatorCoresMax) {
       obstacles.push(`the load generator was the limit: ${used}; lower --cap`);
+    } else if (needed > cores) {
+      obstacles.push(`the shares do not fit on ${cores} cores: ${used}; lower --cap`);
     } else notes.push(`${used}, so it waited for the disk or had too few --clients`);
   }
   const retried = sum(windows.map((each) => each.retried));

@@ -62,6 +62,7 @@ test('capacity is throughput over the share, and an incomplete round is left out
 test.each([
   [{ machineCores: 1.95 }, 'inconclusive', 'the machine was too busy'],
   [{ generatorCores: 0.95 }, 'inconclusive', 'the load generator was the limit'],
+  [{ totalCores: 1.2 }, 'inconclusive', 'the shares do not fit on 2 cores'],
   [{}, 'slower', 'waited for the disk or had too few --clients'],
 ])('an unused share with %j is %s', (changes, verdict, text) => {
   const found = compared([100, 100, 100], [50, 51, 52], { busiestCores: share / 2, ...changes });

@@ -1,6 +1,9 @@
 /** The equation rule `normalize/dead-code`. */
 
-import { readsOf } from '../../../src/ir/clause.ts';
+import { type Clause, presentAtoms, readsOf } from '../../../src/ir/clause.ts';
+import { withCondition } from '../../../src/ir/edit.ts';
+import { type Expression, variablesOf } from '../../../src/ir/expression.ts';
+import { conditionsOf, conjuncts, sameExpression } from '../../../src/ir/predicate.ts';
 import { isSilent, withoutDeadCode } from '../../../src/ir/dead-code.ts';
 import { inboundChannels } from '../../../src/ir/schema.ts';
 import {
@@ -9,6 +12,39 @@ import {
   type Respelling,
   type Site,
 } from '../../../src/rewrite/rule.ts';
+
+function* respellings(site: Site): Iterable<Respelling> {
+  yield* removeDeadCode(site);
+  const { clauses } = site.view.component;
+  for (const clause of clauses.filter((each) => site.rate(each.id) === 0 && looksContradictory(each))) {
+    const disabled = withCondition(clause, { kind: 'bool', value: false });
+    yield {
+      clauses: clauses.map((each) => (each === clause ? disabled : each)),
+      argument: { kind: 'equivalent' },
+      summary: `marks a clause of \`${clause.head.relation}\` whose conditions contradict each other`,
+    };
+  }
+}
+
+/**
+ * Selects the clauses that are worth a solver query: two tests have the same variables, a test
+ * repeats a variable, or a relation is both required and negated.
+ */
+function looksContradictory(clause: Clause): boolean {
+  const tests = conditionsOf(clause).flatMap(conjuncts);
+  if (tests.some((each) => each.kind === 'bool')) return false;
+  const variableSets = tests.map((each) => [...new Set(variablesOf(each))].sort().join());
+  const isReflexive = (test: Expression): boolean =>
+    test.kind === 'binary' && sameExpression(test.left, test.right);
+  return (
+    new Set(variableSets).size < tests.length ||
+    tests.some(isReflexive) ||
+    clause.body.some(
+      (each) =>
+        each.kind === 'negated' && presentAtoms(clause, each.atom.relation).length > 0,
+    )
+  );
+}
 
 function* removeDeadCode({ view: { program, role } }: Site): Iterable<Respelling> {
   const read = new Set(role.clauses.flatMap(readsOf));
@@ -50,14 +86,15 @@ const stored = 'relation seen(x: int)  seen(x) :- put(_, x)  persist seen';
  *
  * A clause never fires if it needs a constant condition that is false, a channel without a sender,
  * or a relation that only such clauses derive. A relation is observed if a message, a durable
- * relation or an invariant depends on it.
+ * relation or an invariant depends on it. If the solver proves that the conditions of a clause
+ * contradict each other, a first step adds the condition `false` to it.
  */
 export const deadCode: EquationRule = equation({
   name: 'normalize/dead-code',
   cites: [],
   law: 'a clause that derives nothing, or nothing observable, can be left out',
   rewrites: [],
-  respell: removeDeadCode,
+  respell: respellings,
   examples: {
     fires: [
       program(stored),
@@ -65,6 +102,7 @@ export const deadCode: EquationRule = equation({
         'relation n(i: int)  init n(0)  n(i + 1) :+ n(i), put(_, _)  n(i) :+ n(i), !put(_, _)',
       ),
       program('ok@c(0) :~ put(c, _), debug == 1', 'param debug = 0'),
+      program('ok@c(0) :~ put(c, x), x < 0, x > 0'),
       program(
         'relation off()  off() :- stop()  persist off  ok@c(0) :~ put(c, _), !off()',
         'channel stop(): server -> server',
@@ -76,6 +114,11 @@ export const deadCode: EquationRule = equation({
         program: program(stored, 'invariant asked: seen(x) => put(_, x)'),
         role: 'server',
         condition: 'no invariant refers to it',
+      },
+      {
+        program: program('ok@c(0) :~ put(c, x), x > 0, x < 2'),
+        role: 'server',
+        condition: 'the conditions contradict each other',
       },
       {
         program: program('ok@c(0) :~ put(c, _), debug == 1', 'param debug = 1'),

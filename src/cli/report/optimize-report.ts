@@ -359,11 +359,13 @@ function machineLines(
 /** A private-use character that stands for a space at which a line must not break. */
 const joiner = '\u{e000}';
 
-/** Joins points of the Pareto front, omitting the middle if there are more than `max`. */
+/** Joins points of the Pareto front, omitting the middle but for the plan if there are over `max`. */
 function frontText(points: readonly string[], max: number): readonly string[] {
   if (points.length === 0) return [];
+  const isShown = (at: number): boolean =>
+    at < max / 2 || at >= points.length - max / 2 || points[at]?.endsWith('(plan)') === true;
   const shown =
-    points.length <= max ? points : [...points.slice(0, max / 2), '...', ...points.slice(-max / 2)];
+    points.length <= max ? points : points.flatMap((point, at) => (isShown(at) ? point : isShown(at - 1) ? '...' : []));
   return [shown.map((point) => point.replaceAll(' ', joiner)).join(', ')];
 }
 

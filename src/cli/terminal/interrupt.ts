@@ -11,6 +11,11 @@ export interface Interrupt {
   readonly status: () => ExitStatus | null;
   /** True if the time limit expired before any signal arrived. */
   readonly isTimedOut: () => boolean;
+  /**
+   * Wraps a user's function, which may never return. No handler could run then, so SIGTERM ends the
+   * process directly during the call.
+   */
+  readonly unguarded: <A extends unknown[], R>(call: (...args: A) => R) => (...args: A) => R;
   readonly dispose: () => void;
 }
 
@@ -46,6 +51,16 @@ export function watchInterrupts(
     userSignal: byUser.signal,
     status: () => status,
     isTimedOut: () => timedOut,
+    unguarded:
+      (call) =>
+      (...args) => {
+        process.off('SIGTERM', onSignal);
+        try {
+          return call(...args);
+        } finally {
+          process.on('SIGTERM', onSignal);
+        }
+      },
     dispose: () => {
       if (timer !== null) clearTimeout(timer);
       process.off('SIGINT', onSignal);

@@ -126,19 +126,18 @@ function isLattice({ type }: { readonly type: Type }): boolean {
 }
 
 /**
- * Applies one kind of edit to a random clause for which `isWanted` holds. Returns the program and a
- * description, or null if the edit applies to no such clause.
+ * Applies one kind of edit to a random clause. Returns the program and a description, or null if
+ * the edit applies to no clause.
  */
 export function respell(
   program: Program,
   edit: keyof typeof edits,
   prng: Prng,
-  isWanted: (role: Role, clause: Clause) => boolean,
 ): { readonly program: Program; readonly text: string } | null {
   const name = freshName(program, 'extra');
   const places = program.roles.flatMap((role) => role.clauses.map((clause) => ({ role, clause })));
   for (const { role, clause } of prng.shuffle(places)) {
-    const found: Replacement | null = isWanted(role, clause) ? edits[edit]({ program, role, clause, name, prng }) : null;
+    const found: Replacement | null = edits[edit]({ program, role, clause, name, prng });
     if (found === null) continue;
     const written = found.clauses.map((each) => (each === clause ? each : { ...each, written: 'clause' as const }));
     const edited = changeRole(program, role.name, () => ({

@@ -42,9 +42,13 @@ export async function benchCommand(
   if (writable?.kind === 'err') return reportFailure(terminal, writable.error, flags.json);
   const input = await obtainPlan(context, file, flags);
   if (input.kind === 'err') return reportFailure(terminal, input.error, flags.json);
-  const { plan, interrupted } = input.value;
+  const { plan, finished, interrupted } = input.value;
   const tooEarly = 'interrupted before anything was measured';
   if (interrupted !== null) return fail(tooEarly, interrupted);
+  if (finished?.reached === false) {
+    const needed = plan.document.original.machines;
+    return fail(`no plan fits on ${flags.machines} machines; ${file} needs ${needed}`, EXIT.no);
+  }
   if ((plan.original.workload?.commands.length ?? 0) === 0) {
     return fail(`${file} has no commands to send; add a \`workload\` block`, EXIT.input);
   }

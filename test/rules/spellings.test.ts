@@ -1,0 +1,181 @@
+/** Programs whose gain once depended on how they are written, and the rules that now find it. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, describe, expect, test } from 'vitest';
+import { shippedText } from '../../bench/shipped.ts';
+import { publishedModel } from '../../cost-models/index.ts';
+import { decoupleAsymmetricPartitioned } from '../../rules/decouple/asymmetric-partitioned/rule.ts';
+import { deadCode } from '../../rules/normalize/dead-code/rule.ts';
+import { edgeTrigger } from '../../rules/normalize/edge-trigger/rule.ts';
+import { partitionPartial } from '../../rules/partition/partial/rule.ts';
+import { at } from '../../src/base/assert.ts';
+import { certifyStep } from '../../src/certify/step.ts';
+import type { Argument } from '../../src/certify/witness.ts';
+import { optimize } from '../../src/index.ts';
+import { printProgram } from '../../src/ir/print/program.ts';
+import type { PlanDocument } from '../../src/plan/document.ts';
+import { createSolver } from '../../src/smt/solver.ts';
+import { certify, stepsOf } from '../certify/support/steps.ts';
+import { root } from '../support/files.ts';
+import { soak } from '../support/tiers.ts';
+import { checkPlan, commandSet, load } from '../verify/support.ts';
+
+const solver = createSolver({ workersMax: 1 });
+afterAll(() => solver.dispose());
+
+const caseText = (name: string): string =>
+  readFileSync(join(root, 'test/cases/spelling', `${name}.ir`), 'utf8');
+
+async function planOf(text: string, machinesMax: number | null): Promise<PlanDocument> {
+  const functions = { decrypt: (x: unknown) => `${x}`, encrypt: (x: unknown) => `${x}` };
+  const options = { model: publishedModel, machinesMax, functions };
+  const result = await optimize({ name: 'case.ir', text }, options);
+  if (result.kind === 'err') throw new Error(result.error[0]?.message);
+  expect(result.value.document.certificate.verdict).toBe('certified');
+  return result.value.document;
+}
+
+const gainOf = ({ plan, original }: PlanDocument): number =>
+  plan.predicted.throughput / original.predicted.throughput;
+
+const rulesOf = ({ trace }: PlanDocument): readonly string[] => trace.map(({ rule }) => rule);
+
+describe('the handed cases', () => {
+  test('a pass that joins two independent halves is left out', async () => {
+    const plan = await planOf(caseText('phase-order'), null);
+    expect(rulesOf(plan)).toEqual(['decouple/mutually-independent']);
+    expect(gainOf(plan)).toBeGreaterThan(1.8);
+  });
+
+  test('four groups are divided two and two', soak, async () => {
+    const found = await planOf(caseText('four-groups'), 6);
+    const byHand = await planOf(caseText('four-groups-by-hand'), 6);
+    expect(found.plan.predicted.throughput).toBeCloseTo(byHand.original.predicted.throughput, -3);
+  });
+
+  test('a write-only relation does not prevent partitioning', soak, async () => {
+    const plan = await planOf(caseText('write-only-relation'), 10);
+    expect(rulesOf(plan)).toContain('normalize/dead-code');
+    expect(plan.trace.at(-1)).toMatchObject({ rule: 'partition/co-hashing', at: 'replica' });
+  });
+
+  const inlinedRival = shippedText('paxos')
+    .replace('seen(i, n) :- rival(i, n)', '')
+    .replace('rival(i, n) :- p2b', 'seen(i, n) :- p2b');
+  test.each([
+    ['one channel for two watermarks', caseText('paxos-one-trim'), 'decouple/asymmetric-partitioned'],
+    ['a level-triggered commit', caseText('paxos-plain-commit'), 'normalize/edge-trigger'],
+    ['rejections read without a name', inlinedRival, 'normalize/name-events'],
+  ])('Paxos with %s', soak, async (_, text, rule) => {
+    const plan = await planOf(text, 20);
+    expect(rulesOf(plan)).toContain(rule);
+    expect(gainOf(plan)).toBeGreaterThan(0.95 * 2.16);
+  });
+});
+
+describe('the checker refuses a wrong equation', () => {
+  const statusOf = async (before: string, after: string, argument: Argument) =>
+    (await certifyStep(load(before), load(after), { subject: null, roles: {}, argument }, solver)).status;
+
+  const level = at(edgeTrigger.examples.fires, 1).program;
+  const send = 'done@c(id) :~ chosen(id), client(c)';
+  const edge = (guards: string, record = 'was(id) :+ chosen(id)'): string =>
+    level.replace(send, `relation was(id: int)  ${record}  ${send}, ${guards}`);
+  test.each([
+    ['the right trigger', edge('vote(_, id), !was(id)'), true],
+    ['no test of the record', edge('vote(_, id)'), false],
+    ['a trigger that may be absent', edge('vote(c, id), !was(id)'), false],
+    ['a record of other facts', edge('vote(_, id), !was(id)', 'was(id) :+ votes(id, _)'), false],
+    ['a record that feeds itself', edge('vote(_, id), !was(id)', 'was(id) :+ chosen(id), !was(id)'), false],
+    ['another threshold', edge('vote(_, id), !was(id)').replace('n >= 2', 'n >= 1'), false],
+  ])('edge trigger: %s', async (_, after, isRight) => {
+    const argument = { kind: 'triggered', role: 'server', channel: 'done', record: 'was' } as const;
+    expect((await statusOf(level, after, argument)) === 'certified').toBe(isRight);
+  });
+
+  const stored = at(deadCode.examples.fires, 0).program;
+  const without = stored.replace(/relation seen.*persist seen/, '');
+  const readLater = (text: string): string => text.replace('put(c, x)\n', 'put(c, x), !seen(x + 1)\n');
+  test.each([
+    ['a write-only relation', stored, without, [], true],
+    ['a relation that a message reads', readLater(stored), without, [], false],
+    ['a disk', stored.replace('relation seen', 'durable $&'), without, [], false],
+    ['a channel that clients send', stored, stored.replace('ok@c(x) :~ put(c, x)', ''), ['put'], false],
+  ])('dead code: %s', async (_, before, after, silent, isRight) => {
+    const status = await statusOf(before, after, { kind: 'dead-code', role: 'server', silent });
+    expect(status === 'certified').toBe(isRight);
+  });
+});
+
+describe('barrier rounds', () => {
+  const scope = { retries: 0, losses: 0, duplicates: 1, crashes: 1, statesMax: 300_000, statesPerSearchMax: 300_000 };
+  /** Nothing answers `raise`, so a repeated one needs no round. */
+  const silentRaise = at(partitionPartial.examples.fires, 0)
+    .program.replace('  level@c(m) :~ raise(c, _), top(m)\n', '')
+    .replace('held@c(k, m) :~ raise(c, _), top(m), cell(k)', 'held@c(k, 0) :~ put(c, k, _), cell(k)');
+
+  test('an input that is already stored starts no round', soak, async () => {
+    const step = at(await stepsOf(partitionPartial, load(silentRaise), solver), 0);
+    const text = printProgram(step.after);
+    const filter = 'raiseFresh(x1, n) :- raise(x1, n), !raised(n)';
+    expect(text).toContain(filter);
+    expect((await certify(step, solver)).status).toBe('certified');
+    const commands = [commandSet('up(0, 1)', 'write(0, 1, 0)')];
+    expect(checkPlan(silentRaise, text, commands, scope).verdict).toBe('refines');
+    // This filter also drops the messages that would raise the maximum.
+    const wrong = text.replace(filter, 'raiseFresh(x1, n) :- raise(x1, n), !raised(_)');
+    expect((await certify(step, solver, wrong)).status).toBe('refuted');
+  });
+
+  test('the staying clauses may read a replicated input too', soak, async () => {
+    const shared = at(decoupleAsymmetricPartitioned.examples.fires, 0).program.replace(
+      'state@c(k) :~',
+      `relation last(c: client)  last(c) :- raise(c, _)  persist last
+       state@c(n) :~ ask(c), last(c), ranks(n)  $&`,
+    );
+    const workload = `workload { issue vote(me, id, 0) to front until told(id, _)  clients 8 }`;
+    const fronts = shared.replace('role front', 'role front[4]');
+    const { ir, trace } = await planOf(`${fronts}${workload.replace('to front', 'to any front')}`, 9);
+    expect(trace.map(({ rule }) => rule)).toContain(decoupleAsymmetricPartitioned.name);
+    expect(ir).toContain('last(c) :- raiseTaken(c, _)');
+    const commands = [commandSet('up(0, 1)', 'ask(0)')];
+    expect(checkPlan(fronts, ir, commands, { ...scope, duplicates: 0 }).verdict).toBe('refines');
+  });
+
+  test('the checker overrules a conservative condition', soak, async () => {
+    const plan = await planOf(keptMaximum, 9);
+    expect(rulesOf(plan)).toContain(partitionPartial.name);
+    expect(plan.declined.map(({ condition }) => condition)).not.toContain('restored-alike');
+    const commands = [commandSet('write(0, 1, 1)', 'write(0, 1, 0)')];
+    expect(checkPlan(keptMaximum, plan.ir, commands, { ...scope, duplicates: 0 }).verdict).toBe('refines');
+  });
+});
+
+/** The disk keeps the newest version of each key by a clause that `restored-alike` cannot judge. */
+const keptMaximum = `
+role client external
+role front[4] {
+  raise@s(n) :~ up(n), server(s)
+  put@s(c, k, n) :~ write(c, k, n), server(s)
+}
+role server {
+  relation closed(n: int)
+  durable relation version(k: int, n: int)
+  relation newest(k: int, n: int)
+  closed(n) :- raise(n)
+  persist closed
+  version(k, n) :- put(_, k, n), !closed(n)
+  newest(k, max<n>) :- version(k, n)
+  version(k, n) :+ version(k, n), newest(k, n)
+  done@c(k, m) :~ put(c, k, _), newest(k, m)
+}
+channel up(n: int): client -> front
+channel write(c: client, k: int, n: int): client -> front
+channel raise(n: int): front -> server
+channel put(c: client, k: int, n: int): front -> server
+channel done(k: int, n: int): server -> client
+workload {
+  issue write(me, id, 1) to any front until done(id, _)
+  clients 8
+}
+`;
