@@ -197,6 +197,20 @@ const forgeries: readonly Forgery[] = [
     witness: [['"held":[', '$&{"of":"nothing","copy":"flip"},']],
   },
   {
+    what: 'two buffers of outputs that pass their messages back and forth',
+    rule: upstream,
+    text: [
+      [
+        /toldHeld\(b, to, y1\) :\+ .*/,
+        `relation spare(batch: int, to: client, x: int)
+        spare(b, to, y1) :+ toldHeld(b, to, y1), !alarmClosed(b)
+        toldHeld(b, to, y1) :+ spare(b, to, y1), !alarmClosed(b)
+        told@to(y1) :~ spare(b, to, y1), alarmClosed(b)`,
+      ],
+    ],
+    witness: [['"held":[', '$&{"of":"told","copy":"spare"},']],
+  },
+  {
     what: 'a relation that never settles, under the name of a crossing',
     rule: upstream,
     text: [adding('relation alarm(x: int)  alarm(0) :+ !alarm(0)')],

@@ -6,7 +6,7 @@
 import { at } from '../../base/assert.ts';
 import { eventRelations } from '../../ir/events.ts';
 import { channelNamed } from '../../ir/schema.ts';
-import { and, equal, iff, not, or, truth } from '../../smt/build.ts';
+import { and, equal, iff, implies, not, or, truth } from '../../smt/build.ts';
 import type { Formula } from '../../smt/formula.ts';
 import { intSort, type Sort } from '../../smt/sort.ts';
 import { messageSorts } from '../clause.ts';
@@ -144,6 +144,13 @@ export function outputsAreHeldBack(
         all(batchSorts, (batch) =>
           and([
             not(inBuffers(derived('now'), [...batch, ...message])),
+            // A message that moved between buffers would keep the process from settling.
+            ...buffers.map((buffer) =>
+              implies(
+                and([tick.facts(buffer)([...batch, ...message]), not(tick.facts(closed)(batch))]),
+                derived('next')(buffer)([...batch, ...message]),
+              ),
+            ),
             iff(
               inBuffers(derived('next'), [...batch, ...message]),
               or([
