@@ -40,7 +40,7 @@ function isPersistedAtom(clause: Clause, literal: Literal): boolean {
 }
 
 /** Checks that an atom has the same arguments as the head of the clause. */
-export function repeatsHead(clause: Clause, { args }: Atom): boolean {
+function repeatsHead(clause: Clause, { args }: Atom): boolean {
   return (
     args.length === clause.head.args.length &&
     clause.head.args.every((arg, column) => {

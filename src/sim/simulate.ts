@@ -42,6 +42,8 @@ export interface SimulationLimits {
    * Between two answers, they may take `chainsMax` times `exec.settleTicksMax` ticks.
    */
   readonly ticksMax: number;
+  /** Whether exceeding `exec.settleTicksMax` is a fault. Otherwise it only ends the run. */
+  readonly mustSettle: boolean;
   /** The run ends after this many simulated microseconds without an answer to any client. */
   readonly idleUsMax: number;
   /**
@@ -55,6 +57,7 @@ export interface SimulationLimits {
 export const defaultSimulationLimits: SimulationLimits = {
   exec: defaultExecLimits,
   ticksMax: 500_000,
+  mustSettle: false,
   idleUsMax: 20_000_000,
   drainUsMax: 2_000_000,
   traceMax: 400,
@@ -243,7 +246,8 @@ function* run(simulator: Simulator, limits: SimulationLimits): TimeSliced<Simula
       sliceEnd = simulator.ticks + ticksPerSlice;
       if (yield) return 'interrupted';
     }
-    if (simulator.fault !== null) return simulator.fault.kind === 'tick-limit' ? 'ticks' : 'fault';
+    if (simulator.fault?.kind === 'tick-limit' && !limits.mustSettle) return 'ticks';
+    if (simulator.fault !== null) return 'fault';
     if (simulator.ticks - simulator.chainTicks >= limits.ticksMax) return 'ticks';
     if (simulator.idleChainTicks > chainsMax * limits.exec.settleTicksMax) return 'ticks';
     if (simulator.clients.isDone && (simulator.isQuiescent || simulator.idleUs > limits.drainUsMax))

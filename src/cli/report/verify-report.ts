@@ -204,6 +204,7 @@ function scheduleTexts(report: RandomTesting, { original }: VerifyView): readonl
     originalFails === 0
       ? null
       : `${counted(originalFails, 'run')} in which such commands stop ${original} itself with a runtime error`,
+    ...report.originalFaults,
   ].filter((text) => text !== null);
 }
 

@@ -27,6 +27,12 @@ import { observedOperations } from './observed-history.ts';
  */
 const idleUsMax = 8_000_000;
 
+/**
+ * Ticks without input within which a process must settle. With the simulator's own limit, each run
+ * of a program that never settles would take seconds.
+ */
+const settleTicksMax = 10_000;
+
 /** The number of keys in the workload. It is small so that commands conflict. */
 export const hotKeys = 3;
 
@@ -153,7 +159,8 @@ export function simulateRun(
   functions: ExternalFunctions,
   ticksMax: number | null = null,
 ): SimulationResult {
-  const usual = { ...defaultSimulationLimits, idleUsMax };
+  const exec = { ...defaultSimulationLimits.exec, settleTicksMax };
+  const usual = { ...defaultSimulationLimits, exec, mustSettle: true, idleUsMax };
   const limits = ticksMax === null ? usual : { ...usual, ticksMax };
   const options = {
     ...defaultSimulationOptions,
@@ -187,6 +194,10 @@ function checkSimulation(
   const [broken] = result.violations;
   if (broken !== undefined)
     return violated(`invariant ${broken.invariant}`, invariantClaim(broken));
+  if (result.fault?.kind === 'tick-limit') {
+    const cause = `${result.fault.node} has not settled after ${settleTicksMax} ticks without input`;
+    return violated('fault', `A process fails: ${cause}.`);
+  }
   if (result.fault !== null) return violated('fault', `A process fails: ${result.fault.message}.`);
   const dependency = brokenDependency('plan', result);
   if (dependency !== null) return violated(dependency.what, `${dependency.claim}.`);

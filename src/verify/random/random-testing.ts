@@ -183,6 +183,7 @@ export function mergeOutcomes(
     comparedUnknown: sum((each) => each.comparedUnknown),
     comparedCommandsMax: counted.reduce((max, each) => Math.max(max, each.comparedCommandsMax), 0),
     originalFails: sum((each) => each.originalFails),
+    originalFaults: [...new Set(counted.flatMap((each) => each.originalFaults))].sort(),
     invariants: plan.invariants.map(({ name }) => ({
       name,
       verdict: broken.has(name) ? ('violated' as const) : ('held' as const),

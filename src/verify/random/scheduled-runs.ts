@@ -34,6 +34,8 @@ export interface RoundCounts {
   readonly comparedCommandsMax: number;
   /** Runs in which generated commands make the original stop with a runtime error. */
   readonly originalFails: number;
+  /** The distinct errors of those runs. They are known only if a program is checked on its own. */
+  readonly originalFaults: readonly string[];
 }
 
 export const noRuns: RoundCounts = {
@@ -42,6 +44,7 @@ export const noRuns: RoundCounts = {
   comparedUnknown: 0,
   comparedCommandsMax: 0,
   originalFails: 0,
+  originalFaults: [],
 };
 
 export interface RoundResult extends RoundCounts {
@@ -210,7 +213,11 @@ class Round {
       const claim = `A process stops with a ${plan.clients.printOutput(failure)}.`;
       return { what: 'fault', claim, run };
     }
-    if (original === plan) counts.originalFails += Number(fails);
+    if (fails && original === plan) {
+      const fault = plan.clients.printOutput(failure);
+      counts.originalFails++;
+      counts.originalFaults = [...new Set([...counts.originalFaults, fault])];
+    }
     if (original === plan || !(compares || fails)) return null;
     const check = new HistoryCheck(this.#systems, run, this.#subject.scope);
     const replayed = check.replay().kind;
