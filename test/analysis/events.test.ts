@@ -110,11 +110,11 @@ test('a component that sends without input is not a state machine', () => {
   expect(summarize(machine(alarm))).toEqual(['no-event: out']);
 });
 
-test('an event guard leaves the state unchanged, while a state guard leaves an open question', () => {
+test('an event guard leaves the state unchanged, while a state guard may not', () => {
   const guard = (condition: string): string => `relation r(x: int)\nrelation g(x: int)
     r(x) :- in(x)\npersist r(x) until g(x)\ng(x) :- ${condition}\nout@c(x) :~ in(x), r(x), client(c)`;
   expect(summarize(machine(guard('in(x), x > 3')))).toEqual(['holds']);
-  expect(summarize(machine(guard('r(x), x > 3')))).toEqual(['settles? r', 'settles? r']);
+  expect(summarize(machine(guard('r(x), x > 3')))).toEqual(['forgets: r', 'forgets: r']);
 });
 
 test('the no-change analysis covers only relations that are not events', () => {

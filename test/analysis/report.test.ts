@@ -32,7 +32,6 @@ test('a count is monotonic with a moving column', () => {
 
 test('the report lists the properties of each role of voting', () => {
   expect(leader).toMatchObject({
-    stutterInsensitive: { kind: 'holds' },
     monotone: { finding: { kind: 'fails' } },
     recoverable: { kind: 'fails' },
     eventClauses: ['leader.1'],

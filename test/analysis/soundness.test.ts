@@ -16,8 +16,7 @@ import {
   type PartitioningPolicy,
   partitioningPolicies,
 } from '../../src/analysis/partitioning/policies.ts';
-import { stutterInsensitive } from '../../src/analysis/stutter.ts';
-import { settle, step } from '../../src/exec/node.ts';
+import { initialState, settle, step } from '../../src/exec/node.ts';
 import type { NodeInput } from '../../src/exec/node-state.ts';
 import type { Clause } from '../../src/ir/clause.ts';
 import type { Program } from '../../src/ir/program.ts';
@@ -108,20 +107,6 @@ test('events hold only in ticks with input', () => {
   }, 40);
 });
 
-test('a stutter-insensitive role settles', () => {
-  checkProperty((program, batches) => {
-    if (stutterInsensitive(whole(program)).kind !== 'holds') return false;
-    const code = codeOf(program, 'node');
-    let state = newRunner(program).state;
-    for (const batch of batches) {
-      const result = settle(code, state, batch);
-      expect(result.kind).toBe('settled');
-      if (result.kind === 'settled') state = result.state;
-    }
-    return true;
-  }, 40);
-});
-
 test('empty ticks do not affect a state machine', () => {
   checkProperty((program, batches) => {
     if (stateMachine(whole(program)).kind !== 'holds') return false;
@@ -198,6 +183,17 @@ function expectSameOutputs(program: Program, policy: PartitioningPolicy, batches
   }
 }
 
+function settles(program: Program, batches: Batches): boolean {
+  const code = codeOf(program, 'node', { limits: { settleTicksMax: 30 } });
+  let state = initialState(code, 0);
+  for (const batch of [[], ...batches]) {
+    const result = settle(code, state, batch);
+    if (result.kind !== 'settled') return false;
+    state = result.state;
+  }
+  return true;
+}
+
 /** Returns the role with all channels declared as bags. */
 function asBags(program: Program): Component {
   const flags = { lossy: false, duplicating: false, ordered: false, bag: true };
@@ -210,7 +206,7 @@ test('the partitions of a policy together send the same messages as one process'
     let found = 0;
     for (const program of variants(random)) {
       const component = whole(program);
-      if (stutterInsensitive(component).kind !== 'holds') continue;
+      if (!settles(program, batches)) continue;
       const dependencies = inferDependencies(program, 'environment');
       const { policies } = partitioningPolicies(component, dependencies);
       for (const policy of policies.slice(0, 3)) expectSameOutputs(program, policy, batches);

@@ -225,11 +225,8 @@ describe('the checker alone rejects', () => {
     });
   }
 
-  // The plans of these examples are correct, because the conditions are only precautions there.
-  const precautions = ['stutter-insensitive'];
   for (const name of names) {
     for (const { program, condition } of ruleNamed(name).examples.rejects) {
-      if (precautions.includes(condition)) continue;
       test(`the rejected example of ${name} for ${condition}`, soak, async () => {
         const allowed = await statusesOf(name, program);
         const all = await statusesOf(name, program, condition);

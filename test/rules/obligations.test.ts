@@ -60,7 +60,6 @@ test('the obligations of sample programs cover every lemma, and are proved or re
   expect(new Set(kinds)).toEqual(new Set(['proved', 'refuted']));
   expect(new Set(all.map((each) => each.lemma))).toEqual(
     new Set([
-      'settles',
       'forgetting',
       'functional dependency',
       'lattice: commutative',

@@ -141,8 +141,6 @@ const reasons: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     unwatched: 'the invariant `kept` refers to `copy`',
     'keeps-order': '`copy` is `ordered`, and the rewrite could reorder its messages',
     'may-be-lost': '`copy` is not both lossy and duplicating',
-    'stutter-insensitive':
-      '`ticks` derives new facts from itself in every tick, so it counts ticks',
     'told-again': 'no timer retransmits `copy` if a member of the quorum has stopped',
   },
   'normalize/send-once': {
@@ -174,7 +172,6 @@ const reasons: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     unwatched: 'the invariant `told` refers to `copy`',
     'read-as-present': '`store.2` tests for the absence of `copy`',
     'sender-decides': '`server.1` aggregates its facts, so it cannot filter them first',
-    'stutter-insensitive': '`many` derives new facts from itself in every tick, so it counts ticks',
     'every-reader-asks':
       'store.2 uses only the `copy` messages that are still sent: refuted; copy(client0, 0)',
   },
@@ -182,7 +179,6 @@ const reasons: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     unwatched: 'the invariant `told` refers to `copy`',
     'read-as-present': '`store.2` tests for the absence of `copy`',
     'sender-decides': '`server.1` aggregates its facts, so it cannot filter them first',
-    'stutter-insensitive': '`many` derives new facts from itself in every tick, so it counts ticks',
     'every-reader-asks':
       'store.2 uses only the `copy` messages that are still sent: refuted; copy(client0, 0)',
   },

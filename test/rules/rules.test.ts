@@ -96,7 +96,6 @@ const expectedSummaries: Readonly<Record<string, readonly string[]>> = {
   ],
 };
 
-const countsTicks = '`ticks` derives new facts from itself in every tick, so it counts ticks';
 const noOrder = (channel: string): string =>
   `\`${channel}\` is declared \`ordered\`, but separate processes have no common order`;
 const tails = {
@@ -112,14 +111,12 @@ const expectedReasons: Readonly<Record<string, Readonly<Record<string, string>>>
   relay: { 'keeps-order': noOrder('put') },
   alias: tails,
   'decouple/mutually-independent': {
-    'stutter-insensitive': countsTicks,
     'keeps-order': noOrder('reply'),
   },
   'decouple/functional': tails,
   'decouple/monotonic': {
     'inputs-last': '`known` is not persistent, but its copy would be',
     'monotonic(move)': '`told` carries a value that more facts change',
-    'stutter-insensitive': countsTicks,
     'keeps-order': noOrder('told'),
     'said-in-one-place':
       '`server.6` and `server.7` may send one `told` in one tick, which its reader would get twice',
@@ -128,7 +125,6 @@ const expectedReasons: Readonly<Record<string, Readonly<Record<string, string>>>
   'decouple/monotonic-parts': {
     'meets-what-lasts': '`ask` is not persistent, but `server.7` joins it with late facts',
     'monotonic(late)': 'it holds only while there is no `owner`',
-    'stutter-insensitive': countsTicks,
     'keeps-order': noOrder('owns'),
     'said-in-one-place':
       '`server.6` and `server.7` may send one `owns` in one tick, which its reader would get twice',
@@ -151,8 +147,6 @@ const expectedReasons: Readonly<Record<string, Readonly<Record<string, string>>>
     'may-be-held-back': '`again` is declared `ordered`',
     'nothing-on-disk': '`seen` is on disk',
     'replicated-alike': '`beat` fires separately on each partition',
-    'stutter-insensitive':
-      '`ranks` derives new facts from itself in every tick, so it counts ticks',
     'keeps-order': noOrder('raise'),
     'messages-carry-key':
       'two partitions may each send the same `note`, because it does not carry the key',
@@ -163,7 +157,6 @@ const expectedReasons: Readonly<Record<string, Readonly<Record<string, string>>>
   },
   'partition/co-hashing': {
     'keyed-inputs': 'a firing of the timer `beat` has no key: every partition would need it',
-    'stutter-insensitive': '`cell` derives new facts from itself in every tick, so it counts ticks',
     'keeps-order': noOrder('put'),
     'messages-carry-key':
       'two partitions may each send the same `answer`, because it does not carry the key',
@@ -172,7 +165,6 @@ const expectedReasons: Readonly<Record<string, Readonly<Record<string, string>>>
   },
   'partition/dependencies': {
     'keyed-inputs': 'a firing of the timer `beat` has no key: every partition would need it',
-    'stutter-insensitive': '`cell` derives new facts from itself in every tick, so it counts ticks',
     'keeps-order': noOrder('put'),
     'messages-carry-key':
       'two partitions may each send the same `answer`, because it does not carry the key',
@@ -183,8 +175,6 @@ const expectedReasons: Readonly<Record<string, Readonly<Record<string, string>>>
   'partition/partial': {
     redirectable: 'clients send `put` and cannot be redirected',
     'replicated-alike': '`beat` fires separately on each partition',
-    'stutter-insensitive':
-      '`raised` derives new facts from itself in every tick, so it counts ticks',
     'keeps-order': noOrder('put'),
     'messages-carry-key':
       'two partitions may each send the same `done`, because it does not carry the key',

@@ -83,7 +83,7 @@ function expectNothingMissed(setting: Setting, name: string): boolean {
   const { system, environment, free, from } = setting;
   const stateTable = new GlobalStateTable(from.nodes.length);
   const all = everything(setting, stateTable);
-  if (all === null || system.nonSettlingRoles.size > 0) return false;
+  if (all === null) return false;
   const histories = [seenOf([])];
   const terminals = new Map<number, readonly Seen[]>();
   // Runs are reconstructed from global transitions, which shows that each reported state is

@@ -48,22 +48,6 @@ channel rb(x: int): server -> client
 export const storesTogether: string = `role server {${store('a', 'A')}${store('b', 'B')}}`;
 export const storesApart: string = `role server {${store('a', 'A')}} role half of server {${store('b', 'B')}}`;
 
-export const counting = (parts: string, by: string): string => `
-role client external
-role server ${parts} {
-  relation level(k: int, n: int)
-  relation flip(x: int)
-  init level(0, 0)
-  init level(1, 0)
-  level(k, n + 1) :+ level(k, n), n < 2
-  level(k, n) :+ level(k, n), n >= 2
-  flip(0) :+ !flip(0)
-  now@c(k, n) :~ query(c, k), level(k, n)
-}
-channel query(c: client, k: int): client -> server reliable ${by}
-channel now(k: int, n: int): server -> client
-`;
-
 export const negating = (roles: string, channels: string, reader: string): string => `
 role client external
 ${roles}

@@ -10,7 +10,6 @@ import {
   answering,
   clearing,
   collecting,
-  counting,
   expiring,
   gapFinder,
   gaps,
@@ -72,16 +71,7 @@ export const mutantCases: readonly MutantCase[] = [
     commandSets: [commandSet('putA(0, 1)', 'putB(0, 1)', 'getA(0)', 'getB(0)')],
   },
   {
-    name: '3: two clocks instead of one',
-    original: counting('', ''),
-    wrong: counting('parts 2', 'by (k)'),
-    verdict: 'violated',
-    right: counting('', ''),
-    commandSets: [commandSet('query(0, 0)', 'query(0, 1)')],
-    scope: { firings: 3, crashes: 0 },
-  },
-  {
-    name: '4: an output separated from the state that it implies',
+    name: '3: an output separated from the state that it implies',
     original: negating(`role server { o1@c(x) :~ in(c, x) ${seen('in')} }`, '', 'server'),
     wrong: negating(
       `role server { o1@c(x) :~ in(c, x) fwd@s(c, x) :~ in(c, x), server(s) }
@@ -99,7 +89,7 @@ export const mutantCases: readonly MutantCase[] = [
     commandSets: [commandSet('in(0, 1)', 'q(0, 1)')],
   },
   {
-    name: '5: a periodic timer on partitions',
+    name: '4: a periodic timer on partitions',
     original: clearing('', ''),
     wrong: clearing('parts 2', 'by (k)'),
     verdict: 'violated',
@@ -108,7 +98,7 @@ export const mutantCases: readonly MutantCase[] = [
     scope: { firings: 1, crashes: 0 },
   },
   {
-    name: '6: per-fact timers on partitions',
+    name: '5: per-fact timers on partitions',
     original: expiring('', '', ''),
     wrong: expiring('parts 2', 'by (k)', ', k != 1'),
     verdict: 'stalls',
@@ -117,7 +107,7 @@ export const mutantCases: readonly MutantCase[] = [
     scope: { crashes: 0 },
   },
   {
-    name: '7: garbage collection on another process',
+    name: '6: garbage collection on another process',
     original: collecting(`role server { ${accumulate('gc')} gone@c(x) :~ gc(c, x) }`, 'server', ''),
     wrong: collecting(
       `role server { gone@c(x) :~ gc(c, x) fgc@s(c, x) :~ gc(c, x), server(s) }
@@ -135,7 +125,7 @@ export const mutantCases: readonly MutantCase[] = [
     commandSets: [commandSet('put(0, 1)', 'gc(0, 1)', 'q(0, 1)')],
   },
   {
-    name: '8: a forward that multiplies messages',
+    name: '7: a forward that multiplies messages',
     original: multiplying(`role front { ${options} v@d(x) :~ r(x, _), counter(d) }`, ''),
     wrong: multiplying(
       `role front { ${options} fr@s(x, y) :~ r(x, y), front(s) }
@@ -151,7 +141,7 @@ export const mutantCases: readonly MutantCase[] = [
     commandSets: [commandSet('req(0, 1)', 'read(0)')],
   },
   {
-    name: '9: a message that overtakes the disk',
+    name: '8: a message that overtakes the disk',
     original: logging('ok@c(x) :~ stable log(c, x)', ''),
     wrong: logging(
       'fwd@s(c, x) :~ log(c, x), server(s)',
@@ -167,7 +157,7 @@ export const mutantCases: readonly MutantCase[] = [
     commandSets: [commandSet('put(0, 1)', 'get(0)')],
   },
   {
-    name: '10: a relay that loses the order',
+    name: '9: a relay that loses the order',
     original: gaps(`role server { ${gapFinder('put')} }`, 'server'),
     wrong: gaps(
       `role server { fwd@s(c, x) :~ put(c, x), server(s) }
@@ -185,7 +175,7 @@ export const mutantCases: readonly MutantCase[] = [
     commandSets: [commandSet('put(0, 1)', 'put(0, 2)')],
   },
   {
-    name: '11: a dropped output',
+    name: '10: a dropped output',
     original: answering('audit@c(x) :~ put(c, x)'),
     wrong: answering(''),
     verdict: 'stalls',

@@ -20,7 +20,6 @@ role server {
   relation alarm(k: int)
   ${flags.disk ?? ''} relation raised(k: int)
   relation ranks(n: int)
-  relation flip(n: int)
   ${flags.disk ?? ''} relation seen(k: int, x: int)
   alarm(k) :- report(_, k, x), x > 1
   raised(k) :- alarm(k)
@@ -95,17 +94,6 @@ export const asymmetricPartitionedMutants: readonly ConditionMutant[] = [
     program: alarms(`timer t every 100  ranks(1) :- t()  ${told}`),
     commands: ['vote(0, 1, 1)', 'query(0, 1)', 'query(0, 2)'],
     scope: { firings: 1 },
-    outcome: 'violated',
-  },
-  {
-    rule,
-    without: 'stutter-insensitive',
-    program: alarms(
-      `relation pace(n: int)  pace(0) :+ raise(_, _), !flip(7)  pace(n + 1) :+ pace(n), n < 2
-  pace(n) :+ pace(n), n >= 2  flip(0) :+ ranks(_), !flip(0)  told@c(n) :~ which(c, _), pace(n)`,
-    ),
-    commands: ['up(0, 1)', 'query(0, 1)', 'query(0, 2)'],
-    scope: { firings: 3 },
     outcome: 'violated',
   },
   {

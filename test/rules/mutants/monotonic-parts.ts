@@ -12,7 +12,6 @@ role client external
 role server {
   relation member(x: int)
   relation owner(x: int)
-  relation ticks(n: int)
   member(x) :- put(_, x)
   persist member
   owner(x + 2) :- member(x), x < 2
@@ -50,18 +49,6 @@ export const monotonicPartsMutants: readonly ConditionMutant[] = [
     program: recursive('owns@c(x) :~ owner(x), !owner(3), client(c)', {}),
     commands: ['put(0, -3)'],
     outcome: 'violated',
-  },
-  {
-    rule: 'decouple/monotonic-parts',
-    without: 'stutter-insensitive',
-    program: recursive(
-      `${owns}  init ticks(0)  ticks(n + 1) :+ ticks(n), n < 2  ticks(2) :+ ticks(2)  told@c(n) :~ ask(c, _), ticks(n)`,
-      {},
-    ),
-    commands: ['put(0, 1)', 'ask(0, 0)'],
-    outcome: 'refines',
-    because:
-      'facts that may arrive in any order need no common clock; the condition is a precaution',
   },
   {
     rule: 'decouple/monotonic-parts',

@@ -24,7 +24,6 @@ role server {
   relation top(n: int)
   ${flags.disk ?? ''} relation cell(k: int, x: int)
   relation made(k: int)
-  relation flip(k: int)
   relation size(s: int, c: client)
   raised(n) :- raise(_, n)
   persist raised
@@ -75,18 +74,6 @@ export const partialPartitioningMutants: readonly ConditionMutant[] = [
     ),
     commands: ['up(0, 1)', 'read(0, 1)', 'read(0, 2)'],
     scope: { firings: 1 },
-    outcome: 'violated',
-  },
-  {
-    rule: 'partition/partial',
-    without: 'stutter-insensitive',
-    program: ranks(
-      `relation pace(n: int)  pace(0) :+ raise(_, _), !flip(7)  pace(n + 1) :+ pace(n), n < 2
-  pace(n) :+ pace(n), n >= 2  flip(0) :+ raised(_), !flip(0)
-  ${cells}  answer@c(k, n) :~ get(c, k), pace(n), !cell(k, _)`,
-    ),
-    commands: ['up(0, 1)', 'read(0, 1)', 'read(0, 2)'],
-    scope: { firings: 3 },
     outcome: 'violated',
   },
   {

@@ -10,9 +10,7 @@ role front {
 }
 role server {
   relation cell(k: int, x: int, c: client)
-  relation level(k: int, n: int)
   relation made(k: int)
-  relation flip(k: int)
   ${server}
 }
 role sink {
@@ -52,19 +50,6 @@ export const partitioningMutants: readonly ConditionMutant[] = [
   },
   {
     rule: 'partition/co-hashing',
-    without: 'stutter-insensitive',
-    program: shards(
-      `stored@c(k) :~ put(c, k, _)  made(k) :- put(_, k, _)  persist made
-  flip(k) :+ made(k), !flip(k)  level(k, 0) :+ put(_, k, _)
-  level(k, n + 1) :+ level(k, n), n < 2  level(k, n) :+ level(k, n), n >= 2
-  answer@c(k, n) :~ get(c, k), level(k, n)`,
-    ),
-    commands: ['write(0, 1, 1)', 'write(0, 2, 1)', 'read(0, 1)', 'read(0, 2)'],
-    scope: { firings: 3 },
-    outcome: 'violated',
-  },
-  {
-    rule: 'partition/co-hashing',
     without: 'keeps-order',
     program: shards(
       `${cells}  persist cell  answer@c(k, 0) :~ get(c, k), !cell(k, _, _)`,
@@ -97,19 +82,6 @@ export const partitioningMutants: readonly ConditionMutant[] = [
     ),
     commands: ['write(0, 2, 1)', 'write(0, 4, 1)', 'read(0, 2)'],
     scope: { firings: 1 },
-    outcome: 'violated',
-  },
-  {
-    rule: 'partition/dependencies',
-    without: 'stutter-insensitive',
-    program: shards(
-      `stored@c(k) :~ put(c, k, _)  made(k / 2) :- put(_, k, _)  persist made
-  flip(k) :+ made(k), !flip(k)  level(k / 2, 0) :+ put(_, k, _)
-  level(k, n + 1) :+ level(k, n), n < 2  level(k, n) :+ level(k, n), n >= 2
-  answer@c(k, n) :~ get(c, k), level(k, n)`,
-    ),
-    commands: ['write(0, 2, 1)', 'write(0, 4, 1)', 'read(0, 1)', 'read(0, 2)'],
-    scope: { firings: 3 },
     outcome: 'violated',
   },
   {

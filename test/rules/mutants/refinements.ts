@@ -60,10 +60,6 @@ role front {
   moved@l(c) :~ second(c), leader(l)
 }
 role leader {
-  relation a(n: int)
-  relation b(n: int)
-  relation flipA(x: int)
-  relation flipB(x: int)
   ${leader}
 }
 role sink {
@@ -84,7 +80,6 @@ role client external
 role server {
   relation known(x: int)
   relation asked(c: client)
-  relation ticks(n: int)
   known(x) :- put(_, x)
   stored@c(x) :~ put(c, x)
   ${server}
@@ -254,23 +249,6 @@ channel gap(x: int): server -> client
   },
   {
     rule: 'decouple/mutually-independent',
-    without: 'stutter-insensitive',
-    program: halves(
-      ['a', 'b']
-        .map((name) => {
-          const flip = `flip${name.toUpperCase()}`;
-          return `init ${name}(0)  ${name}(n + 1) :+ ${name}(n), n < 2  ${name}(n) :+ ${name}(n), n >= 2  ${flip}(0) :+ !${flip}(0)`;
-        })
-        .join('\n  ')
-        .concat('\n  ok@c(n) :~ first(c), a(n)\n  now2@c(n) :~ moved(c), b(n)'),
-      'held(x) :- log(x)',
-    ),
-    commands: ['first(0)', 'second(0)'],
-    scope: { firings: 3 },
-    outcome: 'violated',
-  },
-  {
-    rule: 'decouple/mutually-independent',
     without: 'keeps-order',
     program: halves(
       'log@s(1) :~ first(_), sink(s)  ok@c(0) :~ first(c)  log@s(2) :~ moved(_), sink(s)',
@@ -298,18 +276,6 @@ channel gap(x: int): server -> client
     ),
     commands: ['put(0, 1)', 'put(0, 2)', 'ask(0)'],
     outcome: 'violated',
-  },
-  {
-    rule: 'decouple/monotonic',
-    without: 'stutter-insensitive',
-    program: copies(
-      'persist known  asked(c) :- ask(c)  persist asked  told@c(x) :~ asked(c), known(x)  init ticks(0)  ticks(n + 1) :+ ticks(n), n < 2  ticks(2) :+ ticks(2)  gone@c(n) :~ drop(c, _), ticks(n)',
-      '',
-    ),
-    commands: ['put(0, 1)', 'drop(0, 1)', 'ask(0)'],
-    outcome: 'refines',
-    because:
-      'facts that may arrive in any order need no common clock; the condition is a precaution',
   },
   {
     rule: 'decouple/monotonic',

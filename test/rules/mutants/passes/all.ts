@@ -80,20 +80,6 @@ export const passMutants: readonly PassMutant[] = [
   },
   {
     rule: 'normalize/push-selection',
-    without: 'stutter-insensitive',
-    program: serverAndStore({
-      server: 'copy@n(x) :~ put(_, x), store(n)',
-      store:
-        'init total(0)  total(n + 1) :+ total(n), n < 2  total(2) :+ total(2)  flip(0) :+ !flip(0)  big@c(x) :~ copy(x), x > 1, client(c)  small@c(n) :~ ask(c), total(n)',
-    }),
-    commands: ['put(0, 1)', 'ask(0)'],
-    scope: { firings: 3 },
-    outcome: 'refines',
-    because:
-      'a role that counts ticks already has a nondeterministic count; the condition is conservative, as for every cut',
-  },
-  {
-    rule: 'normalize/push-selection',
     without: 'every-reader-asks',
     program: serverAndStore({
       server: 'copy@n(x) :~ put(_, x), store(n)',
@@ -134,19 +120,6 @@ export const passMutants: readonly PassMutant[] = [
     }),
     commands: ['put(0, 1)', 'put(0, 2)', 'get(0)'],
     outcome: 'violated',
-  },
-  {
-    rule: 'normalize/push-semi-join',
-    without: 'stutter-insensitive',
-    program: serverAndStore({
-      server: 'copy@n(x) :~ put(_, x), store(n)',
-      store: `${wanted}  init total(0)  total(n + 1) :+ total(n), n < 2  total(2) :+ total(2)  flip(0) :+ !flip(0)  big@c(x) :~ copy(x), wanted(x), client(c)  small@c(n) :~ ask(c), total(n)`,
-    }),
-    commands: ['put(0, 1)', 'ask(0)'],
-    scope: { firings: 3 },
-    outcome: 'refines',
-    because:
-      'a role that counts ticks already has a nondeterministic count; the condition is conservative, as for every cut',
   },
   {
     rule: 'normalize/push-semi-join',

@@ -40,7 +40,6 @@ role store ${of} {
   relation held(x: int)
   relation total(n: int)
   relation up(n: int)
-  relation flip(n: int)
   ${store}
 }
 channel put(c: client, x: int): client -> server reliable

@@ -45,19 +45,6 @@ export const quorumFirstMutants: readonly PassMutant[] = [
   },
   {
     rule,
-    without: 'stutter-insensitive',
-    program: example({
-      store:
-        'relation ticks(n: int)  init ticks(0)  ticks(n + 1) :+ ticks(n), n < 2  ticks(2) :+ ticks(2)  relation flip(n: int)  flip(0) :+ !flip(0)  has@c(n) :~ ask(c), ticks(n)',
-      tail: `channel ask(c: client): client -> store\n${has}`,
-    }),
-    commands: ['put(1)', 'ask(0)'],
-    outcome: 'refines',
-    because:
-      'a role that counts ticks already has a nondeterministic count; the condition is conservative, as for every cut',
-  },
-  {
-    rule,
     without: 'told-again',
     program: example({ again: '' }),
     commands: ['put(1)'],
