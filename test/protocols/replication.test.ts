@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import type { Program } from '../../src/ir/program.ts';
 import { type FaultName, faultNames, harshFaultRates } from '../../src/sim/faults.ts';
 import { checkLinearizable } from '../../src/verify/history/linearizability.ts';
-import { programOf, shipped, shippedSource } from '../support/protocols.ts';
+import { programOf, shippedSource } from '../support/protocols.ts';
 import { soak, soakUnless } from '../support/tiers.ts';
 import { operationsOf, type Watched, watch } from '../support/watch.ts';
 
