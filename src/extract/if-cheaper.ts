@@ -1,5 +1,5 @@
 /**
- * Decides on the whole-program passes that are marked `if-cheaper`. Such a pass changes the base
+ * Decides on the whole-program passes that are used by default. A pass changes the base
  * program, so no single search contains both alternatives. The best plans of two searches are
  * compared instead.
  */

@@ -127,7 +127,10 @@ export function forestAfterSteps(table: PlanTable, forest: PlanForest, count: nu
       move: ownPartitioning(tree) === null ? cut(tree.move, index) : tree.move,
     };
   };
-  return forestOf(forest.trees.map((tree, index) => cut(tree, index)));
+  // A role without steps is as written, although its first step may match another spelling.
+  const whole = (role: RoleTable, index: number): PlanTree =>
+    remaining === 0 ? unsplit(role, role.root) : cut(at(forest.trees, index), index);
+  return forestOf(table.roles.map(whole));
 }
 
 /** Returns the plan without any rewrite. */
