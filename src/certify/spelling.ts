@@ -47,7 +47,8 @@ export function triggered(step: Step, { role: name, channel, record }: Triggered
   const imageOf = ({ tick }: Execution, recorded: FactSet): Tick =>
     new Tick(step.after, image, (source) => {
       if (source.relation !== record) {
-        const isNew = relationNamed(image, source.relation) && !relationNamed(role, source.relation);
+        const isNew =
+          relationNamed(image, source.relation) && !relationNamed(role, source.relation);
         return isNew ? null : tick.read(source);
       }
       covered(source.kind === 'atom', `a delay reads \`${record}\``);
@@ -59,7 +60,9 @@ export function triggered(step: Step, { role: name, channel, record }: Triggered
     const wanted = sent(channel, earlier?.tick ?? null, later.tick);
     const found = sent(channel, planEarlier, planLater);
     const lemmas = role.relations.flatMap((each) =>
-      earlier !== null && feeds(role, each.name, channel) ? countLemmas(earlier, later, each.name) : [],
+      earlier !== null && feeds(role, each.name, channel)
+        ? countLemmas(earlier, later, each.name)
+        : [],
     );
     step.proof.claim({
       lemma: 'messages',
@@ -116,7 +119,8 @@ function sent(channel: string, earlier: Tick | null, later: Tick): FactSet {
   return (message) =>
     or(
       later.derivations('send', channel).map((each) => {
-        const remembered = each.isEvent || earlier === null ? [] : [earlier.derivation(each.clause)];
+        const remembered =
+          each.isEvent || earlier === null ? [] : [earlier.derivation(each.clause)];
         return and([union([each])(message), not(union(remembered)(message))]);
       }),
     );

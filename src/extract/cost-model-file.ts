@@ -119,7 +119,8 @@ function knownKeys(path: readonly PropertyKey[]): readonly string[] {
 const range = `a number from 0 to ${costMax}`;
 
 function expectedOf(issue: z.core.$ZodIssue): string {
-  if (issue.path.at(-1) === 'commands' || issue.path.at(-1) === 'messages') return `a number from 1 to ${costMax}`;
+  if (issue.path.at(-1) === 'commands' || issue.path.at(-1) === 'messages')
+    return `a number from 1 to ${costMax}`;
   if (issue.code === 'too_small' || issue.code === 'too_big') return range;
   if (issue.code !== 'invalid_type') return 'another value';
   if (issue.expected === 'number') return range;

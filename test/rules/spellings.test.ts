@@ -63,7 +63,11 @@ describe('the handed cases', () => {
     .replace('seen(i, n) :- rival(i, n)', '')
     .replace('rival(i, n) :- p2b', 'seen(i, n) :- p2b');
   test.each([
-    ['one channel for two watermarks', caseText('paxos-one-trim'), 'decouple/asymmetric-partitioned'],
+    [
+      'one channel for two watermarks',
+      caseText('paxos-one-trim'),
+      'decouple/asymmetric-partitioned',
+    ],
     ['a level-triggered commit', caseText('paxos-plain-commit'), 'normalize/edge-trigger'],
     ['rejections read without a name', inlinedRival, 'normalize/name-events'],
   ])('Paxos with %s', soak, async (_, text, rule) => {
@@ -75,7 +79,8 @@ describe('the handed cases', () => {
 
 describe('the checker refuses a wrong equation', () => {
   const statusOf = async (before: string, after: string, argument: Argument) =>
-    (await certifyStep(load(before), load(after), { subject: null, roles: {}, argument }, solver)).status;
+    (await certifyStep(load(before), load(after), { subject: null, roles: {}, argument }, solver))
+      .status;
 
   const level = at(edgeTrigger.examples.fires, 1).program;
   const send = 'done@c(id) :~ chosen(id), client(c)';
@@ -86,7 +91,11 @@ describe('the checker refuses a wrong equation', () => {
     ['no test of the record', edge('vote(_, id)'), false],
     ['a trigger that may be absent', edge('vote(c, id), !was(id)'), false],
     ['a record of other facts', edge('vote(_, id), !was(id)', 'was(id) :+ votes(id, _)'), false],
-    ['a record that feeds itself', edge('vote(_, id), !was(id)', 'was(id) :+ chosen(id), !was(id)'), false],
+    [
+      'a record that feeds itself',
+      edge('vote(_, id), !was(id)', 'was(id) :+ chosen(id), !was(id)'),
+      false,
+    ],
     ['another threshold', edge('vote(_, id), !was(id)').replace('n >= 2', 'n >= 1'), false],
   ])('edge trigger: %s', async (_, after, isRight) => {
     const argument = { kind: 'triggered', role: 'server', channel: 'done', record: 'was' } as const;
@@ -95,12 +104,19 @@ describe('the checker refuses a wrong equation', () => {
 
   const stored = at(deadCode.examples.fires, 0).program;
   const without = stored.replace(/relation seen.*persist seen/, '');
-  const readLater = (text: string): string => text.replace('put(c, x)\n', 'put(c, x), !seen(x + 1)\n');
+  const readLater = (text: string): string =>
+    text.replace('put(c, x)\n', 'put(c, x), !seen(x + 1)\n');
   test.each([
     ['a write-only relation', stored, without, [], true],
     ['a relation that a message reads', readLater(stored), without, [], false],
     ['a disk', stored.replace('relation seen', 'durable $&'), without, [], false],
-    ['a channel that clients send', stored, stored.replace('ok@c(x) :~ put(c, x)', ''), ['put'], false],
+    [
+      'a channel that clients send',
+      stored,
+      stored.replace('ok@c(x) :~ put(c, x)', ''),
+      ['put'],
+      false,
+    ],
   ])('dead code: %s', async (_, before, after, silent, isRight) => {
     const status = await statusOf(before, after, { kind: 'dead-code', role: 'server', silent });
     expect(status === 'certified').toBe(isRight);
@@ -108,11 +124,21 @@ describe('the checker refuses a wrong equation', () => {
 });
 
 describe('barrier rounds', () => {
-  const scope = { retries: 0, losses: 0, duplicates: 1, crashes: 1, statesMax: 300_000, statesPerSearchMax: 300_000 };
+  const scope = {
+    retries: 0,
+    losses: 0,
+    duplicates: 1,
+    crashes: 1,
+    statesMax: 300_000,
+    statesPerSearchMax: 300_000,
+  };
   /** Nothing answers `raise`, so a repeated one needs no round. */
   const silentRaise = at(partitionPartial.examples.fires, 0)
     .program.replace('  level@c(m) :~ raise(c, _), top(m)\n', '')
-    .replace('held@c(k, m) :~ raise(c, _), top(m), cell(k)', 'held@c(k, 0) :~ put(c, k, _), cell(k)');
+    .replace(
+      'held@c(k, m) :~ raise(c, _), top(m), cell(k)',
+      'held@c(k, 0) :~ put(c, k, _), cell(k)',
+    );
 
   test('an input that is already stored starts no round', soak, async () => {
     const step = at(await stepsOf(partitionPartial, load(silentRaise), solver), 0);
@@ -135,7 +161,10 @@ describe('barrier rounds', () => {
     );
     const workload = `workload { issue vote(me, id, 0) to front until told(id, _)  clients 8 }`;
     const fronts = shared.replace('role front', 'role front[4]');
-    const { ir, trace } = await planOf(`${fronts}${workload.replace('to front', 'to any front')}`, 9);
+    const { ir, trace } = await planOf(
+      `${fronts}${workload.replace('to front', 'to any front')}`,
+      9,
+    );
     expect(trace.map(({ rule }) => rule)).toContain(decoupleAsymmetricPartitioned.name);
     expect(ir).toContain('last(c) :- raiseTaken(c, _)');
     const commands = [commandSet('up(0, 1)', 'ask(0)')];
@@ -147,7 +176,9 @@ describe('barrier rounds', () => {
     expect(rulesOf(plan)).toContain(partitionPartial.name);
     expect(plan.declined.map(({ condition }) => condition)).not.toContain('restored-alike');
     const commands = [commandSet('write(0, 1, 1)', 'write(0, 1, 0)')];
-    expect(checkPlan(keptMaximum, plan.ir, commands, { ...scope, duplicates: 0 }).verdict).toBe('refines');
+    expect(checkPlan(keptMaximum, plan.ir, commands, { ...scope, duplicates: 0 }).verdict).toBe(
+      'refines',
+    );
   });
 });
 

@@ -1,9 +1,10 @@
 /** Programs that once got a wrong plan (test/cases/wrong-plans), and their neighbours. */
-import { fuseClauses } from '../../rules/normalize/fuse-clauses/rule.ts';
+
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { defaultRules, rules } from '../../rules/index.ts';
+import { fuseClauses } from '../../rules/normalize/fuse-clauses/rule.ts';
 import { mutateProgram } from '../../src/api/random-programs.ts';
 import { Prng } from '../../src/base/prng.ts';
 import { printClause } from '../../src/ir/print/clause.ts';

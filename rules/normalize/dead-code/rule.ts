@@ -1,10 +1,10 @@
 /** The equation rule `normalize/dead-code`. */
 
 import { type Clause, presentAtoms, readsOf } from '../../../src/ir/clause.ts';
+import { isSilent, withoutDeadCode } from '../../../src/ir/dead-code.ts';
 import { withCondition } from '../../../src/ir/edit.ts';
 import { type Expression, variablesOf } from '../../../src/ir/expression.ts';
 import { conditionsOf, conjuncts, sameExpression } from '../../../src/ir/predicate.ts';
-import { isSilent, withoutDeadCode } from '../../../src/ir/dead-code.ts';
 import { inboundChannels } from '../../../src/ir/schema.ts';
 import {
   type EquationRule,
@@ -16,7 +16,9 @@ import {
 function* respellings(site: Site): Iterable<Respelling> {
   yield* removeDeadCode(site);
   const { clauses } = site.view.component;
-  for (const clause of clauses.filter((each) => site.rate(each.id) === 0 && looksContradictory(each))) {
+  for (const clause of clauses.filter(
+    (each) => site.rate(each.id) === 0 && looksContradictory(each),
+  )) {
     const disabled = withCondition(clause, { kind: 'bool', value: false });
     yield {
       clauses: clauses.map((each) => (each === clause ? disabled : each)),
@@ -40,8 +42,7 @@ function looksContradictory(clause: Clause): boolean {
     new Set(variableSets).size < tests.length ||
     tests.some(isReflexive) ||
     clause.body.some(
-      (each) =>
-        each.kind === 'negated' && presentAtoms(clause, each.atom.relation).length > 0,
+      (each) => each.kind === 'negated' && presentAtoms(clause, each.atom.relation).length > 0,
     )
   );
 }

@@ -87,11 +87,7 @@ function headBinding({ head }: Clause, args: readonly Expression[]) {
   };
 }
 
-function triggered(
-  site: Site,
-  clause: Clause,
-  causes: readonly Atom[],
-): Respelling {
+function triggered(site: Site, clause: Clause, causes: readonly Atom[]): Respelling {
   const { role, program } = site.view;
   const channel = clause.head.relation;
   // The record leaves out a join with the receivers, which would multiply its facts.

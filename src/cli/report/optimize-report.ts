@@ -365,7 +365,9 @@ function frontText(points: readonly string[], max: number): readonly string[] {
   const isShown = (at: number): boolean =>
     at < max / 2 || at >= points.length - max / 2 || points[at]?.endsWith('(plan)') === true;
   const shown =
-    points.length <= max ? points : points.flatMap((point, at) => (isShown(at) ? point : isShown(at - 1) ? '...' : []));
+    points.length <= max
+      ? points
+      : points.flatMap((point, at) => (isShown(at) ? point : isShown(at - 1) ? '...' : []));
   return [shown.map((point) => point.replaceAll(' ', joiner)).join(', ')];
 }
 

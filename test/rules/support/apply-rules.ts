@@ -33,7 +33,9 @@ export function searchSpellings(
   rules: readonly Rule[],
   solver: Solver,
 ): Promise<Saturated> {
-  const sends = program.roles.flatMap(({ clauses }) => clauses.filter(({ kind }) => kind === 'send'));
+  const sends = program.roles.flatMap(({ clauses }) =>
+    clauses.filter(({ kind }) => kind === 'send'),
+  );
   return saturate(program, {
     rules,
     solver,

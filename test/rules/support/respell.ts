@@ -4,8 +4,24 @@ import { unfoldClause } from '../../../rules/normalize/fuse-clauses/unfold.ts';
 import { isAggregating, persistenceOf } from '../../../src/analysis/clause-shape.ts';
 import { defined } from '../../../src/base/assert.ts';
 import type { Prng } from '../../../src/base/prng.ts';
-import { binary, holds, is, next, now, variables, volatile, wildcardsFor } from '../../../src/ir/build.ts';
-import { atomOf, atomsOf, type Clause, type Literal, readsOf, variablesIn } from '../../../src/ir/clause.ts';
+import {
+  binary,
+  holds,
+  is,
+  next,
+  now,
+  variables,
+  volatile,
+  wildcardsFor,
+} from '../../../src/ir/build.ts';
+import {
+  atomOf,
+  atomsOf,
+  type Clause,
+  type Literal,
+  readsOf,
+  variablesIn,
+} from '../../../src/ir/clause.ts';
 import { changeRole } from '../../../src/ir/edit.ts';
 import { eventRelations, isEventClause } from '../../../src/ir/events.ts';
 import { int, variable } from '../../../src/ir/expression.ts';
@@ -68,8 +84,11 @@ const edits = {
     const isLevel = clause.kind === 'send' && !isEventClause(clause, eventRelations(program, role));
     const types = variableTypes(program, role, clause.body.filter(isSimpleAtom));
     const [number] = [...types].find(([, type]) => type.kind === 'int') ?? [];
-    if (number === undefined || isLevel || isAggregating(clause) || persistenceOf(clause)) return null;
-    const cases = (['<', '>='] as const).map((operator) => is(binary(variable(number), operator, int(0))));
+    if (number === undefined || isLevel || isAggregating(clause) || persistenceOf(clause))
+      return null;
+    const cases = (['<', '>='] as const).map((operator) =>
+      is(binary(variable(number), operator, int(0))),
+    );
     return { clauses: cases.map((each) => ({ ...clause, body: [...clause.body, each] })) };
   },
 
@@ -83,14 +102,22 @@ const edits = {
     // In a `:-` clause, the join could close a cycle through a negation.
     const isSafe = clause.kind !== 'now';
     const never = { ...clause, body: [...clause.body, ...(isSafe ? joined : []), holds(name, [])] };
-    return { clauses: [clause, never, next(name, [], [holds(name, [])])], relations: [volatile(name, [])] };
+    return {
+      clauses: [clause, never, next(name, [], [holds(name, [])])],
+      relations: [volatile(name, [])],
+    };
   },
 
   'add a write-only relation': ({ program, clause, name }) => {
-    const [input] = clause.body.filter((each) => channelNamed(program, atomOf(each)?.relation ?? ''));
+    const [input] = clause.body.filter((each) =>
+      channelNamed(program, atomOf(each)?.relation ?? ''),
+    );
     if (input?.kind !== 'atom') return null;
     const seen = now(name, [], [holds(input.atom.relation, wildcardsFor(input.atom.args))]);
-    return { clauses: [clause, seen, next(name, [], [holds(name, [])])], relations: [volatile(name, [])] };
+    return {
+      clauses: [clause, seen, next(name, [], [holds(name, [])])],
+      relations: [volatile(name, [])],
+    };
   },
 } satisfies Record<string, (place: Place) => Replacement | null>;
 
@@ -104,7 +131,10 @@ function isSimpleAtom(literal: Literal): boolean {
 }
 
 /** Moves some literals of the clause into a relation of their own. */
-function named({ program, role, clause, name }: Place, part: readonly Literal[]): Replacement | null {
+function named(
+  { program, role, clause, name }: Place,
+  part: readonly Literal[],
+): Replacement | null {
   const rest = { ...clause, body: clause.body.filter((each) => !part.includes(each)) };
   const types = variableTypes(program, role, part);
   const needed = variablesOfClause(rest);
@@ -112,11 +142,19 @@ function named({ program, role, clause, name }: Place, part: readonly Literal[])
   const hasLattice = atomsOf(clause).some(({ relation }) =>
     role.relations.some((each) => each.name === relation && each.columns.some(isLattice)),
   );
-  const hasDefault = clause.head.args.some((arg) => arg.kind === 'aggregate' && arg.fallback !== null);
+  const hasDefault = clause.head.args.some(
+    (arg) => arg.kind === 'aggregate' && arg.fallback !== null,
+  );
   if (hasLattice || hasDefault) return null;
-  const typed = columns.map((each) => ({ name: each, type: defined(types.get(each), 'it is bound') }));
+  const typed = columns.map((each) => ({
+    name: each,
+    type: defined(types.get(each), 'it is bound'),
+  }));
   return {
-    clauses: [now(name, variables(columns), part), { ...rest, body: [holds(name, variables(columns)), ...rest.body] }],
+    clauses: [
+      now(name, variables(columns), part),
+      { ...rest, body: [holds(name, variables(columns)), ...rest.body] },
+    ],
     relations: [volatile(name, typed)],
   };
 }
@@ -139,13 +177,18 @@ export function respell(
   for (const { role, clause } of prng.shuffle(places)) {
     const found: Replacement | null = edits[edit]({ program, role, clause, name, prng });
     if (found === null) continue;
-    const written = found.clauses.map((each) => (each === clause ? each : { ...each, written: 'clause' as const }));
+    const written = found.clauses.map((each) =>
+      each === clause ? each : { ...each, written: 'clause' as const },
+    );
     const edited = changeRole(program, role.name, () => ({
       ...role,
       relations: [...role.relations, ...(found.relations ?? [])],
       clauses: role.clauses.flatMap((each) => (each === clause ? written : [each])),
     }));
-    return { program: { ...edited, lemmas: [] }, text: `${edit}: ${written.map(printClause).join(' ; ')}` };
+    return {
+      program: { ...edited, lemmas: [] },
+      text: `${edit}: ${written.map(printClause).join(' ; ')}`,
+    };
   }
   return null;
 }
