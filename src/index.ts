@@ -10,6 +10,7 @@ import { costModels, nodeModel } from '../cost-models/index.ts';
 import { defaultRules, rules } from '../rules/index.ts';
 import { type Analysis, analyzeWithRules } from './api/analyze.ts';
 import { missingFunctions } from './api/external-functions.ts';
+import { importsBeside } from './api/import-files.ts';
 import { invariantProofs } from './api/invariant-proofs.ts';
 import { type LoadedPlan, loadPlan } from './api/load.ts';
 import { type CheckedStep, planProofs } from './api/plan-proofs.ts';
@@ -25,6 +26,7 @@ import type { PlanUse } from './plan/check-document.ts';
 import type { PlanDocument } from './plan/document.ts';
 import type { Rule } from './rewrite/rule.ts';
 import { searchLimits } from './rewrite/saturate.ts';
+import { type ImportReader, inLinkedText, linkImports } from './syntax/link.ts';
 import { type Checked, type LoadOptions, loadProgram } from './syntax/load.ts';
 import {
   defaultVerifyOptions,
@@ -55,6 +57,7 @@ export type {
   CheckedRule,
   CheckedStep,
   Diagnostic,
+  ImportReader,
   LoadOptions,
   Optimized,
   PlanDocument,
@@ -76,13 +79,16 @@ type Diagnostics = readonly Diagnostic[];
  *
  * @param source The text of an `.ir` file, and the name that diagnostics use for it.
  * @param options `set` overrides parameters of the program, as in `{ set: { f: 2 } }`.
+ *   `readImport` supplies imported files. By default they are read from the file system, with
+ *   `source.name` as the path of the program.
  * @returns The program with its warnings and source spans, or all its errors.
  */
 export function load(source: Source, options: LoadOptions = {}): Result<Checked, Diagnostics> {
-  return loadProgram(source, options);
+  return loadProgram(source, { readImport: importsBeside(source.name), ...options });
 }
 
-export type OptimizeOptions = Partial<Omit<OptimizeRequest, 'source'>>;
+export type OptimizeOptions = Partial<Omit<OptimizeRequest, 'source'>> &
+  Pick<LoadOptions, 'readImport'>;
 
 /**
  * Searches for the best deployment of a program, by equality saturation (Tate et al., POPL 2009)
@@ -92,16 +98,18 @@ export type OptimizeOptions = Partial<Omit<OptimizeRequest, 'source'>>;
  *
  * @param options By default, predicted throughput is maximized with `defaultRules` on at most three
  *   times the machines of the original. `target` is in commands per second. If `signal` aborts, the
- *   best plan so far is returned.
+ *   best plan so far is returned. `readImport` is as for `load`.
  * @returns `document` is the plan that `optimize --json` prints; its figures are predictions.
  *   `reached` is false if no plan meets the target within the machine limit. Fails if the program
  *   has errors or its workload cannot be simulated.
  */
-export function optimize(
+export async function optimize(
   source: Source,
-  options: OptimizeOptions = {},
+  { readImport = importsBeside(source.name), ...options }: OptimizeOptions = {},
 ): Promise<Result<Optimized, Diagnostics>> {
-  return runOptimizer({
+  const linked = linkImports(source, readImport);
+  if (linked.kind === 'err') return linked;
+  const result = await runOptimizer({
     objective: 'throughput',
     model: nodeModel,
     rules: defaultRules,
@@ -111,8 +119,9 @@ export function optimize(
     limits: searchLimits,
     functions: {},
     ...options,
-    source,
+    source: linked.value,
   });
+  return mapErr(result, (diagnostics) => inLinkedText(diagnostics, linked.value));
 }
 
 export interface AnalyzeOptions {

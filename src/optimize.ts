@@ -51,6 +51,7 @@ import { loadProgram } from './syntax/load.ts';
 import { printChecked } from './syntax/round-trip.ts';
 
 export interface OptimizeRequest {
+  /** The program's text, which includes the files that it imports (see `linkImports`). */
   readonly source: Source;
   /** Values that override the program's parameters. */
   readonly set?: Readonly<Record<string, number>>;

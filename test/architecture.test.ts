@@ -68,6 +68,7 @@ const packageOwners: Readonly<Record<string, readonly string[]>> = {
   'node:fs': [
     'src/cli/',
     'cost-models/',
+    'src/api/import-files.ts',
     'src/smt/reply-cache.ts',
     'src/measure/load-process.ts',
     'src/runtime/supervisor/child.ts',

@@ -2,9 +2,11 @@
  * Formats diagnostics for the terminal: a header, the location, a source snippet with labels, then
  * notes and help. `renderShort` gives a one-line form for editors.
  */
+
 import { counted } from './counted.ts';
 import { type Diagnostic, inSourceOrder, type Note, type Severity } from './diagnostic.ts';
 import { defaultLimits } from './limits.ts';
+import { type Location, locationOf } from './linked-source.ts';
 import {
   drawSnippet,
   emptyGutter,
@@ -14,14 +16,7 @@ import {
   type SnippetStyle,
   visible,
 } from './snippet.ts';
-import {
-  type LineIndex,
-  lineIndex,
-  positionAt,
-  type Source,
-  type Span,
-  shownSpan,
-} from './source.ts';
+import { positionAt, type Source, shownSpan } from './source.ts';
 
 export type RenderOptions = {
   readonly palette: Palette;
@@ -60,8 +55,7 @@ export function renderDiagnostics(
   if (diagnostics.length === 0) return '';
   const ordered = inSourceOrder(diagnostics);
   const shown = ordered.slice(0, options.shownMax);
-  const text = source === undefined ? undefined : indexSource(source);
-  const blocks = shown.map((diagnostic) => `${renderOne(diagnostic, text, options).join('\n')}\n`);
+  const blocks = shown.map((diagnostic) => `${renderDiagnostic(diagnostic, source, options)}\n`);
   return `${blocks.join('\n')}\n${summary(ordered, shown.length, source)}\n`;
 }
 
@@ -71,18 +65,13 @@ export function renderDiagnostic(
   source: Source | undefined,
   options: RenderOptions = defaultRenderOptions,
 ): string {
-  return renderOne(
-    diagnostic,
-    source === undefined ? undefined : indexSource(source),
-    options,
-  ).join('\n');
+  return renderOne(diagnostic, diagnostic.source ?? source, options).join('\n');
 }
 
 /** Renders one diagnostic as `file:line:column: severity[CODE]: message (first help)`. */
 export function renderShort(diagnostic: Diagnostic, source: Source | undefined): string {
-  const text = source === undefined ? undefined : indexSource(source);
-  const position =
-    text === undefined || diagnostic.span === undefined ? '' : location(text, diagnostic.span);
+  const { source: text = source, span } = diagnostic;
+  const position = text === undefined || span === undefined ? '' : location(locationOf(text, span));
   const file = position === '' && source !== undefined ? source.name : position;
   const help =
     diagnostic.help[0] === undefined ? '' : ` (${diagnostic.help[0].split('\n').join(' ')})`;
@@ -106,22 +95,23 @@ function summary(
   return `${source === undefined ? '' : `${source.name}: `}${counts}${rest}`;
 }
 
-type IndexedSource = { readonly name: string; readonly index: LineIndex };
-
-function indexSource(source: Source): IndexedSource {
-  return { name: source.name, index: lineIndex(source.text) };
-}
-
 function renderOne(
   diagnostic: Diagnostic,
-  text: IndexedSource | undefined,
+  text: Source | undefined,
   options: RenderOptions,
 ): readonly string[] {
   const style = styleOf(diagnostic, text, options.palette);
-  const snippet =
-    text === undefined || diagnostic.span === undefined
-      ? []
-      : renderSnippet(text, diagnostic.span, marksOf(diagnostic, diagnostic.span), style);
+  const at = text && diagnostic.span && locationOf(text, diagnostic.span);
+  const marks: Mark[] = at ? [{ span: at.span, message: diagnostic.label, rank: 'primary' }] : [];
+  // A label in another file cannot share the snippet, so it becomes a note.
+  const notes = [...diagnostic.notes];
+  for (const label of diagnostic.labels) {
+    const other = text && locationOf(text, label.span);
+    if (at === undefined || other === undefined) continue;
+    if (other.index === at.index) marks.push({ ...label, span: other.span, rank: 'secondary' });
+    else notes.push(label);
+  }
+  const snippet = at === undefined ? [] : renderSnippet(at, marks, style);
   const remarks = [
     ...diagnostic.notes
       .filter((note) => !hasSnippet(note, text))
@@ -134,7 +124,7 @@ function renderOne(
     ...snippet,
     ...separator,
     ...remarks,
-    ...renderNotesWithSpans(diagnostic, text, style, options.palette),
+    ...renderNotesWithSpans(notes, text, style, options.palette),
   ];
 }
 
@@ -143,51 +133,41 @@ function header(diagnostic: Diagnostic, palette: Palette): string {
   return `${kind}${palette.strong(`: ${visible(diagnostic.message)}`)}`;
 }
 
-function marksOf(diagnostic: Diagnostic, span: Span): readonly Mark[] {
-  const primary: Mark = { span, message: diagnostic.label, rank: 'primary' };
-  const secondary = diagnostic.labels.map((label): Mark => ({ ...label, rank: 'secondary' }));
-  return [primary, ...secondary];
-}
-
 /** Renders the `--> file:line:column` line and the snippet below it. */
 function renderSnippet(
-  text: IndexedSource,
-  span: Span,
+  at: Location,
   marks: readonly Mark[],
   style: SnippetStyle,
 ): readonly string[] {
-  const arrow = `${' '.repeat(style.gutter)}${style.frame('-->')} ${location(text, span)}`;
-  return [arrow, emptyGutter(style), ...drawSnippet(text.index, marks, style)];
+  const arrow = `${' '.repeat(style.gutter)}${style.frame('-->')} ${location(at)}`;
+  return [arrow, emptyGutter(style), ...drawSnippet(at.index, marks, style)];
 }
 
 function renderNotesWithSpans(
-  diagnostic: Diagnostic,
-  text: IndexedSource | undefined,
+  notes: readonly Note[],
+  text: Source | undefined,
   style: SnippetStyle,
   palette: Palette,
 ): readonly string[] {
   if (text === undefined) return [];
-  return diagnostic.notes.flatMap(({ message, span }) => {
+  return notes.flatMap(({ message, span }) => {
     if (span === undefined) return [];
-    const marks: readonly Mark[] = [{ span, message: '', rank: 'secondary' }];
+    const at = locationOf(text, span);
+    const marks: readonly Mark[] = [{ span: at.span, message: '', rank: 'secondary' }];
     const title = `${palette.note('note')}${palette.strong(`: ${visible(message)}`)}`;
-    return [title, ...renderSnippet(text, span, marks, style)];
+    return [title, ...renderSnippet(at, marks, style)];
   });
 }
 
-function hasSnippet(note: Note, text: IndexedSource | undefined): boolean {
+function hasSnippet(note: Note, text: Source | undefined): boolean {
   return note.span !== undefined && text !== undefined;
 }
 
-function styleOf(
-  diagnostic: Diagnostic,
-  text: IndexedSource | undefined,
-  palette: Palette,
-): SnippetStyle {
-  const spans = [diagnostic, ...diagnostic.labels, ...diagnostic.notes].flatMap(({ span }) =>
-    span === undefined ? [] : [span],
+function styleOf(diagnostic: Diagnostic, text: Source | undefined, palette: Palette): SnippetStyle {
+  const locations = [diagnostic, ...diagnostic.labels, ...diagnostic.notes].flatMap(({ span }) =>
+    span === undefined || text === undefined ? [] : [locationOf(text, span)],
   );
-  const last = text === undefined ? 1 : lastLineShown(text.index, spans);
+  const last = Math.max(1, ...locations.map(({ index, span }) => lastLineShown(index, [span])));
   return {
     gutter: String(last).length,
     frame: palette.frame,
@@ -195,9 +175,9 @@ function styleOf(
   };
 }
 
-function location(text: IndexedSource, span: Span): string {
-  const { line, column } = positionAt(text.index, shownSpan(text.index, span).start);
-  return `${text.name}:${line}:${column}`;
+function location({ name, index, span }: Location): string {
+  const { line, column } = positionAt(index, shownSpan(index, span).start);
+  return `${name}:${line}:${column}`;
 }
 
 /** Renders a wrapped `= note: …` or `= help: …` line, with continuation lines indented. */

@@ -10,7 +10,7 @@
  * rewrites, PL plans, CM cost models, CF configuration.
  */
 import { compareNumbers, compareStrings, inOrder, sorted } from './order.ts';
-import type { Span } from './source.ts';
+import type { Source, Span } from './source.ts';
 
 export type Severity = 'error' | 'warning' | 'note';
 
@@ -27,6 +27,8 @@ export type Diagnostic = {
   readonly message: string;
   /** The primary location. Absent if the diagnostic does not refer to a location. */
   readonly span?: Span;
+  /** For a program with imports, the linked text that all spans refer to. */
+  readonly source?: Source;
   /** The text next to the caret. May be empty. */
   readonly label: string;
   readonly labels: readonly Label[];

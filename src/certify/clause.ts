@@ -242,7 +242,7 @@ class Body {
     return replace(this.#encode(value), (name) => valuation.get(name) ?? constants.get(name));
   }
 
-  /** States that evaluating the expression divides by zero or leaves the range of integers. */
+  /** States that evaluating the expression divides by zero, overflows or misapplies `single`. */
   isUndefined(value: Expression, valuation: Valuation): Formula {
     const inner = (of: Expression): Formula => this.isUndefined(of, valuation);
     const term = (of: Expression, sort: Sort): Term => coerce(this.term(of, valuation), sort);
@@ -269,6 +269,9 @@ class Body {
       if (called !== undefined && called.body !== null) {
         const args = called.parameters.map(({ name }, i) => [name, at(value.args, i)] as const);
         causes.push(inner(replaceVariables(called.body, new Map(args))));
+      } else if (called === undefined && value.function === 'single') {
+        const size = term({ ...value, function: 'size' }, intSort);
+        causes.push(smt.not(smt.equal(size, smt.integer(1))));
       }
     } else if (value.kind === 'binary' && ['/', '%'].includes(value.operator)) {
       causes.push(smt.equal(term(value.right, intSort), smt.integer(0)));

@@ -1,5 +1,7 @@
 /** Implementations of the built-in functions that `ir/builtins.ts` declares. */
+
 import { type BuiltinName, isBuiltin } from '../ir/builtins.ts';
+import { LIST } from '../ir/notation.ts';
 import { EvaluationAbort } from './fault.ts';
 import { entriesOf, itemsOf } from './lattice.ts';
 import { routeHash } from './route.ts';
@@ -12,6 +14,7 @@ type Implementation = (a: Value, b: Value, c: Value) => Value;
  * verified the number of arguments.
  */
 export function builtinImplementation(name: string): ((args: readonly Value[]) => Value) | null {
+  if (name === LIST) return (args) => [...args];
   if (!isBuiltin(name)) return null;
   const implementation = implementations[name];
   return (args) => implementation(args[0] as Value, args[1] as Value, args[2] as Value);
@@ -27,6 +30,16 @@ const implementations: Readonly<Record<BuiltinName, Implementation>> = {
   get: (of, at, otherwise) => lookUp(of, at) ?? otherwise,
   first: (of, otherwise) => listOf(of)[0] ?? otherwise,
   last: (of, otherwise) => listOf(of).at(-1) ?? otherwise,
+  single: (of) => {
+    const [item, other] = listOf(of);
+    if (item !== undefined && other === undefined) return item;
+    throw new EvaluationAbort('expression', '`single` needs a list of size 1');
+  },
+  slice: (of, from, to) =>
+    listOf(of).slice(Math.max(0, integerOf(from)), Math.max(0, integerOf(to))),
+  indexed: (of) => listOf(of).map((item, index) => [index, item]),
+  toList: (of) =>
+    typeof of === 'object' && !isTuple(of) && of.kind === 'map' ? of.entries : itemsOf(of),
   union: (a, b) => makeSet([...itemsOf(a), ...itemsOf(b)]),
   concat: (a, b) =>
     typeof a === 'string' && typeof b === 'string' ? a + b : [...listOf(a), ...listOf(b)],

@@ -22,6 +22,7 @@ export type Shape =
   | 'V'
   | { readonly list: Shape }
   | { readonly set: Shape }
+  | { readonly tuple: readonly Shape[] }
   | { readonly map: readonly [Shape, Shape] };
 
 export interface Signature {
@@ -52,6 +53,10 @@ export const builtinNames = [
   'get',
   'first',
   'last',
+  'single',
+  'slice',
+  'indexed',
+  'toList',
   'union',
   'concat',
   'str',
@@ -116,6 +121,29 @@ export const builtins: Readonly<Record<BuiltinName, Builtin>> = {
     dependencies: [],
     doc: 'The last element of a list, or `otherwise` if it is empty.',
   },
+  single: {
+    signatures: [signature({ of: { list: 'T' } }, 'T')],
+    dependencies: [],
+    doc: 'The element of a list of size 1. It is undefined for any other list.',
+  },
+  slice: {
+    signatures: [signature({ of: { list: 'T' }, from: 'int', to: 'int' }, { list: 'T' })],
+    dependencies: [],
+    doc: 'The elements whose index is at least `from` and less than `to`.',
+  },
+  indexed: {
+    signatures: [signature({ of: { list: 'T' } }, { list: { tuple: ['int', 'T'] } })],
+    dependencies: [],
+    doc: 'The elements of a list, each paired with its index (from 0).',
+  },
+  toList: {
+    signatures: [
+      signature({ of: { set: 'T' } }, { list: 'T' }),
+      signature({ of: { map: ['K', 'V'] } }, { list: { tuple: ['K', 'V'] } }),
+    ],
+    dependencies: [],
+    doc: 'The elements of a set, or the entries of a map, in ascending order.',
+  },
   union: {
     signatures: [signature({ a: { set: 'T' }, b: { set: 'T' } }, { set: 'T' }, ['a', 'b'])],
     dependencies: [],
@@ -158,10 +186,13 @@ export const builtins: Readonly<Record<BuiltinName, Builtin>> = {
 
 /**
  * Checks whether a program may not declare a function of this name. The built-in `sign` and `verify`
- * are symbolic stand-ins, which a program may replace with real ones.
+ * are symbolic stand-ins, which a program may replace with real ones. The other exceptions were
+ * added to the language later, so programs may already use their names.
  */
 export function isReservedFunction(name: string): boolean {
-  return isBuiltin(name) && name !== 'sign' && name !== 'verify';
+  return (
+    isBuiltin(name) && !['sign', 'verify', 'single', 'slice', 'indexed', 'toList'].includes(name)
+  );
 }
 
 export function isBuiltin(name: string): name is BuiltinName {
@@ -173,6 +204,7 @@ function printShape(shape: Shape): string {
   if (typeof shape === 'string') return shape;
   if ('list' in shape) return `list<${printShape(shape.list)}>`;
   if ('set' in shape) return `set<${printShape(shape.set)}>`;
+  if ('tuple' in shape) return `(${shape.tuple.map(printShape).join(', ')})`;
   return `map<${shape.map.map(printShape).join(', ')}>`;
 }
 
@@ -218,7 +250,8 @@ function accepts(shape: Shape, type: Type, bound: Map<string, Type>): boolean {
     return carrierKind(type) === shape;
   }
   if ('list' in shape) return type.kind === 'list' && accepts(shape.list, type.item, bound);
-  if (type.kind !== 'lattice') return false;
+  // Only results have tuple shapes.
+  if ('tuple' in shape || type.kind !== 'lattice') return false;
   const { lattice } = type;
   if ('set' in shape) return lattice.kind === 'set' && accepts(shape.set, lattice.of, bound);
   return (
@@ -263,7 +296,9 @@ function instantiate(shape: Shape, bound: ReadonlyMap<string, Type>): Type | nul
     const of = instantiate(shape.set, bound);
     return of && { kind: 'lattice', lattice: { kind: 'set', of } };
   }
-  return null;
+  if ('map' in shape) return null;
+  const items = shape.tuple.map((item) => instantiate(item, bound));
+  return items.every((item) => item !== null) ? { kind: 'tuple', items } : null;
 }
 
 function signature(

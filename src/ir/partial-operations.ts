@@ -5,6 +5,7 @@
 
 import type { Literal } from './clause.ts';
 import { type Expression, subexpressions } from './expression.ts';
+import { isCallOf } from './notation.ts';
 import type { Program } from './program.ts';
 
 /**
@@ -27,9 +28,9 @@ export function undefinedCase(
     }
     return ['+', '-', '*'].includes(operator) ? `\`${operator}\` overflows` : null;
   }
-  // The built-in functions are total.
   const called = program.functions.find(({ name }) => of.kind === 'call' && name === of.function);
-  if (called === undefined) return null;
+  // All other built-in functions are total.
+  if (called === undefined) return isCallOf('single', of) ? '`single` fails' : null;
   if (called.body !== null) return undefinedCase(program, called.body, isTotalExtern);
   return isTotalExtern(called.name) ? null : `\`${called.name}\` fails`;
 }

@@ -23,7 +23,8 @@ export function computedIn(arg: Expression): readonly Expression[] {
   return variablesOf(arg).length > 0 || hasWildcard(arg) ? [arg] : [];
 }
 
-function hasWildcard(expression: Expression): boolean {
+/** Returns true for `_`, and for a tuple pattern that contains one. */
+export function hasWildcard(expression: Expression): boolean {
   if (expression.kind === 'wildcard') return true;
   return expression.kind === 'tuple' && expression.items.some(hasWildcard);
 }

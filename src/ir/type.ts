@@ -12,9 +12,7 @@ export type Type =
   /** A type declared by `type Name`. Its values support only equality and ordering. */
   | { readonly kind: 'opaque'; readonly name: string }
   | { readonly kind: 'tuple'; readonly items: readonly Type[] }
-  /**
-   * The result of `collect`: a list without duplicates, sorted in the canonical order of values.
-   */
+  /** A sequence. Those that `collect` produces are sorted and have no duplicates. */
   | { readonly kind: 'list'; readonly item: Type }
   | { readonly kind: 'lattice'; readonly lattice: Lattice };
 

@@ -7,6 +7,7 @@ import { assertNever, defined } from '../base/assert.ts';
 import { builtinResult } from './builtins.ts';
 import type { Clause, Literal } from './clause.ts';
 import type { Expression } from './expression.ts';
+import { LIST } from './notation.ts';
 import type { Program, Role } from './program.ts';
 import { type VisibleNames, visibleIn } from './schema.ts';
 import { BOOL, INT, type Lattice, latticeType, STRING, type Type } from './type.ts';
@@ -86,23 +87,25 @@ export function typeOf(expression: Expression, environment: Environment): Type |
       const item = expression.items[0] === undefined ? null : of(expression.items[0]);
       return item === null ? null : { kind: 'lattice', lattice: { kind: 'set', of: item } };
     }
-    case 'call': {
-      const declared = program.functions.find((each) => each.name === expression.function);
-      if (declared !== undefined) return declared.result;
-      const args = expression.args.map(of);
-      return args.includes(null)
-        ? null
-        : builtinResult(
-            expression.function,
-            args.filter((t) => t !== null),
-          );
-    }
+    case 'call':
+      return resultOf(expression.function, expression.args.map(of), program);
     case 'map':
     case 'wildcard':
       return null;
     default:
       return assertNever(expression);
   }
+}
+
+function resultOf(name: string, args: readonly (Type | null)[], program: Program): Type | null {
+  const declared = program.functions.find((each) => each.name === name);
+  if (declared !== undefined) return declared.result;
+  const known = args.filter((type) => type !== null);
+  const [first = null] = known;
+  if (name === LIST) return first && { kind: 'list', item: first };
+  // One operand may be `[]`, which has no type of its own.
+  if (name === 'concat' && first?.kind === 'list') return first;
+  return known.length < args.length ? null : builtinResult(name, known);
 }
 
 /**

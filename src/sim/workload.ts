@@ -2,12 +2,14 @@
  * Generates commands of the declared workload from a seeded random stream. Payloads contain the
  * command's id, so they are unique.
  */
+
 import { defined } from '../base/assert.ts';
 import type { Prng } from '../base/prng.ts';
 import { equalValues, type Fact, type Value } from '../exec/value.ts';
 import type { Atom } from '../ir/clause.ts';
 import { constantIn } from '../ir/constant.ts';
 import type { Expression } from '../ir/expression.ts';
+import { LIST } from '../ir/notation.ts';
 import type { Program, WorkloadCommand } from '../ir/program.ts';
 import type { Type } from '../ir/type.ts';
 
@@ -138,6 +140,9 @@ function evaluateArgument(
     case 'variable':
       return valueOfType(arg.name === 'key' ? key : draw.id, type, arg.name === 'key' ? 'k' : '');
     case 'call': {
+      if (arg.function === LIST && type?.kind === 'list') {
+        return arg.args.map((item) => evaluateArgument(program, item, type.item, draw, key));
+      }
       const bound = arg.args[0] === undefined ? 1 : Math.max(constantIn(program, arg.args[0]), 1);
       if (arg.function === 'below') return valueOfType(draw.prng.below(bound), type, 'n');
       return payload(draw.id, bound);

@@ -32,6 +32,12 @@ export type SurfaceType =
       readonly span: Span;
     };
 
+/** The right side of `type Name = ..` or `enum Name ..`. */
+export type TypeDefinition =
+  | { readonly kind: 'alias'; readonly type: SurfaceType }
+  | { readonly kind: 'record'; readonly fields: readonly SurfaceColumn[]; readonly opened: Span }
+  | { readonly kind: 'enum'; readonly variants: readonly Name[]; readonly opened: Span };
+
 export interface SurfaceColumn {
   readonly name: Name;
   readonly type: SurfaceType;
@@ -55,6 +61,14 @@ export interface ParameterItem {
 export interface TypeItem {
   readonly kind: 'type';
   readonly name: Name;
+  /** Null for an opaque type. */
+  readonly definition: TypeDefinition | null;
+  readonly span: Span;
+}
+
+export interface ImportItem {
+  readonly kind: 'import';
+  readonly path: Name;
   readonly span: Span;
 }
 
@@ -163,6 +177,7 @@ export interface WorkloadItem {
 
 /** A top-level declaration. */
 export type Item =
+  | ImportItem
   | ParameterItem
   | TypeItem
   | FunctionItem

@@ -6,7 +6,7 @@
 import { match } from 'ts-pattern';
 import { type Diagnostic, hasErrors, inSourceOrder } from '../base/diagnostic.ts';
 import { err, ok, type Result } from '../base/result.ts';
-import type { Source, Span } from '../base/source.ts';
+import { cover, type Source, type Span } from '../base/source.ts';
 import type { Literal } from '../ir/clause.ts';
 import {
   clauseOperators,
@@ -39,6 +39,7 @@ import type {
   ChannelItem,
   ClauseStatement,
   FunctionItem,
+  ImportItem,
   InitStatement,
   InvariantItem,
   Item,
@@ -84,6 +85,9 @@ function writeItem(item: Item, layout: Layout): void {
       if (item.external) writer.write(item.span, [roleLine(item)], 0);
       else writeRole(item, layout);
       break;
+    case 'type':
+      writeType(item, layout);
+      break;
     case 'history':
       writer.open(item.header, [`history ${item.name.text} {`], 0);
       for (const operation of item.operations) {
@@ -106,8 +110,8 @@ function writeItem(item: Item, layout: Layout): void {
 }
 
 type PlainItem =
+  | ImportItem
   | ParameterItem
-  | TypeItem
   | FunctionItem
   | LatticeItem
   | ChannelItem
@@ -116,7 +120,7 @@ type PlainItem =
 function itemPieces(item: PlainItem): Pieces {
   return match(item)
     .with({ kind: 'parameter' }, ({ name, definition }) => parameterPieces(name.text, definition))
-    .with({ kind: 'type' }, ({ name }) => [`type ${name.text}`])
+    .with({ kind: 'import' }, ({ path }) => [`import ${JSON.stringify(path.text)}`])
     .with({ kind: 'function' }, ({ name, parameters, result, body, cost, dependencies }) =>
       functionPieces({
         name: name.text,
@@ -145,6 +149,35 @@ function itemPieces(item: PlainItem): Pieces {
       implicationPieces(kind, { ...implication, name: name.text }),
     )
     .exhaustive();
+}
+
+/**
+ * Writes a record or enum on one line, or with one member per line if it is long or has comments.
+ */
+function writeType({ name, definition, span }: TypeItem, { writer }: Layout): void {
+  if (definition === null || definition.kind === 'alias') {
+    const type = definition === null ? '' : ` = ${typeText(definition.type)}`;
+    writer.write(span, [`type ${name.text}${type}`], 0);
+    return;
+  }
+  const header = definition.kind === 'enum' ? `enum ${name.text} {` : `type ${name.text} = {`;
+  const members =
+    definition.kind === 'enum'
+      ? definition.variants
+      : definition.fields.map((field) => ({
+          text: columnText(field),
+          span: cover(field.name.span, field.type.span),
+        }));
+  const lines = fill([header, `${members.map(({ text }) => text).join(', ')} }`], 0);
+  if (lines.length === 1 && !writer.hasCommentBetween(definition.opened.end, span.end)) {
+    writer.write(span, lines, 0);
+    return;
+  }
+  writer.open(cover({ start: span.start, end: span.start }, definition.opened), [header], 0);
+  for (const member of members) {
+    writer.write(member.span, [`  ${member.text}${member === members.at(-1) ? '' : ','}`], 2);
+  }
+  writer.close(span, '}', 2);
 }
 
 function roleLine(role: RoleItem): string {

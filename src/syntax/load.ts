@@ -1,19 +1,23 @@
 /** The entry point of the front end: parses, lowers and checks a source text. */
 
+import { at } from '../base/assert.ts';
 import { type Diagnostic, hasErrors, inSourceOrder } from '../base/diagnostic.ts';
+import { filesOf } from '../base/linked-source.ts';
 import { err, ok, type Result } from '../base/result.ts';
 import type { Source, Span } from '../base/source.ts';
 import type { Program } from '../ir/program.ts';
 import { validateProgram } from '../ir/validate.ts';
 import { checkProgram } from './check/program.ts';
+import { type ImportReader, inLinkedText, parseWithImports } from './link.ts';
 import { expandPatterns } from './lower/expand-patterns.ts';
 import { lower } from './lower/program.ts';
 import { collectScope } from './lower/scope.ts';
-import { parse } from './parse/parser.ts';
 
 export interface LoadOptions {
   /** Values that override the definitions of parameters (`--set f=2`). */
   readonly set?: Readonly<Record<string, number>>;
+  /** Supplies the imported files that the text does not include yet. */
+  readonly readImport?: ImportReader;
 }
 
 /**
@@ -32,6 +36,7 @@ export interface ProgramSpans {
 /** A program without errors, with its source and warnings. */
 export interface Checked {
   readonly program: Program;
+  /** The text that all spans refer to. It includes the imported files; see `locationOf`. */
   readonly source: Source;
   readonly spans: ProgramSpans;
   readonly warnings: readonly Diagnostic[];
@@ -39,16 +44,24 @@ export interface Checked {
 
 /** Loads a program. If there is any error, returns all errors and warnings in source order. */
 export function loadProgram(
-  source: Source,
-  options: LoadOptions = {},
+  main: Source,
+  { set = {}, readImport = noImports }: LoadOptions = {},
 ): Result<Checked, readonly Diagnostic[]> {
-  const ast = parse(source);
+  const linked = parseWithImports(main, readImport);
+  if (linked.kind === 'err') return err(inSourceOrder(linked.error));
+  const { source, ast } = linked.value;
   const { scope, diagnostics } = collectScope(ast);
-  const { program, lowering } = lower(source, ast, scope, options.set ?? {});
+  const { program: written, lowering } = lower(source, ast, scope, set);
   const spans = spansOf(lowering.declarations, lowering.names.spans);
-  const reported: Diagnostic[] = [...ast.diagnostics, ...diagnostics, ...lowering.diagnostics];
-  reported.push(...checkProgram({ program, scope, lowering, isErrorFree: reported.length === 0 }));
-  const ordered = inSourceOrder(reported);
+  const reported = [...ast.diagnostics, ...diagnostics, ...lowering.diagnostics];
+  const isErrorFree = reported.length === 0;
+  const { program, diagnostics: found } = checkProgram({ program: written, lowering, isErrorFree });
+  // A program need not use every function and parameter of a file that it imports.
+  const mainEnd = at(filesOf(source), 0).end;
+  const relevant = found.filter(
+    ({ code, span }) => code !== 'IR0704' || (span?.start ?? 0) < mainEnd,
+  );
+  const ordered = inLinkedText(inSourceOrder([...reported, ...relevant]), source);
   if (hasErrors(ordered)) return err(ordered);
   const { spans: nodes } = lowering.names;
   const expanded = expandPatterns(program, (from, to) => {
@@ -58,6 +71,8 @@ export function loadProgram(
   validateProgram(expanded);
   return ok({ program: expanded, source, spans, warnings: ordered });
 }
+
+const noImports: ImportReader = () => err({ reason: 'this text is loaded without other files' });
 
 function spansOf(
   declarations: ReadonlyMap<string, Span>,

@@ -117,3 +117,32 @@ test('a program with syntax errors is not formatted', () => {
 test('a program with only semantic errors is formatted', () => {
   expect(formatted('role a {\n r(x):-unknown(y)\n}')).toBe('role a {\n  r(x) :- unknown(y)\n}\n');
 });
+
+test('imports, type definitions, records, lists and `in` are formatted, with their comments', () => {
+  const text = `import   "a.ir" // why
+type  C=( int,string )
+enum S{A,B,}
+type E={ // open
+  term:int, // the term
+  // the command
+  cmd:C }
+role a {
+  r(E{term:term,cmd:( 1,"" )},[ ],[1,2,]) :- q(e,xs),(i,_)in indexed(xs),(e.term in xs)==(S.A==A)
+}
+`;
+  const expected = `import "a.ir" // why
+type C = (int, string)
+enum S { A, B }
+type E = { // open
+  term: int, // the term
+  // the command
+  cmd: C
+}
+role a {
+  r(E {term, cmd: (1, "")}, [], [1, 2]) :- q(e, xs), (i, _) in indexed(xs),
+    (e.term in xs) == (S.A == A)
+}
+`;
+  expect(formatted(text)).toBe(expected);
+  expect(formatted(expected)).toBe(expected);
+});

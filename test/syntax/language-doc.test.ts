@@ -2,12 +2,15 @@
  * Checks docs/language.md: its examples, its list of built-in functions and its table of
  * diagnostics.
  */
+
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { err, ok } from '../../src/base/result.ts';
 import { builtinNames, builtins, printSignature } from '../../src/ir/builtins.ts';
 import { printProgram } from '../../src/ir/print/program.ts';
 import { format } from '../../src/syntax/format.ts';
+import type { ImportReader } from '../../src/syntax/link.ts';
 import { loadProgram } from '../../src/syntax/load.ts';
 import { syntaxMessages } from '../../src/syntax/messages.ts';
 
@@ -21,6 +24,12 @@ interface Example {
 }
 
 const examples = examplesOf(page);
+
+/** Supplies the blocks that are marked with a file name. */
+const readImport: ImportReader = (path) => {
+  const text = page.split(`\`\`\`ir ${path}\n`)[1]?.split('```')[0];
+  return text === undefined ? err({ reason: 'the page has no such block' }) : ok(text);
+};
 
 function examplesOf(text: string): readonly Example[] {
   const found: Example[] = [];
@@ -42,7 +51,7 @@ test('every section about a construct has an example', () => {
 
 test.each(examples)('the example gives the documented result: $section $code', ({ code, text }) => {
   const source = { name: 'example.ir', text };
-  const loaded = loadProgram(source);
+  const loaded = loadProgram(source, { readImport });
   const diagnostics = loaded.kind === 'ok' ? loaded.value.warnings : loaded.error;
   const errors = diagnostics.filter((found) => found.severity === 'error');
   if (code === '') expect(diagnostics.map((found) => found.message)).toEqual([]);
@@ -54,7 +63,7 @@ test.each(examples)('the example gives the documented result: $section $code', (
 test.each(examples.filter(({ code }) => code === ''))(
   'the example survives a round trip through the printer: $section',
   ({ text }) => {
-    const loaded = loadProgram({ name: 'example.ir', text });
+    const loaded = loadProgram({ name: 'example.ir', text }, { readImport });
     if (loaded.kind === 'err') throw new Error('the example does not load');
     const printed = { name: 'example.ir', text: printProgram(loaded.value.program) };
     const again = loadProgram(printed);

@@ -56,7 +56,34 @@ const rows: readonly Row[] = [
   ['IR0211', 'x = 3', '~ r(x) :+ r(x), x = 3'],
   ['IR0215', 'f', 'param f = g\nparam g = f\n~ r(f) :+ r(_)'],
   ['IR0216', 'f = 3', 'param f = 1\n~ r(x) :+ r(x), f = 3'],
+  ['IR0215', 'T', 'type T = list<T>\n~ r(x) :+ r(x)'],
+  ['IR0216', 'A = x', 'enum E { A }\n~ r(x) :+ r(x), A = x'],
+  ['IR0217', '"none.ir"', 'import "none.ir"\n~ r(x) :+ r(x)'],
+  ['IR0218', '"row.ir"', 'import "row.ir"\n~ r(x) :+ r(x)'],
+  ['IR0219', 'trem', record('r(e.trem) :+ q(e)')],
+  ['IR0219', 'trem', record('r(x) :+ q(P {trem: x})')],
+  ['IR0219', 'trem', record('q({trem: x, n: 1}) :+ r(x)')],
+  ['IR0219', 'E.C', 'enum E { A }\n~ r(x) :+ r(x), A == E.C'],
+  ['IR0219', 'Leadr', 'enum E { Leader }\n~ relation q(e: E)\n r(1) :+ q(Leadr)'],
+  ['IR0220', 'A', 'enum E { A }\nenum F { A }\n~ r(hash(A)) :+ r(_)'],
+  ['IR0220', '{n: 1}', 'type P = { n: int }\ntype Q = { n: int }\n~ r(hash({n: 1})) :+ r(_)'],
+  ['IR0201', 'vots', '~ vots(x) :+ r(x)\n votes(x) :- r(x)\n r(x) :+ votes(x)'],
+  ['IR0205', 'n', record('q(P {n: 1, term: 2, n: 3}) :+ r(_)')],
+  ['IR0206', 'slice', 'function slice(x: int): int = x\n~ r(slice(x)) :+ r(y), x in [y]'],
+  ['IR0210', 'xs', '~ r(x) :+ r(_), x in xs'],
   // Types and arity.
+  ['IR0301', '(x, x)', record('q((x, x)) :+ r(x)')],
+  ['IR0301', 'A', 'enum E { A }\n~ r(A) :+ r(_)'],
+  ['IR0301', '"a"', '~ r(size([1, "a"])) :+ r(_)'],
+  ['IR0301', '"a"', '~ q(x) :- r(x)\n q("a") :- r(_)\n r(x) :+ q(x)'],
+  ['IR0310', 'e.0', record('r(e.0) :+ q(e)')],
+  ['IR0318', 'P {n: x}', record('r(x) :+ r(x), !q(P {n: x})')],
+  ['IR0320', 'q', '~ q(x) :+ q(x)'],
+  ['IR0320', 'r(1) :+ r(_), _ in []', '~ r(1) :+ r(_), _ in []'],
+  ['IR0321', 'P {n: x}', record('q(P {n: x}) :+ r(x)')],
+  ['IR0322', 'x.n', '~ r(x.n) :+ r(x)'],
+  ['IR0322', 'y', '~ r(x) :+ r(y), x in y'],
+  ['IR0323', 'D', nestedTypes()],
   ['IR0301', '"a"', '~ r("a") :+ r(_)'],
   ['IR0302', 'r(x, 1)', '~ r(x) :+ r(x, 1)'],
   ['IR0303', 'b < true', '~ t(b) :+ t(b), b < true\n relation t(b: bool)'],
@@ -90,6 +117,7 @@ const rows: readonly Row[] = [
   ['IR0405', 't', '~ timer t every 3\n t() :- r(_)'],
   ['IR0406', '0', '~ persist r(0) until s(_)'],
   ['IR0407', 't()', '~ timer t every 3\n r(1) :- after 10 since t()'],
+  ['IR0408', 'm(s)', '~ relation m(s: set<int>)\n m({x + 1}) :- m(s), x in s'],
   // Placement.
   ['IR0501', '{', 'role b external {\n}\n~ r(x) :+ r(x)'],
   ['IR0502', 'c', 'channel c(x: int): a -> a\n~ c(x) :- r(x)'],
@@ -133,6 +161,18 @@ const rows: readonly Row[] = [
   ['IR0706', 'y = x', '~ r(x) :+ r(x), y = x'],
 ];
 
+function record(clause: string): string {
+  return `type P = { term: int, n: int }\n~ relation q(e: P)\n ${clause}`;
+}
+
+/** Defines types whose sizes grow exponentially. */
+function nestedTypes(): string {
+  const types = [...'ABCD'].map(
+    (name, at) => `type ${name} = (${Array(6).fill(['int', ...'ABC'][at])})`,
+  );
+  return `${types.join('\n')}\n~ r(x) :+ r(x)`;
+}
+
 function client(workload: string): string {
   const ends = 'role u external\nrole b {\n}\nchannel c(x: int): u -> a\nchannel d(x: int): a -> u';
   return `${ends}\nworkload {\n ${workload}\n}\n~ d@u2(x) :~ c(x), u(u2)`;
@@ -161,7 +201,7 @@ test.each(rows)('%s is reported at `%s`', (code, caret, text) => {
   expect(diagnosticsOf(whole).map((each) => each.code)).toContain(code);
   const span = found?.span ?? { start: 0, end: 0 };
   expect(textAt({ name: 'row.ir', text: whole }, span)).toBe(caret);
-  expect(found?.message).toMatch(/^[^.]*(\.\.[^.]*)*[^.]$/);
+  expect(found?.message.replaceAll('.ir', '')).toMatch(/^[^.]*(\.\.[^.]*)*[^.]$/);
   expect(JSON.stringify(found)).not.toMatch(/undefined|\[object/);
 });
 

@@ -41,8 +41,8 @@ export async function checkCommand(
   for (const file of files) {
     const text = await readProgramText(file, 'check');
     if (text.kind === 'err') {
-      showDiagnostics(terminal.err, text.error.diagnostics, null);
-      const diagnostics = diagnosticsJson(text.error.diagnostics, undefined);
+      showDiagnostics(terminal.err, text.error.diagnostics, text.error.source);
+      const diagnostics = diagnosticsJson(text.error.diagnostics, text.error.source ?? undefined);
       checked.push({ file, ok: false, diagnostics });
       continue;
     }

@@ -5,7 +5,7 @@ import { format } from '../../syntax/format.ts';
 import type { Context } from '../context.ts';
 import { EXIT, type ExitStatus } from '../exit-status.ts';
 import { type Failure, reportFailure, sourceError } from '../failure.ts';
-import { noteShipped, readProgramText, writeAtomically } from '../input/files.ts';
+import { noteShipped, readProgramFile, writeAtomically } from '../input/files.ts';
 
 export interface FmtFlags {
   readonly check: boolean;
@@ -56,7 +56,7 @@ async function formatOne(
       diagnostics,
     };
   };
-  const text = await readProgramText(file, 'fmt');
+  const text = await readProgramFile(file, 'fmt');
   if (text.kind === 'err') return fail(text.error);
   const { source, path, isShipped } = text.value;
   const formatted = format(source);

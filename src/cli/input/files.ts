@@ -13,12 +13,14 @@ import {
 } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
+import { importsBeside } from '../../api/import-files.ts';
+import { shippedFolder } from '../../api/shipped-folder.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import type { Source } from '../../base/source.ts';
+import { linkImports } from '../../syntax/link.ts';
 import { EXIT } from '../exit-status.ts';
-import { type Failure, inputError } from '../failure.ts';
+import { type Failure, inputError, sourceError } from '../failure.ts';
 import { commandMessages } from '../messages.ts';
-import { shippedFolder } from '../shipped-folder.ts';
 import { describeSystemError } from '../system-error.ts';
 import { wrap } from '../terminal/layout.ts';
 import type { Terminal } from '../terminal/terminal.ts';
@@ -58,8 +60,24 @@ export async function readText(name: string): Promise<Result<InputText, Failure>
   return decoded(bytes, { name, path, isShipped });
 }
 
-/** Like `readText`, but rejects JSON documents such as plans. `command` appears in the error. */
+/** Reads a program with the files that it imports. `command` appears in errors. */
 export async function readProgramText(
+  name: string,
+  command: string,
+): Promise<Result<InputText, Failure>> {
+  const text = await readProgramFile(name, command);
+  return text.kind === 'err' ? text : withImports(text.value);
+}
+
+/** Appends the imported files to a program's text, so that later steps read no files. */
+export function withImports(text: InputText): Result<InputText, Failure> {
+  const linked = linkImports(text.source, importsBeside(text.path ?? '.'));
+  if (linked.kind === 'err') return err(sourceError(linked.error, text.source));
+  return ok({ ...text, source: linked.value });
+}
+
+/** Like `readText`, but rejects JSON documents such as plans. `command` appears in the error. */
+export async function readProgramFile(
   name: string,
   command: string,
 ): Promise<Result<InputText, Failure>> {

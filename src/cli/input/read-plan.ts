@@ -8,7 +8,7 @@ import type { PlanUse } from '../../plan/check-document.ts';
 import { readPlan } from '../../plan/codec.ts';
 import { type Failure, inputError, loadFailure } from '../failure.ts';
 import { commandMessages } from '../messages.ts';
-import { exists, isDirectory, readText } from './files.ts';
+import { exists, isDirectory, readText, withImports } from './files.ts';
 import { latestPlan, runsFolder } from './saved-runs.ts';
 
 export type PlanOrProgram =
@@ -28,7 +28,9 @@ export async function readPlanOrProgram(
   if (text.kind === 'err') return text;
   const { source, isShipped } = text.value;
   if (!/\.json$/.test(file) && !/^\s*[{[]/.test(source.text)) {
-    return ok({ kind: 'program', source, isShipped });
+    const linked = withImports(text.value);
+    if (linked.kind === 'err') return linked;
+    return ok({ kind: 'program', source: linked.value.source, isShipped });
   }
   const document = readPlan(source.text, source.name);
   if (document.kind === 'err') return err(inputError(...document.error));

@@ -1,7 +1,8 @@
 /** Replaces clause ids in reports with source locations. */
 
 import { basename } from 'node:path';
-import { lineIndex, positionAt, type Source } from '../../base/source.ts';
+import { locationOf } from '../../base/linked-source.ts';
+import { positionAt, type Source } from '../../base/source.ts';
 import type { PlanDocument } from '../../plan/document.ts';
 import { loadProgram, type ProgramSpans } from '../../syntax/load.ts';
 
@@ -9,12 +10,12 @@ import { loadProgram, type ProgramSpans } from '../../syntax/load.ts';
 export type ClauseLocator = (text: string) => string;
 
 export function clauseLocator(source: Source, spans: ProgramSpans): ClauseLocator {
-  const lines = lineIndex(source.text);
-  const name = basename(source.name);
   return (text) =>
     text.replace(/\b[A-Za-z_]\w*\.\d+\b/g, (id) => {
       const span = spans.clause(id);
-      return span === undefined ? id : `${name}:${positionAt(lines, span.start).line}`;
+      if (span === undefined) return id;
+      const at = locationOf(source, span);
+      return `${basename(at.name)}:${positionAt(at.index, at.span.start).line}`;
     });
 }
 

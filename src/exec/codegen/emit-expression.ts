@@ -2,9 +2,11 @@
  * Emits IR expressions as JavaScript expressions. Comparisons are specialized by static type, so
  * that primitives need no run-time dispatch.
  */
+
 import { assertNever, defined, invariant } from '../../base/assert.ts';
 import { isBuiltin } from '../../ir/builtins.ts';
 import { type Expression, subexpressions, variablesOf } from '../../ir/expression.ts';
+import { LIST } from '../../ir/notation.ts';
 import type { Program, Role } from '../../ir/program.ts';
 import type { Type } from '../../ir/type.ts';
 import { typeOf } from '../../ir/typing.ts';
@@ -119,6 +121,7 @@ function write(expression: Expression, state: EmitState): string {
     case 'if':
       return `(${of(expression.condition)} === true ? ${of(expression.then)} : ${of(expression.otherwise)})`;
     case 'call':
+      if (expression.function === LIST) return `[${expression.args.map(of).join(', ')}]`;
       return context.functions.call(expression.function, expression.args.map(of));
     case 'tuple':
       return `[${expression.items.map(of).join(', ')}]`;

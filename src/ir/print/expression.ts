@@ -2,6 +2,7 @@
 
 import { assertNever } from '../../base/assert.ts';
 import type { BinaryOperator, Expression } from '../expression.ts';
+import { accessedField, type Call, type Field, IN, LIST, recordParts } from '../notation.ts';
 import { enclosed, joinIfFits, type Pieces } from './layout.ts';
 
 /** Precedence levels, from the loosest to the tightest binding. */
@@ -73,10 +74,25 @@ function breakable(expression: Expression): Pieces {
       return [...before, `${operator} ${printAt(right, tighter(level))}`];
     }
     case 'call':
-      return enclosed(`${expression.function}(`, expression.args.map(printExpression), ')');
+      return callPieces(expression);
     default:
       return [printExpression(expression)];
   }
+}
+
+function callPieces(call: Call): Pieces {
+  const { function: name, args } = call;
+  if (name === LIST) return enclosed('[', args.map(printExpression), ']');
+  if (name === IN) return [args.map((arg) => printAt(arg, precedence.sum)).join(IN)];
+  if (accessedField(call) !== null) return args.map((of) => printAt(of, precedence.postfix) + name);
+  const record = recordParts(call);
+  if (record !== null) return enclosed(`${record.type} {`, record.fields.map(printField), '}');
+  return enclosed(`${name}(`, args.map(printExpression), ')');
+}
+
+function printField({ key, value }: Field): string {
+  const [name, text] = [key.kind === 'string' ? key.value : '', printExpression(value)];
+  return name === text ? name : `${name}: ${text}`;
 }
 
 function prefixed(prefix: string, pieces: Pieces): Pieces {
@@ -97,6 +113,8 @@ function precedenceOf(expression: Expression): Precedence {
       return operatorPrecedence[expression.operator];
     case 'unary':
       return precedence.unary;
+    case 'call':
+      return expression.function === IN ? precedence.comparison : precedence.postfix;
     case 'int':
       return expression.value < 0 ? precedence.unary : precedence.postfix;
     default:
@@ -132,7 +150,7 @@ function printBare(expression: Expression): string {
       return `if ${printExpression(condition)} then ${printExpression(then)} else ${printExpression(otherwise)}`;
     }
     case 'call':
-      return `${expression.function}(${expression.args.map(printExpression).join(', ')})`;
+      return callPieces(expression).join(' ');
     case 'tuple':
       return `(${expression.items.map(printExpression).join(', ')})`;
     case 'component':

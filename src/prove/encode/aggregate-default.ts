@@ -7,6 +7,7 @@
 import { freeVariables, type Term, termKey } from '../../smt/formula.ts';
 import { substitute, substitution } from '../../smt/substitute.ts';
 import type { Aggregate, Atom, Clause, NegatedAtom } from './relational.ts';
+import { coerce } from './sorts.ts';
 
 /**
  * Splits a clause with one aggregate into the non-empty and the empty case. `values` are the
@@ -22,10 +23,13 @@ export function splitDefault(
   const instead = substitution(
     results.flatMap((result, index) => {
       const value = values[index];
-      return value === undefined ? [] : [[result, value] as const];
+      return value === undefined ? [] : [[result, coerce(value, result.sort)] as const];
     }),
   );
-  const rows = clause.body.filter(({ relation }) => !relation.constant);
+  const changing = clause.body.filter(({ relation }) => !relation.constant);
+  // A body often repeats `over`. Negating that atom would contradict the empty case itself.
+  const others = changing.filter(({ relation }) => relation.name !== over.relation.name);
+  const rows = others.length > 0 ? others : changing;
   return [
     { ...clause, body: [...clause.body, over] },
     {

@@ -5,7 +5,7 @@ import { nearestName } from '../../base/suggest.ts';
 import { isBuiltin } from '../../ir/builtins.ts';
 import type { Atom } from '../../ir/clause.ts';
 import type { Expression } from '../../ir/expression.ts';
-import { printExpression } from '../../ir/print/expression.ts';
+import { computedIn } from '../../ir/pattern.ts';
 import type { Role } from '../../ir/program.ts';
 import type { Visible, VisibleNames } from '../../ir/schema.ts';
 import type { Column } from '../../ir/type.ts';
@@ -13,12 +13,15 @@ import { syntaxMessages } from '../messages.ts';
 import {
   type Context,
   declarationSpan,
+  type Environment,
+  type Expectation,
   localDeclarationSpan,
   spanOf,
   termOfType,
 } from './context.ts';
-import { type Environment, type Expectation, expectType, infer } from './infer.ts';
-import { constructed, describeTerm, hole, type Term, unify } from './unification.ts';
+import { expectSame, expectType, infer } from './infer.ts';
+import { asRecord, checkRecord } from './named-types.ts';
+import { argumentOf, constructed, hole, type Term } from './unification.ts';
 
 /**
  * Resolves a relation name in a role. If it is not in scope, reports an error at `node` and returns
@@ -126,34 +129,46 @@ export function columnExpectation(
   return { type: termOfType(context, column.type), of, declared };
 }
 
-/** Like `expectType`, but allows `_` as the argument and inside tuples. */
-function expectPattern(arg: Expression, expected: Expectation, environment: Environment): void {
-  if (arg.kind === 'wildcard') return;
-  if (arg.kind !== 'tuple') {
-    expectType(arg, expected, environment);
-    return;
-  }
-  const found = inferPattern(arg, environment);
-  if (unify(found, expected.type)) return;
-  const { context } = environment;
-  context.diagnostics.push(
-    syntaxMessages.report('IR0301', spanOf(context, arg), {
-      text: printExpression(arg),
-      found: describeTerm(found),
-      expected: describeTerm(expected.type),
-      of: expected.of,
-      declared: expected.declared,
-    }),
-  );
+/** Like `expectType`, but allows `_` in tuples and records, and lets records omit fields. */
+export function expectPattern(
+  arg: Expression,
+  expected: Expectation,
+  environment: Environment,
+): void {
+  const { context, deferred } = environment;
+  const isPattern =
+    ['wildcard', 'tuple'].includes(arg.kind) || asRecord(arg, expected.type, environment) !== null;
+  if (isPattern) expectSame(arg, inferPattern(arg, environment, expected.type), expected, context);
+  else if (deferred !== undefined && computedIn(arg).length > 0) {
+    deferred.push(() => expectType(arg, expected, environment));
+  } else expectType(arg, expected, environment);
 }
 
-function inferPattern(arg: Expression, environment: Environment): Term {
+function inferPattern(arg: Expression, environment: Environment, hint?: Term): Term {
+  const { context } = environment;
   if (arg.kind === 'wildcard') return hole();
-  if (arg.kind !== 'tuple') return infer(arg, environment);
-  return constructed(
-    'tuple',
-    arg.items.map((item) => inferPattern(item, environment)),
+  if (arg.kind === 'tuple') {
+    const items = arg.items.map((item, index) =>
+      inferPattern(item, environment, argumentOf(hint, 'tuple', index)),
+    );
+    return constructed('tuple', items);
+  }
+  const record = asRecord(arg, hint, environment);
+  if (record !== null) {
+    return checkRecord(
+      record,
+      'pattern',
+      (value, type) => expectPattern(value, type, environment),
+      context,
+    );
+  }
+  if (hint === undefined) return infer(arg, environment);
+  expectPattern(
+    arg,
+    { type: hint, of: 'this component of the tuple', declared: null },
+    environment,
   );
+  return hint;
 }
 
 /** Returns the span of the name in the declaration of a relation, channel or role. */

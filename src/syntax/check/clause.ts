@@ -1,16 +1,18 @@
 /** Checks one clause: its literals, its head, their types, and range restriction. */
 
+import { at } from '../../base/assert.ts';
 import type { Atom, Clause, Literal } from '../../ir/clause.ts';
-import type { Expression } from '../../ir/expression.ts';
+import { type Expression, variablesOf } from '../../ir/expression.ts';
 import type { Role } from '../../ir/program.ts';
 import type { Visible, VisibleNames } from '../../ir/schema.ts';
 import { syntaxMessages } from '../messages.ts';
-import { checkArguments, declaredAt, lookUp } from './atom.ts';
+import { checkArguments, declaredAt, expectPattern, lookUp } from './atom.ts';
 import { requirePeriod } from './bounds.ts';
-import { type Context, spanOf } from './context.ts';
+import { type Context, type Environment, spanOf } from './context.ts';
+import { erase } from './erase.ts';
 import { checkHead } from './head.ts';
-import { type Environment, expectType, infer, variableTerm } from './infer.ts';
-import { checkRangeRestriction } from './range-restriction.ts';
+import { checkMembership, expectType, infer, membershipParts, variableTerm } from './infer.ts';
+import { checkRangeRestriction, membershipOf } from './range-restriction.ts';
 import { BOOL_TERM, describeTerm, idTerm, unify } from './unification.ts';
 
 export function checkClause(
@@ -19,16 +21,73 @@ export function checkClause(
   visible: VisibleNames,
   context: Context,
 ): void {
-  const environment: Environment = {
-    context,
-    variables: new Map(),
-    me: idTerm(context.program, role.name),
-  };
-  // Atoms come first, because their columns determine the types of most variables.
-  for (const literal of clause.body) checkAtom(literal, role, visible, environment);
-  for (const literal of clause.body) checkExpressions(literal, environment);
+  const environment = checkBody(clause, role, visible, context);
   checkHead(clause, role, visible, environment);
-  checkRangeRestriction(clause, context);
+  const erased = erase(clause, context);
+  for (const literal of erased.body) {
+    if (literal.kind === 'negated')
+      for (const arg of literal.atom.args) rejectTupleWildcards(arg, context);
+    if (membershipOf(literal, context) !== null)
+      context.variables.set(clause.id, environment.variables);
+  }
+  checkRangeRestriction(erased, context);
+}
+
+/** Checks the types in a clause's body, and returns those of its variables. */
+export function checkBody(
+  { body }: Clause,
+  role: Role,
+  visible: VisibleNames,
+  context: Context,
+): Environment {
+  const environment = { context, variables: new Map(), me: idTerm(context.program, role.name) };
+  checkLiterals(
+    body,
+    'clause',
+    (literal, inner) => checkAtom(literal, role, visible, inner),
+    environment,
+  );
+  return environment;
+}
+
+/**
+ * Checks the types of literals. Fields, components and overloads need the types of their operands.
+ * Atoms therefore come first, then the literals that define variables, and then all other
+ * expressions.
+ */
+export function checkLiterals(
+  literals: readonly Literal[],
+  of: 'clause' | 'invariant',
+  checkOneAtom: (literal: Literal, environment: Environment) => void,
+  outer: Environment,
+): void {
+  const deferred: (() => void)[] = [];
+  const environment = { ...outer, deferred };
+  for (const literal of literals) checkOneAtom(literal, environment);
+  const definitions = new Map<Literal, { inputs: readonly string[]; outputs: readonly string[] }>();
+  for (const literal of literals) {
+    const parts =
+      of === 'clause' && literal.kind === 'condition' ? membershipParts(literal.expression) : null;
+    if (literal.kind === 'bind') {
+      definitions.set(literal, { inputs: variablesOf(literal.value), outputs: [literal.variable] });
+    } else if (parts !== null) {
+      const outputs = variablesOf(parts.item).filter((name) => !outer.variables.has(name));
+      definitions.set(literal, { inputs: variablesOf(parts.collection), outputs });
+    }
+  }
+  const pending = new Map(definitions);
+  const awaited = new Set([...definitions.values()].flatMap(({ outputs }) => outputs));
+  const isReady = (name: string): boolean => outer.variables.has(name) || !awaited.has(name);
+  while (pending.size > 0) {
+    const all = [...pending];
+    const [literal] = all.find(([, { inputs }]) => inputs.every(isReady)) ?? at(all, 0);
+    pending.delete(literal);
+    if (literal.kind === 'condition')
+      checkMembership(literal.expression, expectPattern, environment);
+    else checkExpressions(literal, environment);
+  }
+  for (const check of deferred) check();
+  for (const literal of literals) if (!definitions.has(literal)) checkExpressions(literal, outer);
 }
 
 function checkAtom(
@@ -54,7 +113,6 @@ function checkAtom(
   if (found !== null && literal.kind === 'expired') checkExpired(literal, found, context);
   const declared = found === null ? null : declaredAt(context, role, found);
   checkArguments(atom, found, declared, environment);
-  if (literal.kind === 'negated') for (const arg of atom.args) rejectTupleWildcards(arg, context);
 }
 
 /** Rejects `!r((a, _))`. Tuple patterns are desugared in positive atoms only. */
@@ -99,10 +157,14 @@ function checkExpressions(literal: Literal, environment: Environment): void {
       break;
     }
     case 'bind': {
-      const type = infer(literal.value, environment);
-      if (context.scope.parameters.has(literal.variable)) {
+      const type = infer(literal.value, environment, environment.variables.get(literal.variable));
+      if (context.lowering.names.isParameter(literal.variable)) {
+        const kind = context.scope.parameters.has(literal.variable) ? 'parameter' : 'variant';
         context.diagnostics.push(
-          syntaxMessages.report('IR0216', spanOf(context, literal), { name: literal.variable }),
+          syntaxMessages.report('IR0216', spanOf(context, literal), {
+            name: literal.variable,
+            kind,
+          }),
         );
       } else if (!unify(variableTerm(literal.variable, environment), type)) {
         context.diagnostics.push(

@@ -4,8 +4,9 @@ import { stronglyConnected } from '../../base/graph.ts';
 import { type Expression, subexpressions } from '../../ir/expression.ts';
 import type { FunctionDeclaration, LatticeDeclaration } from '../../ir/program.ts';
 import { syntaxMessages } from '../messages.ts';
-import { type Context, declarationSpan, spanOf, termOfType } from './context.ts';
-import { type Environment, expectType } from './infer.ts';
+import { type Context, declarationSpan, type Environment, spanOf, termOfType } from './context.ts';
+import { erase } from './erase.ts';
+import { expectType } from './infer.ts';
 import { requireBound } from './range-restriction.ts';
 import { mentionsDeclared } from './unification.ts';
 
@@ -23,17 +24,22 @@ function checkFunction(declaration: FunctionDeclaration, context: Context): void
     ({ name, type }) => [name, termOfType(context, type)] as const,
   );
   const environment: Environment = { context, variables: new Map(parameters), me: null };
-  requireBound(body, new Set(parameters.map(([name]) => name)), 'function', context);
   const type = termOfType(context, declaration.result);
   const of = `the result of \`${declaration.name}\``;
   const declared = declarationSpan(context, 'function', declaration.name) ?? null;
   expectType(body, { type, of, declared }, environment);
+  requireBound(
+    erase(body, context),
+    new Set(parameters.map(([name]) => name)),
+    'function',
+    context,
+  );
 }
 
 function checkLattice(declaration: LatticeDeclaration, context: Context): void {
   const { name, element, parameters, merge } = declaration;
   const declared = declarationSpan(context, 'lattice', name) ?? null;
-  if (mentionsDeclared(element)) {
+  if (mentionsDeclared(erase(element, context))) {
     context.diagnostics.push(
       syntaxMessages.report('IR0313', spanOf(context, declaration), { name }),
     );
@@ -42,8 +48,8 @@ function checkLattice(declaration: LatticeDeclaration, context: Context): void {
   const type = termOfType(context, element);
   const variables = new Map(parameters.map((parameter) => [parameter, type]));
   const environment: Environment = { context, variables, me: null };
-  requireBound(merge, new Set(parameters), 'function', context);
   expectType(merge, { type, of: `an element of \`${name}\``, declared }, environment);
+  requireBound(erase(merge, context), new Set(parameters), 'function', context);
 }
 
 /** Rejects recursive functions, which might not terminate and cannot be inlined for the solver. */

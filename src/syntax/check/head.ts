@@ -1,7 +1,7 @@
 /** Checks clause heads: the target relation or channel, the destination, aggregates and ranks. */
 
 import { sum } from '../../base/collections.ts';
-import type { Clause, HeadArgument } from '../../ir/clause.ts';
+import type { Clause, Head, HeadArgument } from '../../ir/clause.ts';
 import { isMinOrMax, widthOf } from '../../ir/clause.ts';
 import { type Expression, variablesOf } from '../../ir/expression.ts';
 import { boundBy } from '../../ir/pattern.ts';
@@ -11,9 +11,18 @@ import type { VisibleNames } from '../../ir/schema.ts';
 import type { Column } from '../../ir/type.ts';
 import { syntaxMessages } from '../messages.ts';
 import { checkArguments, columnExpectation, declaredAt, lookUp, nameSpan } from './atom.ts';
-import { declarationSpan, spanOf } from './context.ts';
-import { type Environment, type Expectation, expectType, infer } from './infer.ts';
-import { constructed, describeTerm, INT_TERM, idTerm, type Term, unify } from './unification.ts';
+import { declarationSpan, type Environment, type Expectation, spanOf } from './context.ts';
+import { erase } from './erase.ts';
+import { expectType, infer } from './infer.ts';
+import {
+  argumentOf,
+  constructed,
+  describeTerm,
+  INT_TERM,
+  idTerm,
+  type Term,
+  unify,
+} from './unification.ts';
 
 /** The relation or channel that a head derives or sends on. */
 interface Target {
@@ -34,7 +43,7 @@ export function checkHead(
       : derivedTarget(clause, role, visible, environment);
   checkHeadArguments(clause, target, environment);
   checkFallbacks(clause, role, visible, environment);
-  checkIndex(clause, environment);
+  checkIndex(erase(clause, environment.context), environment);
 }
 
 function sendTarget(
@@ -174,7 +183,7 @@ function checkHeadArgument(
     }
     return;
   }
-  const result = resultOf(argument, environment);
+  const result = resultOf(argument, environment, first?.type);
   if (first !== undefined && !unify(result, first.type))
     reportResult(argument, result, first, environment);
   if (argument.kind === 'aggregate' && argument.fallback !== null) {
@@ -183,9 +192,19 @@ function checkHeadArgument(
   }
 }
 
+/** Returns the types of the columns that a head fills, without knowing its relation. */
+export function inferHead({ args }: Head, environment: Environment): readonly Term[] {
+  return args.flatMap((argument) => {
+    if (argument.kind === 'plain') return [infer(argument.value, environment)];
+    if (!isMinOrMax(argument)) return [resultOf(argument, environment)];
+    return argument.of.map((each) => infer(each, environment));
+  });
+}
+
 function resultOf(
   argument: Exclude<HeadArgument, { readonly kind: 'plain' }>,
   environment: Environment,
+  hint?: Term,
 ): Term {
   const [head, ...rest] = argument.of;
   if (argument.kind === 'aggregate' && argument.aggregate === 'sum' && head !== undefined) {
@@ -194,7 +213,9 @@ function resultOf(
     for (const each of rest) infer(each, environment);
     return INT_TERM;
   }
-  const types = argument.of.map((each) => infer(each, environment));
+  const isChoice = argument.kind === 'aggregate' && argument.aggregate === 'choose';
+  const wanted = rest.length > 0 ? undefined : isChoice ? hint : argumentOf(hint, 'list', 0);
+  const types = argument.of.map((each) => infer(each, environment, wanted));
   const [only] = types;
   const item = types.length === 1 && only !== undefined ? only : constructed('tuple', types);
   if (argument.kind === 'index') return INT_TERM;
@@ -252,7 +273,7 @@ function checkFallbacks(
     const at = spanOf(context, first);
     context.diagnostics.push(syntaxMessages.report('IR0312', at, { problem: 'several', name: '' }));
   }
-  const bound = new Set(first.args.flatMap(boundBy));
+  const bound = new Set(erase(first, context).args.flatMap(boundBy));
   const groups = clause.head.args.flatMap((argument): readonly Expression[] =>
     argument.kind === 'plain' ? [argument.value] : [],
   );
@@ -260,7 +281,7 @@ function checkFallbacks(
   const values = aggregates.flatMap((each) =>
     each.fallback === null ? [] : [each.fallback.value],
   );
-  for (const expression of [...groups, ...values]) {
+  for (const expression of erase([...groups, ...values], context)) {
     const missing = variablesOf(expression).find((name) => !bound.has(name));
     if (missing === undefined) continue;
     const parameters = { problem: 'unbound', name: missing } as const;

@@ -1,7 +1,8 @@
 /** Type inference for expressions, by unification. Reports type errors and then continues. */
 
-import type { Span } from '../../base/source.ts';
+import { at, defined } from '../../base/assert.ts';
 import { nearestName } from '../../base/suggest.ts';
+import { call } from '../../ir/build.ts';
 import {
   builtinNames,
   builtins,
@@ -10,11 +11,28 @@ import {
   type Shape,
   type Signature,
 } from '../../ir/builtins.ts';
-import type { BinaryOperator, Expression } from '../../ir/expression.ts';
+import { type BinaryOperator, type Expression, subexpressions } from '../../ir/expression.ts';
+import { accessedField, type Call, IN, isCallOf, LIST } from '../../ir/notation.ts';
 import { printExpression } from '../../ir/print/expression.ts';
 import { syntaxMessages } from '../messages.ts';
-import { type Context, declarationSpan, spanOf, termOfType } from './context.ts';
 import {
+  type Context,
+  declarationSpan,
+  type Environment,
+  type Expectation,
+  requireBuiltin,
+  spanOf,
+  termOfType,
+} from './context.ts';
+import {
+  asRecord,
+  checkRecord,
+  inferField,
+  inferVariant,
+  rejectMisspelledVariant,
+} from './named-types.ts';
+import {
+  argumentOf,
   BOOL_TERM,
   constructed,
   describeTerm,
@@ -26,22 +44,6 @@ import {
   unify,
 } from './unification.ts';
 
-export interface Environment {
-  readonly context: Context;
-  /** The types of variables. A variable gets a fresh hole at its first use. */
-  readonly variables: Map<string, Term>;
-  /** The type of `me`, or null where `me` is not allowed. */
-  readonly me: Term | null;
-}
-
-/** An expected type, with its origin for the error message. */
-export interface Expectation {
-  readonly type: Term;
-  /** The thing that requires the type, as a noun phrase such as "the condition of `if`". */
-  readonly of: string;
-  readonly declared: Span | null;
-}
-
 /**
  * Infers the type of an expression, and reports an error unless it unifies with the expected one.
  */
@@ -50,9 +52,19 @@ export function expectType(
   expected: Expectation,
   environment: Environment,
 ): void {
-  const found = infer(expression, environment);
-  if (unify(found, expected.type)) return;
   const { context } = environment;
+  rejectMisspelledVariant(expression, expected.type, context);
+  expectSame(expression, infer(expression, environment, expected.type), expected, context);
+}
+
+/** Reports an error unless `found`, the type of the expression, unifies with the expected one. */
+export function expectSame(
+  expression: Expression,
+  found: Term,
+  expected: Expectation,
+  context: Context,
+): void {
+  if (unify(found, expected.type)) return;
   context.diagnostics.push(
     syntaxMessages.report('IR0301', spanOf(context, expression), {
       text: printExpression(expression),
@@ -66,16 +78,27 @@ export function expectType(
 
 /**
  * Returns the type of an expression. After an error the result may be a hole, which matches any
- * type.
+ * type. `hint` is the expected type, which resolves records and variants that are ambiguous alone.
  */
-export function infer(expression: Expression, environment: Environment): Term {
+export function infer(expression: Expression, environment: Environment, hint?: Term): Term {
   const { context } = environment;
+  const record = asRecord(expression, hint, environment);
+  if (record !== null) {
+    return checkRecord(
+      record,
+      'value',
+      (value, type) => expectType(value, type, environment),
+      context,
+    );
+  }
   switch (expression.kind) {
     case 'variable':
       return variableTerm(expression.name, environment);
     case 'int':
-    case 'parameter':
       return INT_TERM;
+    case 'parameter':
+      if (context.scope.parameters.has(expression.name)) return INT_TERM;
+      return inferVariant(expression, hint, context);
     case 'bool':
       return BOOL_TERM;
     case 'string':
@@ -98,45 +121,118 @@ export function infer(expression: Expression, environment: Environment): Term {
     case 'if': {
       const of = 'the condition of `if`';
       expectType(expression.condition, { type: BOOL_TERM, of, declared: null }, environment);
-      const type = infer(expression.then, environment);
+      const type = infer(expression.then, environment, hint);
       const same = { type, of: 'the other branch of `if`', declared: null };
       expectType(expression.otherwise, same, environment);
       return type;
     }
     case 'call':
-      return inferCall(expression, environment);
+      return inferNotation(expression, environment, hint) ?? inferCall(expression, environment);
     case 'tuple':
       return constructed(
         'tuple',
-        expression.items.map((item) => infer(item, environment)),
+        expression.items.map((item, index) =>
+          infer(item, environment, argumentOf(hint, 'tuple', index)),
+        ),
       );
     case 'component':
       return inferComponent(expression, environment);
     case 'set': {
       if (expression.items.length === 0) return hole('collection');
-      const type = hole();
-      const same = { type, of: 'the first element of the set', declared: null };
-      for (const item of expression.items) expectType(item, same, environment);
-      return constructed('set', [type]);
+      const item = argumentOf(hint, 'set', 0);
+      return constructed('set', [
+        inferAlike(expression.items, 'element of the set', environment, item),
+      ]);
     }
     case 'map': {
-      const key = hole();
-      const value = hole();
-      for (const entry of expression.entries) {
-        expectType(
-          entry.key,
-          { type: key, of: 'the first key of the map', declared: null },
-          environment,
-        );
-        expectType(
-          entry.value,
-          { type: value, of: 'the first value of the map', declared: null },
-          environment,
-        );
-      }
-      return constructed('map', [key, value]);
+      const keys = expression.entries.map(({ key }) => key);
+      const values = expression.entries.map(({ value }) => value);
+      return constructed('map', [
+        inferAlike(keys, 'key of the map', environment, argumentOf(hint, 'map', 0)),
+        inferAlike(values, 'value of the map', environment, argumentOf(hint, 'map', 1)),
+      ]);
     }
   }
+}
+
+/** Returns the type of the first item, and requires it of the others. `what` names an item. */
+function inferAlike(
+  [first, ...others]: readonly Expression[],
+  what: string,
+  environment: Environment,
+  hint: Term | undefined,
+): Term {
+  const type = first === undefined ? hole() : infer(first, environment, hint);
+  const same = { type, of: `the first ${what}`, declared: null };
+  for (const item of others) expectType(item, same, environment);
+  return type;
+}
+
+/** Returns the type of `[..]`, `x in xs` or `e.name`, and null for any other call. */
+function inferNotation(expression: Call, environment: Environment, hint?: Term): Term | null {
+  const { function: name, args } = expression;
+  if (name === LIST) {
+    const item = argumentOf(hint, 'list', 0);
+    return constructed('list', [inferAlike(args, 'element of the list', environment, item)]);
+  }
+  if (name === IN) {
+    checkMembership(expression, null, environment);
+    return BOOL_TERM;
+  }
+  const field = accessedField(expression);
+  if (field === null) return null;
+  return inferField(expression, field, infer(at(args, 0), environment), environment.context);
+}
+
+/** Returns the two sides of `x in xs` or `contains(xs, x)`, or null for any other expression. */
+export function membershipParts(
+  expression: Expression,
+): { readonly item: Expression; readonly collection: Expression } | null {
+  if (expression.kind !== 'call' || expression.args.length !== 2) return null;
+  const [first, second] = [at(expression.args, 0), at(expression.args, 1)];
+  if (expression.function === IN) return { item: first, collection: second };
+  return expression.function === 'contains' ? { item: second, collection: first } : null;
+}
+
+/**
+ * Checks `x in xs` or `contains(xs, x)`. As a literal of a clause it may enumerate, and
+ * `expectPattern` then checks `x`.
+ */
+export function checkMembership(
+  expression: Expression,
+  expectPattern: typeof expectType | null,
+  environment: Environment,
+): void {
+  const { context } = environment;
+  const { item, collection } = defined(membershipParts(expression) ?? undefined, 'a membership');
+  const isInfix = isCallOf(IN, expression);
+  const whole = resolved(infer(collection, environment));
+  // Only `{}` has an open type in a valid program.
+  const kind = whole.kind === 'hole' ? 'set' : whole.name;
+  const isCollection = kind === 'list' || kind === 'set' || kind === 'map';
+  const text = printExpression(collection);
+  if (!isCollection) {
+    const parameters = { text, found: describeTerm(whole), expected: 'collection' } as const;
+    context.diagnostics.push(
+      syntaxMessages.report('IR0322', spanOf(context, collection), parameters),
+    );
+  }
+  const first = (isCollection ? argumentOf(whole, kind, 0) : undefined) ?? hole();
+  const entry = constructed('tuple', [first, argumentOf(whole, 'map', 1) ?? hole()]);
+  const isEntry = isInfix && kind === 'map' && item.kind === 'tuple' && item.items.length === 2;
+  const what = kind !== 'map' ? 'an element' : isEntry ? 'an entry' : 'a key';
+  const expected = { type: isEntry ? entry : first, of: `${what} of \`${text}\``, declared: null };
+  (expectPattern ?? expectType)(item, expected, environment);
+  if (isEntry) requireBuiltin('toList', context);
+  context.erasures.set(expression, (erased) => {
+    const [from, value] = isInfix ? subexpressions(erased).toReversed() : subexpressions(erased);
+    const all = defined(from, 'a collection');
+    const test = call('contains', isEntry ? call('toList', all) : all, defined(value, 'an item'));
+    const of = kind === 'set' ? 'set' : kind === 'map' && !isEntry ? 'keys' : 'list';
+    const membership = { of, item: kind === 'map' ? entry : first, isInfix } as const;
+    if (expectPattern !== null) context.memberships.set(test, membership);
+    return test;
+  });
 }
 
 /** Returns the type of a variable, creating a hole at its first use. */
@@ -216,8 +312,8 @@ function inferCall(
       if (parameter === undefined) continue;
       const type = termOfType(context, parameter.type);
       const of = `parameter \`${parameter.name}\` of \`${name}\``;
-      const at = declarationSpan(context, 'function', name) ?? null;
-      expectType(arg, { type, of, declared: at }, environment);
+      const span = declarationSpan(context, 'function', name) ?? null;
+      expectType(arg, { type, of, declared: span }, environment);
     }
     return termOfType(context, declared.result);
   }
@@ -308,11 +404,11 @@ function inferBuiltin(
 
 /** Returns true if the outermost constructor of `type` is compatible with `shape`. */
 function couldBe(shape: Shape, type: Term): boolean {
-  const at = resolved(type);
+  const term = resolved(type);
   if (shape === 'T' || shape === 'K' || shape === 'V') return true;
   const name = typeof shape === 'string' ? shape : (Object.keys(shape)[0] ?? '');
-  if (at.kind === 'constructed') return at.name === name || isIdOf(at.name, name);
-  return !at.isCollection || name === 'set' || name === 'map';
+  if (term.kind === 'constructed') return term.name === name || isIdOf(term.name, name);
+  return !term.isCollection || name === 'set' || name === 'map';
 }
 
 /** The shape `id` matches the ids of any role, although each role has its own id type. */
@@ -324,9 +420,10 @@ function termOfShape(shape: Shape, variables: Map<string, Term>): Term {
   if (typeof shape !== 'string') {
     if ('list' in shape) return constructed('list', [termOfShape(shape.list, variables)]);
     if ('set' in shape) return constructed('set', [termOfShape(shape.set, variables)]);
+    const [name, parts] = 'map' in shape ? ['map', shape.map] : ['tuple', shape.tuple];
     return constructed(
-      'map',
-      shape.map.map((part) => termOfShape(part, variables)),
+      name,
+      parts.map((part) => termOfShape(part, variables)),
     );
   }
   if (shape === 'int' || shape === 'bool' || shape === 'string') return constructed(shape);

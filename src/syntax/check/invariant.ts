@@ -11,10 +11,12 @@ import { type Visible, visibleIn } from '../../ir/schema.ts';
 import { printType } from '../../ir/type.ts';
 import { syntaxMessages } from '../messages.ts';
 import { checkArguments, declaredAt, nameSpan } from './atom.ts';
-import { type Context, declarationSpan, spanOf } from './context.ts';
-import { type Environment, expectType, infer, variableTerm } from './infer.ts';
+import { checkLiterals } from './clause.ts';
+import { type Context, declarationSpan, type Environment, spanOf } from './context.ts';
+import { erase } from './erase.ts';
+import { infer, variableTerm } from './infer.ts';
 import { boundVariables, requireBound } from './range-restriction.ts';
-import { BOOL_TERM, describeTerm, INT_TERM, idTerm, type Term, unify } from './unification.ts';
+import { describeTerm, INT_TERM, idTerm, type Term, unify } from './unification.ts';
 
 /**
  * One declaration that a name in an invariant can refer to: a channel, a role, or a role's
@@ -71,16 +73,22 @@ export function checkInvariant(
     me: me === null ? null : idTerm(context.program, me),
   };
   for (const literal of literals) checkForm(literal, invariant, context);
-  for (const literal of literals) checkAtom(literal, names, environment);
   if (counted !== undefined) unify(variableTerm(counted.variable, environment), INT_TERM);
-  for (const literal of literals) checkExpressions(literal, environment);
-  const bound = boundVariables(invariant.body, context);
+  checkLiterals(
+    literals,
+    'invariant',
+    (literal, inner) => checkAtom(literal, names, inner),
+    environment,
+  );
+  for (const each of counted?.of ?? []) infer(each, environment);
+  const erased = erase(invariant, context);
+  const bound = boundVariables(erased.body, context);
   // Lemmas are never executed, so they need not be range-restricted.
   if (context.program.lemmas.includes(invariant)) {
-    for (const name of literals.flatMap(namedBy)) bound.add(name);
+    for (const name of erase(literals, context).flatMap(namedBy)) bound.add(name);
     if (counted !== undefined) bound.add(counted.variable);
   }
-  checkRangeRestriction(invariant, bound, context);
+  checkRangeRestriction(erased, bound, context);
 }
 
 function checkRangeRestriction(
@@ -237,15 +245,6 @@ function checkHolder(
       declared: null,
     }),
   );
-}
-
-function checkExpressions(literal: Literal, environment: Environment): void {
-  if (literal.kind === 'condition') {
-    const of = 'a condition';
-    expectType(literal.expression, { type: BOOL_TERM, of, declared: null }, environment);
-  } else if (literal.kind === 'bind') {
-    unify(variableTerm(literal.variable, environment), infer(literal.value, environment));
-  }
 }
 
 function requireLiteral(literal: Literal, bound: Set<string>, context: Context): void {

@@ -6,18 +6,19 @@
 import { type Diagnostic, hasErrors } from '../../base/diagnostic.ts';
 import type { Program } from '../../ir/program.ts';
 import type { Lowering } from '../lower/context.ts';
-import type { Scope } from '../lower/scope.ts';
 import { syntaxMessages } from '../messages.ts';
-import { type Context, spanOf } from './context.ts';
+import { type Context, newContext, spanOf } from './context.ts';
+import { expandEnumerations } from './enumerate.ts';
+import { erase } from './erase.ts';
 import { checkFunctions } from './function.ts';
+import { inferRelations } from './infer-relations.ts';
 import { checkInvariant, invariantNames } from './invariant.ts';
-import { checkChannel, checkRole } from './role.ts';
+import { checkChannel, checkRole, checkStratification } from './role.ts';
 import { checkUnused } from './unused.ts';
 import { checkWorkload } from './workload.ts';
 
 export interface CheckInput {
   readonly program: Program;
-  readonly scope: Scope;
   readonly lowering: Lowering;
   /**
    * True if earlier phases reported nothing. Otherwise the checks for missing and unused
@@ -26,18 +27,19 @@ export interface CheckInput {
   readonly isErrorFree: boolean;
 }
 
-/** Returns the errors and warnings of a lowered program, in no particular order. */
-export function checkProgram(input: CheckInput): readonly Diagnostic[] {
-  const { program, scope, lowering, isErrorFree } = input;
-  const diagnostics: Diagnostic[] = [];
-  const context: Context = {
-    program,
-    channels: new Map(program.channels.map((channel) => [channel.name, channel])),
-    functions: new Map(program.functions.map((declaration) => [declaration.name, declaration])),
-    scope,
-    lowering,
-    diagnostics,
-  };
+/**
+ * Checks a lowered program. Returns its errors and warnings, in no particular order, and the
+ * program without the constructs that exist only in the source. That program is valid if there is
+ * no error.
+ */
+export function checkProgram({ program: lowered, lowering, isErrorFree }: CheckInput): {
+  readonly program: Program;
+  readonly diagnostics: readonly Diagnostic[];
+} {
+  const { program, unknown } = inferRelations(lowered, lowering);
+  const context = newContext(program, lowering);
+  const { diagnostics } = context;
+  const isValid = (): boolean => isErrorFree && !hasErrors(diagnostics);
   checkFunctions(context);
   for (const role of program.roles) checkRole(role, context);
   for (const channel of program.channels) checkChannel(channel, context);
@@ -46,11 +48,13 @@ export function checkProgram(input: CheckInput): readonly Diagnostic[] {
     checkInvariant(invariant, names, context);
   }
   checkWorkload(context);
-  if (isErrorFree && !hasErrors(diagnostics)) {
-    checkNotEmpty(context);
-    checkUnused(context);
-  }
-  return diagnostics;
+  const erased = { ...context, program: erase(program, context) };
+  for (const role of erased.program.roles) checkStratification(role, erased);
+  if (isValid()) diagnostics.push(...(unknown.length > 0 ? unknown : context.unexplained));
+  if (!isValid()) return { program, diagnostics };
+  checkNotEmpty(erased);
+  checkUnused(erased);
+  return { program: expandEnumerations(erased), diagnostics };
 }
 
 /** Checks that the program has a role and a clause, and that its workload has a command. */

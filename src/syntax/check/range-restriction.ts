@@ -1,14 +1,15 @@
 /**
  * Checks range restriction (Datalog safety): every variable must be bound by a positive atom, or
- * computed from variables that are.
+ * computed or enumerated from variables that are. All inputs are erased.
  */
 
+import { at } from '../../base/assert.ts';
 import type { Clause, Literal } from '../../ir/clause.ts';
 import { type Expression, subexpressions, variablesOf } from '../../ir/expression.ts';
 import { boundBy, computedIn } from '../../ir/pattern.ts';
 import type { UnboundUse } from '../messages/name.ts';
 import { syntaxMessages } from '../messages.ts';
-import { type Context, spanOf } from './context.ts';
+import { type Context, type Membership, spanOf } from './context.ts';
 
 export function checkRangeRestriction(clause: Clause, context: Context): void {
   const bound = boundVariables(clause.body, context);
@@ -24,14 +25,22 @@ export function checkRangeRestriction(clause: Clause, context: Context): void {
 }
 
 /**
- * Returns the variables that a body binds, by positive atoms or by `x = ..`. Reports bindings that
- * are redundant or depend on unbound variables.
+ * Returns the variables that a body binds, by positive atoms, `x = ..` or `x in ..`. Reports
+ * bindings that are redundant or depend on unbound variables.
  */
 export function boundVariables(body: readonly Literal[], context: Context): Set<string> {
   const bound = new Set(body.flatMap(boundByAtom));
   const pending = newBinds(body, bound, context);
+  const memberships = new Set(body.flatMap((literal) => membershipOf(literal, context) ?? []));
+  const defined = new Set([...pending].map(({ variable }) => variable));
   for (let changed = true; changed; ) {
     changed = false;
+    for (const each of memberships) {
+      if (!variablesOf(each.collection).every((name) => bound.has(name))) continue;
+      for (const name of boundBy(each.pattern)) if (!defined.has(name)) bound.add(name);
+      memberships.delete(each);
+      changed = true;
+    }
     for (const literal of pending) {
       if (!variablesOf(literal.value).every((name) => bound.has(name))) continue;
       bound.add(literal.variable);
@@ -41,17 +50,33 @@ export function boundVariables(body: readonly Literal[], context: Context): Set<
   }
   // Report the unbound inputs of the remaining bindings, but treat their results as bound, to avoid
   // follow-on errors.
+  for (const { collection, pattern } of memberships) {
+    requireBound(collection, bound, 'condition', context);
+    for (const name of boundBy(pattern)) bound.add(name);
+  }
   for (const literal of pending) requireBound(literal.value, bound, 'condition', context);
   for (const literal of pending) bound.add(literal.variable);
   return bound;
 }
 
+/** Takes apart a literal `contains(collection, pattern)` that may enumerate. Null for any other. */
+export function membershipOf(
+  literal: Literal,
+  context: Context,
+): (Membership & { readonly collection: Expression; readonly pattern: Expression }) | null {
+  if (literal.kind !== 'condition') return null;
+  const found = context.memberships.get(literal.expression);
+  if (found === undefined) return null;
+  const args = subexpressions(literal.expression);
+  return { ...found, collection: at(args, 0), pattern: at(args, 1) };
+}
+
 /** Returns the variables that a positive atom binds. */
-function boundByAtom(literal: Literal): readonly string[] {
+export function boundByAtom(literal: Literal): readonly string[] {
   if (literal.kind !== 'atom' && literal.kind !== 'stable' && literal.kind !== 'expired') return [];
-  const { args, at } = literal.atom;
+  const { args, at: holder } = literal.atom;
   const names = args.flatMap(boundBy);
-  return at?.kind === 'variable' ? [...names, at.name] : names;
+  return holder?.kind === 'variable' ? [...names, holder.name] : names;
 }
 
 type Bind = Extract<Literal, { readonly kind: 'bind' }>;

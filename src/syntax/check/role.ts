@@ -18,11 +18,13 @@ import { checkClause } from './clause.ts';
 import {
   type Context,
   declarationSpan,
+  type Environment,
   localDeclarationSpan,
   spanOf,
   termOfType,
 } from './context.ts';
-import { type Environment, expectType, infer } from './infer.ts';
+import { erase } from './erase.ts';
+import { expectType, infer } from './infer.ts';
 import { requireBound } from './range-restriction.ts';
 import { idTerm } from './unification.ts';
 
@@ -34,7 +36,6 @@ export function checkRole(role: Role, context: Context): void {
   checkFacts(role, context);
   const visible = visibleIn(context.program, role);
   for (const clause of role.clauses) checkClause(clause, role, visible, context);
-  checkStratification(role, context);
 }
 
 function checkRoleHeader(role: Role, context: Context): void {
@@ -119,7 +120,7 @@ function checkFact(
     const column = columns[index];
     if (column === undefined) infer(arg, environment);
     else expectType(arg, columnExpectation(column, name, declared, context), environment);
-    requireBound(arg, new Set(), 'fact', context);
+    requireBound(erase(arg, context), new Set(), 'fact', context);
   }
 }
 
@@ -148,8 +149,8 @@ function checkRoute(channel: Channel, to: Role | undefined, context: Context): v
   const environment: Environment = { context, variables: new Map(columns), me: null };
   const known = new Set(channel.columns.map((column) => column.name));
   for (const expression of channel.route) {
-    requireBound(expression, known, 'route', context);
     infer(expression, environment);
+    requireBound(erase(expression, context), known, 'route', context);
   }
 }
 
@@ -160,7 +161,7 @@ const cycleNamesMax = 8;
  * Reports cycles within a tick through a negation, an aggregate, a rank or a non-monotone lattice
  * use.
  */
-function checkStratification(role: Role, context: Context): void {
+export function checkStratification(role: Role, context: Context): void {
   for (const { dependence, back } of unstratifiableCycles(tickDependences(role))) {
     const { from, to, use, clause, node, reason } = dependence;
     const names = [from, to, ...back.map((step) => step.to)];

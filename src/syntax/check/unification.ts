@@ -7,7 +7,7 @@
 
 import type { Program } from '../../ir/program.ts';
 import { baseRole } from '../../ir/schema.ts';
-import type { Lattice, Type } from '../../ir/type.ts';
+import { type Lattice, latticeType, type Type } from '../../ir/type.ts';
 
 export type Term = Hole | Constructed;
 
@@ -26,6 +26,8 @@ export interface Constructed {
   /** `int`, `bool`, `string`, `tuple`, `list`, `set`, `map`, `id ROLE` or `type NAME`. */
   readonly name: string;
   readonly args: readonly Term[];
+  /** For a map of a declared type, how its values merge. Unification ignores it. */
+  readonly values?: Lattice;
 }
 
 export const INT_TERM: Term = constructed('int');
@@ -78,10 +80,13 @@ function carrier(lattice: Lattice, program: Program, unknown: ReadonlySet<string
     case 'set':
       return constructed('set', [termOf(lattice.of, program, unknown)]);
     case 'map':
-      return constructed('map', [
-        termOf(lattice.key, program, unknown),
-        carrier(lattice.value, program, unknown),
-      ]);
+      return {
+        ...constructed('map', [
+          termOf(lattice.key, program, unknown),
+          carrier(lattice.value, program, unknown),
+        ]),
+        values: lattice.value,
+      };
     case 'lex':
       return constructed('tuple', [
         termOf(lattice.version, program, unknown),
@@ -94,6 +99,36 @@ function carrier(lattice: Lattice, program: Program, unknown: ReadonlySet<string
       return isPlain ? termOf(declared.element, program, unknown) : hole();
     }
   }
+}
+
+/** Converts a term to a type. Returns null if it has a hole, or a map whose merge is unknown. */
+export function typeOfTerm(term: Term): Type | null {
+  const at = resolved(term);
+  if (at.kind === 'hole') return null;
+  const { name, values } = at;
+  if (name === 'int' || name === 'bool' || name === 'string') return { kind: name };
+  if (name.startsWith('id ')) return { kind: 'id', role: name.slice(3) };
+  const declared = typeNameOf(at);
+  if (declared !== null) return { kind: 'opaque', name: declared };
+  const items = at.args.map(typeOfTerm);
+  const [first] = items;
+  if (first == null || !items.every((item) => item !== null)) return null;
+  if (name === 'tuple') return { kind: 'tuple', items };
+  if (name === 'list') return { kind: 'list', item: first };
+  if (name === 'set') return latticeType({ kind: 'set', of: first });
+  return values === undefined ? null : latticeType({ kind: 'map', key: first, value: values });
+}
+
+/** Returns the name of an opaque type, a record or an enum, or null for any other term. */
+export function typeNameOf(term: Term): string | null {
+  const at = resolved(term);
+  return at.kind === 'constructed' && at.name.startsWith('type ') ? at.name.slice(5) : null;
+}
+
+/** Returns the argument at `index` if the term is known to have the constructor `name`. */
+export function argumentOf(term: Term | undefined, name: string, index: number): Term | undefined {
+  const at = term && resolved(term);
+  return at?.kind === 'constructed' && at.name === name ? at.args[index] : undefined;
 }
 
 /** Returns true if the type contains a declared lattice. */
@@ -180,5 +215,6 @@ export function describeTerm(term: Term): string {
   const at = resolved(term);
   if (at.kind === 'hole') return at.isCollection ? 'a set or a map' : 'a value of unknown type';
   if (at.name.startsWith('id ')) return `an id of \`${at.name.slice(3)}\``;
-  return at.name === 'int' ? 'an `int`' : `a \`${printTerm(at)}\``;
+  const text = printTerm(at);
+  return `${/^[aeio]/i.test(text) ? 'an' : 'a'} \`${text}\``;
 }

@@ -4,15 +4,18 @@ import { defaultLimits } from '../../base/limits.ts';
 import { nearestName } from '../../base/suggest.ts';
 import type { Atom } from '../../ir/clause.ts';
 import type { Expression } from '../../ir/expression.ts';
+import { LIST } from '../../ir/notation.ts';
 import { boundBy } from '../../ir/pattern.ts';
 import type { Channel, HistoryOperation, WorkloadCommand } from '../../ir/program.ts';
 import { roleNamed } from '../../ir/schema.ts';
 import { syntaxMessages } from '../messages.ts';
 import { checkArguments, nameSpan } from './atom.ts';
 import { requireAtMost } from './bounds.ts';
-import { type Context, declarationSpan, spanOf, termOfType } from './context.ts';
-import type { Environment } from './infer.ts';
-import { describeTerm, resolved, type Term } from './unification.ts';
+import { type Context, declarationSpan, type Environment, spanOf, termOfType } from './context.ts';
+import { erase } from './erase.ts';
+import { expectSame, expectType } from './infer.ts';
+import { asRecord, checkRecord } from './named-types.ts';
+import { argumentOf, describeTerm, resolved, type Term, typeNameOf } from './unification.ts';
 
 export function checkWorkload(context: Context): void {
   const { workload, history } = context.program;
@@ -45,7 +48,12 @@ function checkCommand(command: WorkloadCommand, context: Context): void {
       const parameters = { name: until.name, to: until.to, given: send.from };
       diagnostics.push(syntaxMessages.report('IR0607', spanOf(context, command.until), parameters));
     }
-    for (const arg of command.until.args) checkAwaited(arg, context);
+    for (const [index, arg] of command.until.args.entries()) {
+      const column = until.columns[index];
+      if (arg.kind !== 'parameter') checkAwaited(arg, context);
+      else if (column !== undefined)
+        checkIssued(arg, column.name, termOfType(context, column.type), until, context);
+    }
   }
   if (command.weight < 1) {
     const parameters = { what: 'the weight of a command', value: command.weight };
@@ -104,6 +112,28 @@ function checkIssued(
   context: Context,
 ): void {
   const at = resolved(type);
+  const environment: Environment = { context, variables: new Map(), me: null };
+  const expected = { type, of: `column \`${column}\` of \`${channel.name}\``, declared: null };
+  const record = asRecord(arg, type, environment);
+  const element = argumentOf(type, 'list', 0);
+  if (record !== null) {
+    const found = checkRecord(
+      record,
+      'value',
+      (value, field) => checkIssued(value, column, field.type, channel, context),
+      context,
+    );
+    expectSame(arg, found, expected, context);
+    return;
+  }
+  if (arg.kind === 'parameter') {
+    expectType(arg, expected, environment);
+    return;
+  }
+  if (arg.kind === 'call' && arg.function === LIST && element !== undefined) {
+    for (const item of arg.args) checkIssued(item, column, element, channel, context);
+    return;
+  }
   if (arg.kind === 'tuple' && at.kind === 'constructed' && at.name === 'tuple') {
     if (at.args.length === arg.items.length) {
       for (const [index, item] of arg.items.entries()) {
@@ -114,7 +144,8 @@ function checkIssued(
     }
   }
   const fits = issuedTypes(arg, channel, context);
-  const name = at.kind === 'constructed' ? at.name.replace(/^type .*/, 'opaque') : null;
+  const isOpaque = context.program.opaqueTypes.includes(typeNameOf(at) ?? '');
+  const name = at.kind === 'hole' ? null : isOpaque ? 'opaque' : at.name;
   if (fits !== null && (name === null || fits.includes(name))) return;
   const parameters = { column, expected: describeTerm(type), known: fits !== null };
   context.diagnostics.push(syntaxMessages.report('IR0611', spanOf(context, arg), parameters));
@@ -148,7 +179,6 @@ function issuedTypes(
       return arg.function === 'below' ? ['int'] : null;
     }
     case 'int':
-    case 'parameter':
       return ['int'];
     case 'bool':
     case 'string':
@@ -181,8 +211,8 @@ function checkOperation(operation: HistoryOperation, context: Context): void {
     const declared = declarationSpan(context, 'channel', channel.name) ?? null;
     checkArguments(atom, { ...channel, kind: 'channel' }, declared, environment);
   }
-  const called = new Set(operation.call.args.flatMap(boundBy));
-  const replied = new Set(operation.reply.args.flatMap(boundBy));
+  const called = new Set(erase(operation.call, context).args.flatMap(boundBy));
+  const replied = new Set(erase(operation.reply, context).args.flatMap(boundBy));
   requireVariable(
     operation,
     'key',

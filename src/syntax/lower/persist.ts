@@ -3,6 +3,7 @@
 import { nearestName } from '../../base/suggest.ts';
 import type { Atom, Clause, Head, Literal } from '../../ir/clause.ts';
 import { type Expression, variable, variablesOf } from '../../ir/expression.ts';
+import { recordParts } from '../../ir/notation.ts';
 import type { Relation } from '../../ir/program.ts';
 import type { Column } from '../../ir/type.ts';
 import type { PersistStatement, RoleItem } from '../ast.ts';
@@ -77,7 +78,7 @@ function lowerUntil(
   const [only] = until;
   if (until.length === 1 && only?.kind === 'atom') {
     const isCovered = only.atom.args.flatMap(variablesOf).every((name) => own.has(name));
-    if (isCovered) {
+    if (isCovered && !only.atom.args.some(mayOmitParts)) {
       const negated = withSpan<Literal>({ kind: 'negated', atom: only.atom }, statement, lowering);
       const clause = persistenceClause(persisted, [negated], 'persist-until', statement, lowering);
       return { relation: null, clauses: [clause] };
@@ -106,6 +107,12 @@ function lowerUntil(
       persistenceClause(persisted, [negated], 'persist-until', statement, lowering),
     ],
   };
+}
+
+/** Returns true if the argument may be a pattern that a negated atom cannot have. */
+function mayOmitParts(arg: Expression): boolean {
+  if (arg.kind !== 'tuple') return arg.kind === 'map' || recordParts(arg) !== null;
+  return arg.items.some((item) => item.kind === 'wildcard' || mayOmitParts(item));
 }
 
 function reportUnknown(

@@ -6,6 +6,7 @@ import type { Diagnostic } from '../../base/diagnostic.ts';
 import { canonicalJson } from '../../base/digest.ts';
 import { defaultLimits } from '../../base/limits.ts';
 import type { Source, Span } from '../../base/source.ts';
+import type { Atom } from '../../ir/clause.ts';
 import type {
   Channel,
   FunctionDeclaration,
@@ -28,9 +29,14 @@ import { requireAtMost } from '../check/bounds.ts';
 import { syntaxMessages } from '../messages.ts';
 import { type Lowering, lowerDependencies, requireRole } from './context.ts';
 import { lowerParameters } from './parameters.ts';
-import { type NameResolution, resolveAll, resolveExpression } from './resolve-expression.ts';
+import {
+  inheritSpan,
+  type NameResolution,
+  resolveAll,
+  resolveExpression,
+} from './resolve-expression.ts';
 import { resolveLiterals } from './resolve-literal.ts';
-import { resolveColumns, resolveType } from './resolve-type.ts';
+import { resolveColumns, resolveDefinitions, resolveType } from './resolve-type.ts';
 import { lowerRole } from './role.ts';
 import type { Scope } from './scope.ts';
 
@@ -45,13 +51,16 @@ export function lower(
   set: Readonly<Record<string, number>>,
 ): { readonly program: Program; readonly lowering: Lowering } {
   const lowering = newLowering(ast, scope);
+  resolveDefinitions(lowering.types);
   const parameters = lowerParameters(ast, set, lowering);
   const items = <Kind extends Item['kind']>(kind: Kind): Extract<Item, { kind: Kind }>[] =>
     ast.items.filter((item): item is Extract<Item, { kind: Kind }> => item.kind === kind);
   const program: Program = {
     name: programName(source.name),
     parameters,
-    opaqueTypes: items('type').map((item) => item.name.text),
+    opaqueTypes: items('type')
+      .filter((item) => item.definition === null)
+      .map((item) => item.name.text),
     functions: items('function')
       .filter((item) => scope.functions.get(item.name.text) === item)
       .map((item) => lowerFunction(item, lowering)),
@@ -87,14 +96,18 @@ function newLowering(ast: Ast, scope: Scope): Lowering {
   const diagnostics: Diagnostic[] = [];
   const spans = new Map<object, Span>();
   const names: NameResolution = {
-    isParameter: (name) => scope.parameters.has(name),
+    isParameter: (name) => scope.parameters.has(name) || scope.variants.has(name),
+    isEnum: (name) => {
+      const item = scope.types.get(name);
+      return item?.kind === 'type' && item.definition?.kind === 'enum';
+    },
     spans: mutableSpans(ast.spans, spans),
   };
   return {
     scope,
     diagnostics,
     names,
-    types: { scope, diagnostics, unknown: new Set() },
+    types: { scope, diagnostics, unknown: new Set(), aliases: new Map(), records: new Map() },
     declarations: new Map(),
   };
 }
@@ -220,12 +233,19 @@ function lowerInvariant(item: InvariantItem, lowering: Lowering): Program['invar
   return invariant;
 }
 
+/** Resolves the variants in a client's message. Parameters are not in scope there. */
+function withVariants(atom: Atom, { names, scope }: Lowering): Atom {
+  const args = resolveAll(atom.args, { ...names, isParameter: (name) => scope.variants.has(name) });
+  return args === atom.args ? atom : inheritSpan(atom, { ...atom, args }, names);
+}
+
 function lowerHistory(item: HistoryItem, lowering: Lowering): HistorySpecification {
   const history: HistorySpecification = {
     name: item.name.text,
     operations: item.operations.map((operation) => {
       const { kind, call, reply, key, value, span } = operation;
-      const lowered = { kind, call, reply, key: key.text, value: value.text };
+      const atoms = { call: withVariants(call, lowering), reply: withVariants(reply, lowering) };
+      const lowered = { kind, ...atoms, key: key.text, value: value.text };
       lowering.names.spans.set(lowered, span);
       return lowered;
     }),
@@ -243,7 +263,13 @@ function lowerWorkload(item: WorkloadItem, lowering: Lowering): Workload {
     if (entry.kind === 'issue') {
       const { send, to, toAny, until, weight, span } = entry;
       requireRole(to, lowering);
-      const command = { send, to: to.text, ...(toAny && { toAny }), until, weight: weight ?? 1 };
+      const command = {
+        send: withVariants(send, lowering),
+        to: to.text,
+        ...(toAny && { toAny }),
+        until: withVariants(until, lowering),
+        weight: weight ?? 1,
+      };
       lowering.names.spans.set(command, span);
       commands.push(command);
       continue;

@@ -1,10 +1,13 @@
-/** Resolves the names in expressions to variables or to parameters of the program. */
+/** Resolves the names in expressions to variables, parameters or variants of enums. */
 
 import type { Span } from '../../base/source.ts';
-import { type Expression, mapSubexpressions } from '../../ir/expression.ts';
+import { type Expression, mapSubexpressions, subexpressions } from '../../ir/expression.ts';
+import { accessedField } from '../../ir/notation.ts';
 
 export interface NameResolution {
+  /** True for a named constant. A variant is a `parameter` too, until the checker replaces it. */
   readonly isParameter: (name: string) => boolean;
+  readonly isEnum: (name: string) => boolean;
   /** The spans of nodes. Resolution adds those of the nodes that it creates. */
   readonly spans: Map<object, Span>;
 }
@@ -14,6 +17,15 @@ export function resolveExpression(expression: Expression, resolution: NameResolu
   if (expression.kind === 'variable') {
     if (!resolution.isParameter(expression.name)) return expression;
     return inheritSpan(expression, { kind: 'parameter', name: expression.name }, resolution);
+  }
+  const variant = accessedField(expression);
+  const [type] = variant === null ? [] : subexpressions(expression);
+  if (type?.kind === 'variable' && resolution.isEnum(type.name)) {
+    return inheritSpan(
+      expression,
+      { kind: 'parameter', name: `${type.name}.${variant}` },
+      resolution,
+    );
   }
   let changed = false;
   const resolved = mapSubexpressions(expression, (sub) => {

@@ -32,7 +32,9 @@ export function lowerRole(item: RoleItem, lowering: Lowering): Role {
   if (item.of !== null) requireRole(item.of, lowering);
   const draft: Draft = { relations: [], statics: [], timers: [], initial: [], clauses: [] };
   // Declarations come first, because `persist` may refer to a relation that is declared after it.
-  for (const statement of item.statements) lowerDeclaration(item, statement, draft, lowering);
+  for (const statement of [...item.statements, ...(lowering.scope.inferred.get(name) ?? [])]) {
+    lowerDeclaration(item, statement, draft, lowering);
+  }
   const relations = new Map(draft.relations.map((relation) => [relation.name, relation]));
   for (const statement of item.statements)
     lowerBehaviour(item, statement, draft, relations, lowering);

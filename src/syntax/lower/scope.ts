@@ -12,11 +12,13 @@ import type {
   LatticeItem,
   Name,
   ParameterItem,
+  RelationStatement,
   RoleItem,
   Statement,
   TypeItem,
 } from '../ast.ts';
 import { syntaxMessages } from '../messages.ts';
+import { impliedRelations } from './implied-relations.ts';
 
 export type NamedType = RoleItem | TypeItem | LatticeItem;
 export type LocalDeclaration = Extract<
@@ -32,7 +34,16 @@ export interface Scope {
   readonly channels: ReadonlyMap<string, ChannelItem>;
   /** Relations, static relations and timers, by role and then by name. */
   readonly locals: ReadonlyMap<string, ReadonlyMap<string, LocalDeclaration>>;
+  /** The declarations that stand in for undeclared relations, by role. `locals` includes them. */
+  readonly inferred: ReadonlyMap<string, readonly RelationStatement[]>;
+  /** The variants of all enums, under both `Leader` and `Status.Leader`. */
+  readonly variants: ReadonlyMap<string, readonly Variant[]>;
   readonly unparsedNames: ReadonlySet<string>;
+}
+
+export interface Variant {
+  readonly type: string;
+  readonly index: number;
 }
 
 /** Builds the symbol table, and reports duplicate declarations. The first declaration wins. */
@@ -80,13 +91,29 @@ export function collectScope(ast: Ast): {
       case 'lemma':
         add(invariants, item);
         break;
+      case 'import':
       case 'history':
       case 'workload':
         break;
     }
   }
   const locals = new Map<string, ReadonlyMap<string, LocalDeclaration>>();
-  for (const [name, role] of roles) locals.set(name, localsOf(role, callable, diagnostics));
+  const inferred = new Map<string, readonly RelationStatement[]>();
+  const declared = new Map(
+    [...roles.values()].map((role) => [role, localsOf(role, callable, diagnostics)]),
+  );
+  const known = new Set([
+    ...callable.keys(),
+    ...[...declared.values()].flatMap((each) => [...each.keys()]),
+  ]);
+  for (const [role, own] of declared) {
+    const isDeclared = (name: string): boolean =>
+      own.has(name) || callable.has(name) || ast.unparsedNames.has(name);
+    const added = impliedRelations(role, ast, isDeclared, known);
+    for (const relation of added) own.set(relation.name.text, relation);
+    locals.set(role.name.text, own);
+    inferred.set(role.name.text, added);
+  }
   const scope = {
     parameters,
     types,
@@ -94,6 +121,8 @@ export function collectScope(ast: Ast): {
     roles,
     channels,
     locals,
+    inferred,
+    variants: variantsOf(types, parameters, diagnostics),
     unparsedNames: ast.unparsedNames,
   };
   return { scope, diagnostics };
@@ -107,7 +136,7 @@ function localsOf(
   role: RoleItem,
   callable: ReadonlyMap<string, Named>,
   diagnostics: Diagnostic[],
-): ReadonlyMap<string, LocalDeclaration> {
+): Map<string, LocalDeclaration> {
   const locals = new Map<string, LocalDeclaration>();
   for (const statement of role.statements) {
     if (statement.kind !== 'relation' && statement.kind !== 'static' && statement.kind !== 'timer')
@@ -118,6 +147,30 @@ function localsOf(
     else locals.set(name.text, statement);
   }
   return locals;
+}
+
+function variantsOf(
+  types: Scope['types'],
+  parameters: Scope['parameters'],
+  diagnostics: Diagnostic[],
+): Scope['variants'] {
+  const variants = new Map<string, readonly Variant[]>();
+  for (const [type, item] of types) {
+    if (item.kind !== 'type' || item.definition?.kind !== 'enum') continue;
+    const seen = new Map<string, Name>();
+    for (const [index, name] of item.definition.variants.entries()) {
+      const earlier = seen.get(name.text) ?? parameters.get(name.text)?.name;
+      if (earlier !== undefined) {
+        diagnostics.push(declaredTwice(name, earlier.span));
+        continue;
+      }
+      seen.set(name.text, name);
+      for (const key of [name.text, `${type}.${name.text}`]) {
+        variants.set(key, [...(variants.get(key) ?? []), { type, index }]);
+      }
+    }
+  }
+  return variants;
 }
 
 function declaredTwice(name: Name, first: Span): Diagnostic {

@@ -24,8 +24,12 @@ export type NameTable = {
   IR0211: { name: string };
   IR0213: { name: string; nearest: string | null; known: readonly string[] };
   IR0214: { name: string; value: string };
-  IR0215: { kind: 'parameter' | 'function'; cycle: readonly string[] };
-  IR0216: { name: string };
+  IR0215: { kind: 'parameter' | 'function' | 'type'; cycle: readonly string[] };
+  IR0216: { name: string; kind: 'parameter' | 'variant' };
+  IR0217: { path: string; reason: string; nearest: string | null };
+  IR0218: { path: string; imports: readonly string[] };
+  IR0219: { name: string; type: string; kind: 'field' | 'variant'; known: readonly string[] };
+  IR0220: { name: string; choices: readonly string[] };
 };
 
 /** The kind of position in which an unbound variable is used. */
@@ -91,7 +95,7 @@ export const nameMessages: MessageTable<NameTable> = {
       help:
         nearest === null
           ? [
-              'expected `int`, `bool`, `string`, a role name, a tuple, a list, a lattice, or a name declared by `type NAME`',
+              'expected `int`, `bool`, `string`, a role name, a tuple, a list, a lattice, or a name declared by `type` or `enum`',
             ]
           : [`did you mean \`${nearest}\`?`],
     }),
@@ -192,13 +196,55 @@ export const nameMessages: MessageTable<NameTable> = {
     render: ({ kind, cycle }) => ({
       message: `the ${kind} \`${cycle[0] ?? ''}\` is defined in terms of itself`,
       notes: [{ message: `cycle: ${cycle.join(' -> ')}` }],
+      help:
+        kind === 'type'
+          ? ['store the nested values in a relation, and refer to them by a key']
+          : [],
     }),
   },
   IR0216: {
-    title: 'assignment to a parameter',
-    render: ({ name }) => ({
-      message: `\`${name}\` is a parameter of the program, so \`=\` cannot define it`,
+    title: 'assignment to a parameter or variant',
+    render: ({ name, kind }) => ({
+      message: `\`${name}\` is a ${kind} of ${kind === 'variant' ? 'an enum' : 'the program'}, so \`=\` cannot define it`,
       help: [`write \`${name} == ..\` to compare`],
     }),
   },
+  IR0217: {
+    title: 'imported file cannot be read',
+    render: ({ path, reason, nearest }) => ({
+      message: `cannot import \`${path}\``,
+      label: reason,
+      help: [
+        nearest === null
+          ? 'create the file or correct the path, which is relative to the folder of the importing file'
+          : `did you mean \`${nearest}\`?`,
+      ],
+    }),
+  },
+  IR0218: {
+    title: 'import cycle',
+    render: ({ path, imports }) => ({
+      message: `importing \`${path}\` here closes a cycle`,
+      notes: [{ message: imports.join(', ') }],
+      help: ['remove this import: all files of a program already share their declarations'],
+    }),
+  },
+  IR0219: {
+    title: 'unknown field or variant',
+    render: ({ name, type, kind, known }) => ({
+      message: `\`${type}\` has no ${kind} \`${name}\``,
+      help: [...didYouMean(name, known), `its ${kind}s are ${quoted(known, ', ')}`],
+    }),
+  },
+  IR0220: {
+    title: 'ambiguous variant or record',
+    render: ({ name, choices }) => ({
+      message: `\`${name}\` fits several types`,
+      help: [`write ${quoted(choices, ' or ')}`],
+    }),
+  },
 };
+
+function quoted(names: readonly string[], separator: string): string {
+  return names.map((name) => `\`${name}\``).join(separator);
+}

@@ -26,6 +26,7 @@ export type TimeTable = {
   IR0405: { name: string; kind: string; declared: Span | null };
   IR0406: { relation: string };
   IR0407: { name: string; kind: string };
+  IR0408: { name: string };
 };
 
 const kinds: Readonly<Record<string, string>> = {
@@ -85,6 +86,14 @@ export const timeMessages: MessageTable<TimeTable> = {
     render: ({ name, kind }) => ({
       message: `\`after .. since\` needs a relation, but \`${name}\` is ${kinds[kind] ?? kind}`,
       help: [`copy it into a relation first: \`seen(..) :- ${name}(..)\``],
+    }),
+  },
+  IR0408: {
+    title: 'recursion through a lattice in a clause that enumerates',
+    render: ({ name }) => ({
+      message: `this clause enumerates a collection, so it needs the final lattice value of \`${name}\``,
+      label: 'derived from this clause within the same tick',
+      help: ['enumerate in a clause outside the cycle, or break the cycle in time with `:+`'],
     }),
   },
 };

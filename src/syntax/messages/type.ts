@@ -34,6 +34,10 @@ export type TypeTable = {
   IR0314: { name: string };
   IR0318: object;
   IR0319: { name: string; first: Span };
+  IR0320: { what: string; help: string };
+  IR0321: { type: string; missing: readonly string[] };
+  IR0322: { text: string; found: string; expected: 'record' | 'collection' };
+  IR0323: { name: string; sizeMax: number; depthMax: number };
   IR0317: { name: string; found: readonly string[]; signatures: readonly string[] };
 };
 
@@ -119,7 +123,7 @@ export const typeMessages: MessageTable<TypeTable> = {
     title: 'tuple component does not exist',
     render: ({ index, found }) => ({
       message: `${found} has no component ${index}`,
-      help: ['only tuples have components, and they are numbered from 0'],
+      help: ['only tuples have components, numbered from 0; the fields of a record have names'],
     }),
   },
   IR0311: {
@@ -170,7 +174,8 @@ export const typeMessages: MessageTable<TypeTable> = {
   IR0318: {
     title: '`_` inside a tuple of a negated atom',
     render: () => ({
-      message: 'a tuple in a negated atom is compared as a whole, so it cannot contain `_`',
+      message:
+        'a tuple or record in a negated atom is compared as a whole, so it needs all its parts',
       help: ['derive a relation with the components as columns, and negate that instead'],
     }),
   },
@@ -179,6 +184,40 @@ export const typeMessages: MessageTable<TypeTable> = {
     render: ({ name, first }) => ({
       message: `both parameters of lattice \`${name}\` must have the same type`,
       labels: [{ span: first, message: 'the first parameter has this type' }],
+    }),
+  },
+  IR0320: {
+    title: 'type cannot be inferred',
+    render: ({ what, help }) => ({
+      message: `the type of ${what} cannot be inferred`,
+      help: [help],
+    }),
+  },
+  IR0321: {
+    title: 'missing field',
+    render: ({ type, missing }) => ({
+      message: `this \`${type}\` lacks ${counted(missing.length, 'field')}`,
+      help: [
+        `add \`${missing.map((name) => `${name}: ..`).join(', ')}\`; only a pattern may omit fields`,
+      ],
+    }),
+  },
+  IR0322: {
+    title: 'not a record or collection',
+    render: ({ text, found, expected }) => ({
+      message: `\`${shortened(text)}\` is ${found}, not a ${expected}`,
+      help: [
+        expected === 'record'
+          ? 'only a type declared as `type Name = { field: .. }` has fields'
+          : 'only a list, a set or a map has elements',
+      ],
+    }),
+  },
+  IR0323: {
+    title: 'type too large',
+    render: ({ name, sizeMax, depthMax }) => ({
+      message: `the type \`${name}\` expands to more than ${sizeMax} parts or ${depthMax} levels`,
+      help: ['store the nested values in a relation, and refer to them by a key'],
     }),
   },
   IR0317: {

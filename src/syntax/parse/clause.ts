@@ -2,6 +2,7 @@
 
 import type { Atom, ClauseKind, Head, HeadArgument, Literal } from '../../ir/clause.ts';
 import type { Expression } from '../../ir/expression.ts';
+import { isNamedCall } from '../../ir/notation.ts';
 import type { ClauseStatement } from '../ast.ts';
 import { syntaxMessages } from '../messages.ts';
 import type { Cursor } from './cursor.ts';
@@ -154,12 +155,12 @@ function parseAtomOrCondition(c: Cursor): Literal | null {
     const found = c.text.slice(start, c.previousEnd());
     return c.report(syntaxMessages.report('IR0111', c.currentSpan(), { found }));
   }
-  if (expression.kind === 'call') {
+  if (expression.kind === 'call' && isNamedCall(expression)) {
     return c.withSpan({ kind: 'atom', atom: atomOfCall(c, expression) } as const, start);
   }
   if (expression.kind === 'unary' && expression.operator === '!') {
     const { operand } = expression;
-    if (operand.kind === 'call') {
+    if (operand.kind === 'call' && isNamedCall(operand)) {
       return c.withSpan({ kind: 'negated', atom: atomOfCall(c, operand) } as const, start);
     }
   }

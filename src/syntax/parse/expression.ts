@@ -1,6 +1,7 @@
 /** Parses expressions by recursive descent, with one level per operator precedence. */
 
 import type { BinaryOperator, Expression } from '../../ir/expression.ts';
+import { type Field, fieldAccess, IN, LIST, recordLiteral } from '../../ir/notation.ts';
 import { syntaxMessages } from '../messages.ts';
 import type { Cursor } from './cursor.ts';
 import { aggregateWords } from './keywords.ts';
@@ -39,6 +40,24 @@ export function parseArguments(c: Cursor): Expression[] | null {
   const args = c.descend(() => parseExpressions(c));
   if (args === null) return null;
   return close(c, ')', 'this list of arguments', opened) ? args : null;
+}
+
+/** Parses an opening bracket, one or more items, an optional trailing comma and `closer`. */
+export function parseList<Item>(
+  c: Cursor,
+  closer: TokenKind,
+  what: string,
+  read: (c: Cursor) => Item | null,
+): Item[] | null {
+  const opened = c.currentSpan();
+  c.advance();
+  const items: Item[] = [];
+  do {
+    const item = c.descend(() => read(c));
+    if (item === null) return null;
+    items.push(item);
+  } while (c.accept(',') && c.kind() !== closer);
+  return close(c, closer, what, opened) ? items : null;
 }
 
 /**
@@ -94,6 +113,14 @@ function parseComparison(c: Cursor): Expression | null {
   const start = c.start();
   const left = parseSum(c);
   if (left === null) return null;
+  // `in` is no keyword, so it may also start the next clause.
+  if (c.isWord('in') && !c.atClause() && c.kind(1) !== '@') {
+    c.advance();
+    const right = parseSum(c);
+    return (
+      right && c.nested({ kind: 'call', function: IN, args: [left, right] }, start, [left, right])
+    );
+  }
   const operator = c.kind();
   if (!isComparison(operator)) return left;
   c.advance();
@@ -145,14 +172,19 @@ function parsePostfix(c: Cursor): Expression | null {
   return primary === null ? null : parseComponents(c, primary, start);
 }
 
-/** Parses any number of tuple projections, such as `.0.1`. */
+/** Parses any number of tuple components and record fields, such as `.0.term`. */
 function parseComponents(c: Cursor, of: Expression, start: number): Expression | null {
   let whole: Expression | null = of;
-  while (whole !== null && c.kind() === '.' && c.kind(1) === 'int') {
-    const index = Number(c.word(1));
+  while (whole !== null && c.kind() === '.') {
+    // A `.` before a space is more likely a stray end of a clause.
+    const isField = c.kind(1) === 'name' && c.start(1) === c.start() + 1;
+    if (!isField && c.kind(1) !== 'int') break;
+    const part: Expression = isField
+      ? fieldAccess(whole, c.word(1))
+      : { kind: 'component', of: whole, index: Number(c.word(1)) };
     c.advance();
     c.advance();
-    whole = c.nested({ kind: 'component', of: whole, index } as const, start, [whole]);
+    whole = c.nested(part, start, [whole]);
   }
   return whole;
 }
@@ -177,6 +209,12 @@ function parsePrimary(c: Cursor): Expression | null {
       return parseParenthesized(c);
     case '{':
       return parseBraces(c);
+    case '[': {
+      const isEmpty = c.kind(1) === ']';
+      if (isEmpty) c.index += 2;
+      const args = isEmpty ? [] : parseList(c, ']', 'this list', parseExpression);
+      return args && c.nested({ kind: 'call', function: LIST, args }, start, args);
+    }
     default:
       return c.unexpected('an expression');
   }
@@ -192,6 +230,13 @@ function parseName(c: Cursor): Expression | null {
     if (args === null) return null;
     return c.nested({ kind: 'call', function: name, args } as const, start, args);
   }
+  // The block after `parts n` also starts with a brace, but never with a field.
+  if (c.kind(1) === '{' && c.kind(2) === 'name' && [':', ',', '}'].includes(c.kind(3))) {
+    c.advance();
+    const fields = parseList(c, '}', 'this record', parseField);
+    const record = fields && recordLiteral(name, fields);
+    return record && c.nested(record, start, record.args);
+  }
   if (name === 'then' || name === 'else' || name === 'stable' || name === 'after') {
     return c.unexpected('an expression');
   }
@@ -202,6 +247,18 @@ function parseName(c: Cursor): Expression | null {
     return c.withSpan({ kind: 'bool', value: name === 'true' } as const, start);
   }
   return c.withSpan({ kind: 'variable', name } as const, start);
+}
+
+/** Parses `name: value`, or `name`, which is short for `name: name`. */
+function parseField(c: Cursor): Field | null {
+  const name = c.name('the name of a field');
+  if (name === null) return null;
+  const { text, span } = name;
+  const key = c.withSpan({ kind: 'string', value: text } as const, span.start);
+  const value = c.accept(':')
+    ? parseExpression(c)
+    : c.withSpan({ kind: 'variable', name: text } as const, span.start);
+  return value && { key, value };
 }
 
 function parseParenthesized(c: Cursor): Expression | null {

@@ -2,8 +2,10 @@
 
 /** Keywords that start a top-level declaration. */
 export const itemWords = [
+  'import',
   'param',
   'type',
+  'enum',
   'function',
   'lattice',
   'role',
@@ -43,7 +45,8 @@ export const expressionWords: ReadonlySet<string> = new Set([
  * start of the next clause or declaration ambiguous.
  */
 export const reservedWords: ReadonlySet<string> = new Set([
-  ...itemWords,
+  // The tokens after these two tell a declaration from a name.
+  ...itemWords.filter((word) => word !== 'import' && word !== 'enum'),
   ...statementWords,
   ...expressionWords,
   'key',

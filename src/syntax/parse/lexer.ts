@@ -73,8 +73,11 @@ const lineRestPattern = /[^\n\r]*/y;
 /** A run of characters that cannot start a token. The whole run is reported as one error. */
 const strayPattern = /[^A-Za-z0-9_ \t\n\r"(){}[\]<>@,:=!+\-*/%.;&|]+/y;
 
-/** Splits a text into tokens, ending with `end`. Invalid characters are reported and skipped. */
-export function lex(text: string): Tokens {
+/**
+ * Splits a text from the offset `from` on into tokens, ending with `end`. Invalid characters are
+ * reported and skipped.
+ */
+export function lex(text: string, from: number): Tokens {
   const kinds: TokenKind[] = [];
   const starts: number[] = [];
   const ends: number[] = [];
@@ -85,7 +88,7 @@ export function lex(text: string): Tokens {
     starts.push(start);
     ends.push(end);
   };
-  let offset = 0;
+  let offset = from;
   while (offset < text.length) {
     const blankEnd = matchEnd(blankPattern, text, offset);
     if (blankEnd > offset) {

@@ -15,9 +15,11 @@ export interface Lookahead {
 const itemWordSet: ReadonlySet<string> = new Set(itemWords);
 const statementWordSet: ReadonlySet<string> = new Set(statementWords);
 
-/** Returns true at a declaration keyword that is followed by a name, or at `workload {`. */
+/** Returns true at a declaration keyword that is followed by what the declaration needs. */
 export function isItemStart(tokens: Lookahead): boolean {
   if (tokens.kind() !== 'name' || !itemWordSet.has(tokens.word())) return false;
+  if (tokens.word() === 'import') return tokens.kind(1) === 'string';
+  if (tokens.word() === 'enum') return tokens.kind(1) === 'name' && tokens.kind(2) === '{';
   return tokens.word() === 'workload' ? tokens.kind(1) === '{' : tokens.kind(1) === 'name';
 }
 

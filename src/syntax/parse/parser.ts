@@ -10,6 +10,7 @@ import type {
   ChannelItem,
   FlagName,
   FunctionItem,
+  ImportItem,
   Item,
   LatticeItem,
   ParameterItem,
@@ -20,7 +21,7 @@ import { syntaxMessages } from '../messages.ts';
 import { Cursor } from './cursor.ts';
 import { close, parseExpression, parseExpressions } from './expression.ts';
 import { itemWords } from './keywords.ts';
-import { lex } from './lexer.ts';
+import { decodeString, lex } from './lexer.ts';
 import { isItemStart } from './lookahead.ts';
 import { parseHistory, parseInvariant, parseWorkload } from './specification.ts';
 import { parseStatements } from './statement.ts';
@@ -31,15 +32,18 @@ import {
   parseDependencies,
   parseDependency,
   parseType,
+  parseTypeDefinition,
+  parseVariants,
 } from './type.ts';
 
 /**
- * Parses a source text. Always returns a tree, with the parts that parsed and the diagnostics for
- * the rest.
+ * Parses a source text, or one `file` of a linked text. Always returns a tree, with the parts that
+ * parsed and the diagnostics for the rest.
  */
-export function parse(source: Source): Ast {
-  const tokens = lex(source.text);
-  const c = new Cursor(source.text, tokens);
+export function parse(source: Source, file: Span = { start: 0, end: source.text.length }): Ast {
+  const text = source.text.slice(0, file.end);
+  const tokens = lex(text, file.start);
+  const c = new Cursor(text, tokens);
   const items: Item[] = [];
   while (c.kind() !== 'end') {
     const before = c.index;
@@ -66,9 +70,12 @@ export function parse(source: Source): Ast {
 function parseItem(c: Cursor): Item | null {
   if (!isItemStart(c)) return strayItem(c);
   switch (c.word()) {
+    case 'import':
+      return parseImport(c);
     case 'param':
       return parseParameter(c);
     case 'type':
+    case 'enum':
       return parseTypeItem(c);
     case 'function':
       return parseFunction(c);
@@ -100,10 +107,20 @@ function strayItem(c: Cursor): null {
   const isItemWord = itemWords.some((word) => word === found);
   if (isItemWord) {
     c.advance();
+    if (found === 'import') return c.unexpected('a path in quotes', 'write `import "common.ir"`');
+    if (found === 'enum') return c.unexpected('a name and `{`', 'write `enum Name { A, B }`');
     return found === 'workload' ? c.unexpected('`{`') : c.unexpected(`the name of a ${found}`);
   }
   const nearest = nearestName(found, itemWords) ?? null;
   return c.report(syntaxMessages.report('IR0114', c.currentSpan(), { found, nearest }));
+}
+
+function parseImport(c: Cursor): ImportItem {
+  const start = c.start();
+  c.advance();
+  const path = { text: decodeString(c.word()) ?? '', span: c.currentSpan() };
+  c.advance();
+  return { kind: 'import', path, span: c.spanFrom(start) };
 }
 
 function parseParameter(c: Cursor): ParameterItem | null {
@@ -117,9 +134,17 @@ function parseParameter(c: Cursor): ParameterItem | null {
 
 function parseTypeItem(c: Cursor): TypeItem | null {
   const start = c.start();
+  const isEnum = c.isWord('enum');
   c.advance();
   const name = c.declaredName('a type');
-  return name && { kind: 'type', name, span: c.spanFrom(start) };
+  if (name === null) return null;
+  if (!isEnum && c.kind() === '{')
+    return c.unexpected('`=`', `write \`type ${name.text} = { .. }\``);
+  if (!isEnum && !c.accept('=')) {
+    return { kind: 'type', name, definition: null, span: c.spanFrom(start) };
+  }
+  const definition = isEnum ? parseVariants(c) : parseTypeDefinition(c);
+  return definition && { kind: 'type', name, definition, span: c.spanFrom(start) };
 }
 
 function parseFunction(c: Cursor): FunctionItem | null {

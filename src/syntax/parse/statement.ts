@@ -79,7 +79,9 @@ function endsStatement(c: Cursor, statement: Statement): boolean {
 /** Returns the name that the upcoming statement declares, in case it fails to parse. */
 function declaredAhead(c: Cursor): string | null {
   if (c.isWord('relation') || c.isWord('static') || c.isWord('timer')) return c.word(1);
-  return c.isWord('durable') ? c.word(2) : null;
+  if (c.isWord('durable')) return c.word(2);
+  // The head of a clause may be the only declaration of its relation.
+  return c.kind(1) === '(' && c.atClause() ? c.word() : null;
 }
 
 function parseStatement(c: Cursor): Statement | null {

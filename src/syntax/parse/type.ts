@@ -6,10 +6,11 @@ import type {
   SurfaceDependency,
   SurfaceType,
   TypeConstructor,
+  TypeDefinition,
 } from '../ast.ts';
 import { syntaxMessages } from '../messages.ts';
 import type { Cursor } from './cursor.ts';
-import { close } from './expression.ts';
+import { close, parseList } from './expression.ts';
 import { expressionWords } from './keywords.ts';
 
 const constructors: ReadonlyMap<
@@ -27,6 +28,7 @@ const constructors: ReadonlyMap<
 export function parseType(c: Cursor): SurfaceType | null {
   const start = c.start();
   if (c.kind() === '(') return parseTupleType(c);
+  if (c.kind() === '{') return c.unexpected('a type', 'name the record: `type Name = { .. }`');
   if (c.kind() !== 'name') return c.unexpected('a type');
   const word = c.word();
   const applied = c.kind(1) === '<' ? constructors.get(word) : undefined;
@@ -43,6 +45,24 @@ export function parseType(c: Cursor): SurfaceType | null {
   }
   if (!close(c, '>', `this \`${word}\``, opened)) return null;
   return { kind: 'apply', constructor: applied.name, args, span: c.spanFrom(start) };
+}
+
+/** Parses what follows `type Name =`. */
+export function parseTypeDefinition(c: Cursor): TypeDefinition | null {
+  if (c.kind() !== '{') {
+    const type = parseType(c);
+    return type && { kind: 'alias', type };
+  }
+  const opened = c.currentSpan();
+  const fields = parseList(c, '}', 'this record', parseColumn);
+  return fields && { kind: 'record', fields, opened };
+}
+
+/** Parses what follows `enum Name`. */
+export function parseVariants(c: Cursor): TypeDefinition | null {
+  const opened = c.currentSpan();
+  const variants = parseList(c, '}', 'this enum', () => c.declaredName('a variant'));
+  return variants && { kind: 'enum', variants, opened };
 }
 
 /** Parses a tuple type. `(T)` is the same as `T`. */

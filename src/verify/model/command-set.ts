@@ -3,12 +3,14 @@
  * drawn from the workload or, for the other client channels, from the column types. Clients may
  * send each command once, at any time and to any member, and may retry one of them.
  */
+
 import { at, defined } from '../../base/assert.ts';
 import { multisets } from '../../base/collections.ts';
 import { memberCount } from '../../exec/topology.ts';
 import { type Fact, keyOfFact, type Value } from '../../exec/value.ts';
 import { evaluateInteger } from '../../ir/constant.ts';
 import type { Expression } from '../../ir/expression.ts';
+import { LIST } from '../../ir/notation.ts';
 import type { Channel, Program, WorkloadCommand } from '../../ir/program.ts';
 import type { Type } from '../../ir/type.ts';
 import { clientChannels, conflicts, generatedFact, numbered } from './client-values.ts';
@@ -143,6 +145,9 @@ function argument(program: Program, arg: Expression, type: Type, draw: Draw): Va
     case 'variable':
       return arg.name === 'key' ? ofType(type, draw.key, 'k') : ofType(type, draw.id + 1, 'i');
     case 'call': {
+      if (arg.function === LIST && type.kind === 'list') {
+        return arg.args.map((item) => argument(program, item, type.item, draw));
+      }
       if (arg.function !== 'below') return ofType(type, draw.id + 1, 'x');
       const bound = arg.args[0] === undefined ? 1 : constant(program, arg.args[0]);
       return ofType(type, draw.id % Math.max(bound, 1), 'n');
