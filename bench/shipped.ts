@@ -1,9 +1,13 @@
 /** Loads and optimizes the shipped protocols for benchmarks and tests. */
 
 import { readFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
 import { publishedModel } from '../cost-models/index.ts';
+import { importsBeside } from '../src/api/import-files.ts';
 import { renderDiagnostics } from '../src/base/diagnostic-text.ts';
+import type { Source } from '../src/base/source.ts';
 import { defaultRules, type Optimized, type OptimizeOptions, optimize } from '../src/index.ts';
+import { linkImports } from '../src/syntax/link.ts';
 
 /** A protocol and the settings to optimize it with. */
 export interface Case {
@@ -15,9 +19,17 @@ export interface Case {
   readonly set?: Readonly<Record<string, number>>;
 }
 
-/** Returns the text of the shipped protocol with this name. */
+/** Reads a program with the files that it imports. Throws if one is missing. */
+export function readSource(file: string): Source {
+  const source = { name: file, text: readFileSync(file, 'utf8') };
+  const linked = linkImports(source, importsBeside(file));
+  if (linked.kind === 'err') throw new Error(renderDiagnostics(linked.error, source));
+  return linked.value;
+}
+
+/** Returns the linked text of the shipped protocol with this name. */
 export function shippedText(name: string): string {
-  return readFileSync(new URL(`../protocols/${name}.ir`, import.meta.url), 'utf8');
+  return readSource(fileURLToPath(new URL(`../protocols/${name}.ir`, import.meta.url))).text;
 }
 
 /** Optimizes `text` for throughput under the published cost model. Throws if that fails. */

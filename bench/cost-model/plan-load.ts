@@ -1,6 +1,5 @@
 /** Counts the work per command of each role of a plan, by simulating its program. */
 
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { invariant } from '../../src/base/assert.ts';
 import { roleLoads } from '../../src/extract/component-load.ts';
@@ -8,6 +7,7 @@ import { mapWork } from '../../src/extract/cost-model.ts';
 import type { Program } from '../../src/ir/program.ts';
 import { defaultLoadOptions, measureLoad } from '../../src/sim/profile/profiler.ts';
 import { loadProgram } from '../../src/syntax/load.ts';
+import { readSource } from '../shipped.ts';
 import type { PlanLoad } from './fit.ts';
 import type { PublishedPlan } from './published.ts';
 
@@ -22,7 +22,7 @@ export function workOfRoles(
   file: string,
   { set, outside }: Pick<PublishedPlan, 'set' | 'outside'>,
 ): PlanLoad['roles'] {
-  const loaded = loadProgram({ name: file, text: readFileSync(file, 'utf8') }, { set });
+  const loaded = loadProgram(readSource(file), { set });
   invariant(loaded.kind === 'ok', `${file} is a valid program`);
   return workOfProgram(loaded.value.program, outside);
 }

@@ -3,12 +3,14 @@
  * clients that check every reply, until enough commands are acknowledged. Each fault heals before
  * the next one starts.
  */
-import { readFileSync, rmSync } from 'node:fs';
+
+import { rmSync } from 'node:fs';
 import { Prng } from '../../src/base/prng.ts';
 import { loadProgram } from '../../src/syntax/load.ts';
 import { FaultCluster, pause } from '../../test/runtime/faults/fault-cluster.ts';
 import { CLIENTS } from '../../test/runtime/faults/fault-network.ts';
 import { compiledPath, compileSources } from '../../test/support/compiled.ts';
+import { readSource } from '../shipped.ts';
 
 export interface CampaignOptions {
   readonly file: string;
@@ -159,7 +161,7 @@ const faults: readonly Fault[] = [
 
 export async function campaign(options: CampaignOptions): Promise<Campaign> {
   const { file, seed, commands, secondsMax, clients, onLine } = options;
-  const loaded = loadProgram({ name: file, text: readFileSync(file, 'utf8') });
+  const loaded = loadProgram(readSource(file));
   if (loaded.kind === 'err') throw new Error(`${file}: ${loaded.error[0]?.message}`);
   const { program } = loaded.value;
   const compiled = compileSources();

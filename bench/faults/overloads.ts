@@ -2,7 +2,8 @@
  * Measures the goodput of voting and Paxos when the offered load is a multiple of their peak
  * throughput.
  */
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Fact } from '../../src/exec/value.ts';
@@ -11,6 +12,7 @@ import { Supervisor } from '../../src/runtime/supervisor/supervisor.ts';
 import { loadProgram } from '../../src/syntax/load.ts';
 import { type Overload, overload } from '../../test/runtime/faults/overload.ts';
 import { compiledPath, compileSources } from '../../test/support/compiled.ts';
+import { readSource } from '../shipped.ts';
 
 const cases: readonly {
   readonly file: string;
@@ -36,7 +38,7 @@ export async function overloads(factor: number): Promise<readonly (Overload & { 
   const results: (Overload & { file: string })[] = [];
   try {
     for (const { file, channel, fact } of cases) {
-      const loaded = loadProgram({ name: file, text: readFileSync(file, 'utf8') });
+      const loaded = loadProgram(readSource(file));
       if (loaded.kind === 'err') throw new Error(`${file}: ${loaded.error[0]?.message}`);
       const folder = mkdtempSync(join(tmpdir(), 'compart-overload-'));
       const options = {

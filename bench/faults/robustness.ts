@@ -2,7 +2,8 @@
  * Measures what a plan could lose against its original: start-up and idle cost, goodput under
  * overload from a cold start, and the outage while one process is stopped.
  */
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { at } from '../../src/base/assert.ts';
@@ -16,6 +17,7 @@ import { Supervisor } from '../../src/runtime/supervisor/supervisor.ts';
 import { dialAddress, systemClock } from '../../src/runtime/transport/sockets.ts';
 import { loadProgram } from '../../src/syntax/load.ts';
 import { pause } from '../../test/runtime/faults/fault-cluster.ts';
+import { readSource } from '../shipped.ts';
 
 /** This many closed-loop clients saturate a deployment that shares a few cores. */
 const peakClients = 1024;
@@ -51,7 +53,7 @@ export async function robustness(file: string, only: string): Promise<ReadonlyMa
 }
 
 function programIn(name: string): Program {
-  const contents = readFileSync(name, 'utf8');
+  const contents = readSource(name).text;
   const text = name.endsWith('.json') ? (JSON.parse(contents) as { ir: string }).ir : contents;
   const loaded = loadProgram({ name, text });
   if (loaded.kind === 'err') throw new Error(`${name}: ${loaded.error[0]?.message}`);

@@ -17,7 +17,8 @@ type Case = readonly [file: string, ...flags: string[]];
 
 /** The default plan of every shipped protocol. */
 export function measuredDefaults(): Promise<string> {
-  return measuredTable(readdirSync(join(root, 'protocols')).map((file) => [file]));
+  const files = readdirSync(join(root, 'protocols')).filter((file) => file.endsWith('.ir'));
+  return measuredTable(files.map((file) => [file]));
 }
 
 /** Plans with client routes, or with expensive functions. */

@@ -1,13 +1,15 @@
 /** Builds programs and components for the analysis tests. */
+
 import { readFileSync } from 'node:fs';
 import { type Component, componentOf, componentOfRole } from '../../src/analysis/component.ts';
 import type { Finding } from '../../src/analysis/finding.ts';
 import { invariant } from '../../src/base/assert.ts';
 import type { Program } from '../../src/ir/program.ts';
 import { loadProgram } from '../../src/syntax/load.ts';
+import { readImport } from '../support/protocols.ts';
 
 export function programOf(text: string): Program {
-  const loaded = loadProgram({ name: 'test.ir', text });
+  const loaded = loadProgram({ name: 'test.ir', text }, { readImport });
   const reasons = loaded.kind === 'err' ? loaded.error.map((each) => each.message) : [];
   invariant(loaded.kind === 'ok', `the program of a test loads: ${reasons.join('; ')}`);
   return loaded.value.program;

@@ -1,7 +1,8 @@
 /** Programs with imports, records and enumeration, from their files to a checked plan. */
-import { cpSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, expect, test } from 'vitest';
+import { load } from '../../src/index.ts';
 import { root } from '../support/files.ts';
 import { soak } from '../support/tiers.ts';
 import { freshFolder, run } from './support.ts';
@@ -37,4 +38,12 @@ test('the plan of a program that enumerates is proved and verified', soak, async
   for (const command of ['prove', 'verify']) {
     expect((await run(command, 'plan.json')).status).toBe(0);
   }
+});
+
+test('a copy of a shipped protocol finds its lemmas, in the command and in the library', async () => {
+  const text = readFileSync(join(root, 'protocols/paxos.ir'), 'utf8');
+  writeFileSync('mine.ir', text);
+  expect((await run('check', 'mine.ir')).status).toBe(0);
+  const loaded = load({ name: 'mine.ir', text });
+  expect(loaded.kind === 'ok' && loaded.value.program.lemmas.length).toBeGreaterThan(30);
 });

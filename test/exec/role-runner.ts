@@ -2,6 +2,7 @@
  * Test helpers that compile one role and run it tick by tick, with facts printed in the language's
  * syntax.
  */
+
 import { invariant } from '../../src/base/assert.ts';
 import { compileRole } from '../../src/exec/compile.ts';
 import type { ExternalFunctions } from '../../src/exec/functions.ts';
@@ -12,9 +13,10 @@ import { memberCount } from '../../src/exec/topology.ts';
 import { compareFacts, type Fact, printValue, type Value } from '../../src/exec/value.ts';
 import type { Program } from '../../src/ir/program.ts';
 import { loadProgram } from '../../src/syntax/load.ts';
+import { readImport } from '../support/protocols.ts';
 
 export function programOf(text: string): Program {
-  const loaded = loadProgram({ name: 'test.ir', text });
+  const loaded = loadProgram({ name: 'test.ir', text }, { readImport });
   const reasons = loaded.kind === 'err' ? loaded.error.map((each) => each.message) : [];
   invariant(loaded.kind === 'ok', `the program of a test loads: ${reasons.join('; ')}`);
   return loaded.value.program;

@@ -1,7 +1,9 @@
 /** Loads the shipped protocols, and their mutants, which are stored as patches. */
+
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { applyPatch, parsePatch } from 'diff';
+import { importsBeside } from '../../src/api/import-files.ts';
 import { sortedStrings } from '../../src/base/order.ts';
 import type { Source } from '../../src/base/source.ts';
 import type { Program } from '../../src/ir/program.ts';
@@ -11,6 +13,7 @@ import {
   type FaultRates,
   parseFaults,
 } from '../../src/sim/faults.ts';
+import { type ImportReader, linkImports } from '../../src/syntax/link.ts';
 import { type LoadOptions, loadProgram } from '../../src/syntax/load.ts';
 import { root } from './files.ts';
 
@@ -19,9 +22,18 @@ export function shippedNames(): readonly string[] {
   return sortedStrings(files.map((file) => file.slice(0, -'.ir'.length)));
 }
 
+/** Supplies the files that shipped protocols import. */
+export const readImport: ImportReader = importsBeside(join(root, 'protocols/any.ir'));
+
+/** Returns a shipped protocol with the files that it imports. */
 export function shippedSource(name: string): Source {
   const file = `protocols/${name}.ir`;
-  return { name: file, text: readFileSync(join(root, file), 'utf8') };
+  const linked = linkImports(
+    { name: file, text: readFileSync(join(root, file), 'utf8') },
+    readImport,
+  );
+  if (linked.kind === 'err') throw new Error(`${file}: ${linked.error[0]?.message}`);
+  return linked.value;
 }
 
 export function shipped(name: string, options: LoadOptions = {}): Program {
@@ -30,7 +42,7 @@ export function shipped(name: string, options: LoadOptions = {}): Program {
 
 /** Loads a program, and throws if it has errors. */
 export function programOf(source: Source, options: LoadOptions = {}): Program {
-  const loaded = loadProgram(source, options);
+  const loaded = loadProgram(source, { readImport, ...options });
   if (loaded.kind === 'ok') return loaded.value.program;
   throw new Error(loaded.error.map((found) => `${source.name}: ${found.message}`).join('\n'));
 }

@@ -1,19 +1,15 @@
 /** Fuzzes the front end: any text yields a program or diagnostics, never an exception. */
-import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { printProgram } from '../../src/ir/print/program.ts';
 import { format } from '../../src/syntax/format.ts';
 import { loadProgram } from '../../src/syntax/load.ts';
+import { shippedNames, shippedSource } from '../support/protocols.ts';
 import { soak } from '../support/tiers.ts';
 
 const seed = 20251122;
 
-const protocols = join(import.meta.dirname, '../../protocols');
-const programs = readdirSync(protocols)
-  .filter((file) => file.endsWith('.ir'))
-  .map((file) => readFileSync(join(protocols, file), 'utf8'));
+const programs = shippedNames().map((name) => shippedSource(name).text);
 
 /** Valid and invalid fragments to insert into programs. */
 const fragments = [
@@ -33,6 +29,16 @@ const fragments = [
   ...[':-', ':+', ':~', '=>', '->', '@', '!', '(', ')', '{', '}', '[', ']', '<', '>', ',', '='],
   ...['0', '-1', '99999999999999999999', '"text"', '"open', '// comment\n', '\n\n', '#', ';', '.0'],
   ...['param f = f', 'type T', 'function g(x: int): int = x', 'timer t every 3', 'init r(1)'],
+  ...[
+    'import "a.ir"',
+    'enum E { A, B }',
+    'type R = { x: int }',
+    'R {x}',
+    '.x',
+    ' in ',
+    '[]',
+    'E.A',
+  ],
   ...['not', '&&', '||', '%', '/', 'x', 'f', 'leader', 'votes', '\u0000', 'é', '𝒳', '\r', '\t'],
 ];
 

@@ -1,14 +1,15 @@
 /** Test helpers that load programs from text and model-check them. */
-import { defined } from '../../src/base/assert.ts';
 
+import { defined } from '../../src/base/assert.ts';
 import type { Program } from '../../src/ir/program.ts';
 import { loadProgram } from '../../src/syntax/load.ts';
 import type { ClientCommand, CommandSet } from '../../src/verify/model/command-set.ts';
 import { defaultScope, type Scope } from '../../src/verify/model/scope.ts';
 import { type ModelCheckResult, modelCheck } from '../../src/verify/search/model-check.ts';
+import { readImport } from '../support/protocols.ts';
 
 export function load(text: string): Program {
-  const loaded = loadProgram({ name: 'test.ir', text });
+  const loaded = loadProgram({ name: 'test.ir', text }, { readImport });
   if (loaded.kind === 'err') {
     throw new Error(loaded.error.map((each) => `${each.code} ${each.message}`).join('\n'));
   }

@@ -1,12 +1,14 @@
 /** Programs and random values for the tests of the runtime and the wire format. */
+
 import fc from 'fast-check';
 import { EMPTY_SET, makeMap, makeSet, type Value } from '../../../src/exec/value.ts';
 import type { Program } from '../../../src/ir/program.ts';
 import type { Lattice, Type } from '../../../src/ir/type.ts';
 import { loadProgram } from '../../../src/syntax/load.ts';
+import { readImport } from '../../support/protocols.ts';
 
 export function programOf(text: string, name = 'test'): Program {
-  const loaded = loadProgram({ name: `${name}.ir`, text });
+  const loaded = loadProgram({ name: `${name}.ir`, text }, { readImport });
   if (loaded.kind === 'err') throw new Error(JSON.stringify(loaded.error, null, 2));
   return loaded.value.program;
 }
