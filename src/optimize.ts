@@ -1,7 +1,7 @@
 /**
  * The optimizer's pipeline, from source text to a plan document:
  *
- *     load -> measure -> saturate -> measure the cuts -> extract -> certify
+ *     load -> measure -> saturate -> measure the cuts -> extract -> certify -> advise
  *
  * The search is repeated without each applied pass that is marked `if-cheaper`, and the better plan
  * is kept. With `routeClients`, it also runs with and without redirecting clients, because a relay
@@ -9,6 +9,7 @@
  * steps, the step is excluded and the next best plan is extracted.
  */
 
+import { advise } from './advice/advise.ts';
 import { at, defined, invariant } from './base/assert.ts';
 import { counted } from './base/counted.ts';
 import { type Diagnostic, hasErrors } from './base/diagnostic.ts';
@@ -24,6 +25,7 @@ import { predictClientRouting } from './extract/client-routing.ts';
 import type { CostModel } from './extract/cost-model.ts';
 import { extractWithRouteCosts } from './extract/costly-routes.ts';
 import { CERTIFICATE_CONDITION, Exclusions, requiringWitness } from './extract/exclusions.ts';
+import type { Extracted } from './extract/extract.ts';
 import { isBetter, onlyIfCheaper } from './extract/if-cheaper.ts';
 import { functionKeys, instrument } from './extract/instrument.ts';
 import { factsOf, rateOf } from './extract/measured-facts.ts';
@@ -47,7 +49,7 @@ import { findAnswerDifference } from './sim/compare-answers.ts';
 import { measureAtLowRate, measureEach, measureWorkload } from './sim/profile/measure-workload.ts';
 import type { MeasuredLoad } from './sim/profile/profiler.ts';
 import { createSolver, type Solver } from './smt/solver.ts';
-import { loadProgram } from './syntax/load.ts';
+import { type Checked, loadProgram } from './syntax/load.ts';
 import { printChecked } from './syntax/round-trip.ts';
 
 export interface OptimizeRequest {
@@ -78,7 +80,7 @@ export interface OptimizeRequest {
   readonly onProgress?: (event: OptimizeEvent) => void;
 }
 
-export type Phase = 'load' | 'measure' | 'saturate' | 'extract' | 'certify';
+export type Phase = 'load' | 'measure' | 'saturate' | 'extract' | 'certify' | 'advise';
 
 export type OptimizeEvent =
   | { readonly kind: 'phase'; readonly phase: Phase; readonly text: string }
@@ -111,14 +113,10 @@ export async function optimize(
   void solver.warm();
   try {
     report(request, 'measure', `${base.name} as written`);
-    const probesFastPath = request.model.work.fullTick > 0;
-    const original = await measureWorkload(base, { ...request, probesFastPath });
-    if (original.kind === 'err') return original;
-    const input = { program: base, profile: original.value };
-    const costs = checkedPrediction(input, request.model);
-    if (costs.kind === 'err') return costs;
+    const input = await measuredInput(loaded.value, request);
+    if (input.kind === 'err') return input;
     const laws = await checkLaws(base, solver, loaded.value.spans.node, request.signal);
-    return hasErrors(laws) ? err(laws) : await bestCheckedPlan(input, request, solver);
+    return hasErrors(laws) ? err(laws) : await bestCheckedPlan(input.value, request, solver);
   } finally {
     await solver.dispose();
   }
@@ -134,10 +132,28 @@ interface Input {
   readonly profile: MeasuredLoad;
 }
 
+/** An input with its source text. */
+interface LoadedInput extends Input {
+  readonly checked: Checked;
+}
+
+async function measuredInput(
+  checked: Checked,
+  request: OptimizeRequest,
+): Promise<Result<LoadedInput, readonly Diagnostic[]>> {
+  const probesFastPath = request.model.work.fullTick > 0;
+  const profile = await measureWorkload(checked.program, { ...request, probesFastPath });
+  if (profile.kind === 'err') return profile;
+  const input = { checked, program: checked.program, profile: profile.value };
+  const costs = checkedPrediction(input, request.model);
+  return costs.kind === 'err' ? costs : ok(input);
+}
+
 /** The best plan of one search, before its steps are checked. */
 interface Candidate {
   readonly document: UncheckedPlan;
   readonly saturated: Saturated;
+  readonly extracted: Extracted;
   readonly reached: boolean;
   /** The refinements of the plan, which follow the passes in its trace. */
   readonly refinements: readonly Application[];
@@ -150,7 +166,7 @@ type Extractor = (exclusions: Exclusions) => Promise<Candidate>;
 
 /** Extracts plans until the checker accepts one. Each round excludes a rewrite, so this ends. */
 async function bestCheckedPlan(
-  input: Input,
+  input: LoadedInput,
   given: OptimizeRequest,
   solver: Solver,
 ): Promise<Result<Optimized, readonly Diagnostic[]>> {
@@ -198,7 +214,7 @@ async function bestCheckedPlan(
     const { declined, search: stopped } = best.document;
     const plan: UncheckedPlan = {
       ...best.document,
-      ...(await routingHint(best, request)),
+      ...(await adviceFor(best, input, request, solver)),
       declined: [...exclusions.rejected, ...declined],
       search: signal?.aborted === true ? { ...stopped, stop: 'interrupted' } : stopped,
     };
@@ -208,14 +224,28 @@ async function bestCheckedPlan(
   }
 }
 
-/** Returns the field that tells a user without `routeClients` what that option would gain. */
-async function routingHint(
+/** Finds the blocked rewrites of a plan. Edited programs are searched, but not certified. */
+function adviceFor(
   best: Candidate,
-  { routeClients, signal }: OptimizeRequest,
-): Promise<Pick<PlanDocument, 'ifClientsRouted'>> {
-  if (routeClients === true || signal?.aborted === true) return {};
-  const ifClientsRouted = await best.ifClientsRouted();
-  return ifClientsRouted === null ? {} : { ifClientsRouted };
+  { checked, profile }: LoadedInput,
+  request: OptimizeRequest,
+  solver: Solver,
+): ReturnType<typeof advise> {
+  const { seed, functions, signal, routeClients = false } = request;
+  const load = (text: string): Checked | null => {
+    const loaded = loadProgram({ ...request.source, text }, { set: request.set ?? {} });
+    return loaded.kind === 'ok' ? loaded.value : null;
+  };
+  const planOf = async (edited: Checked): Promise<UncheckedPlan | null> => {
+    report(request, 'advise', 'the gain of an edit');
+    const silent = { ...request, source: edited.source, onProgress: () => undefined };
+    const input = await measuredInput(edited, silent);
+    if (input.kind === 'err') return null;
+    const found = await candidateFinder(input.value, silent, solver)(new Exclusions());
+    return found.kind === 'ok' ? found.value.document : null;
+  };
+  const options = { seed, functions, signal, routeClients };
+  return advise({ ...best, ...options, checked, profile, solver, load, planOf });
 }
 
 /** Returns a function that finds the best plan without the excluded steps. It reuses searches. */
@@ -344,6 +374,7 @@ async function search(
         predictClientRouting(extracted, { ...searched, introduced }, measured, input),
         request.signal,
       );
-    return { document, saturated, reached: extracted.reached, refinements, ifClientsRouted };
+    const { reached } = extracted;
+    return { document, saturated, extracted, reached, refinements, ifClientsRouted };
   });
 }

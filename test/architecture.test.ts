@@ -24,6 +24,9 @@ const libraryLayers: Readonly<Record<string, readonly string[]>> = {
   'src/exec': inSrc('base ir plan'),
   'src/sim': inSrc('base ir plan exec'),
   'src/verify': inSrc('base ir plan exec sim'),
+  'src/advice': inSrc(
+    'base ir egraph syntax analysis smt prove rewrite plan extract exec sim verify',
+  ),
   'src/wire': inSrc('base ir exec'),
   'src/client': inSrc('base ir exec wire'),
   'src/runtime': inSrc('base ir plan exec wire'),

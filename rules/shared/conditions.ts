@@ -12,7 +12,7 @@ import { atomsOf, type Clause, mayAddressSelf } from '../../src/ir/clause.ts';
 import { type Expression, substitute, WILDCARD } from '../../src/ir/expression.ts';
 import { keyExpression } from '../../src/ir/partition-key.ts';
 import type { Channel, Program, Role } from '../../src/ir/program.ts';
-import { no, yes } from '../../src/prove/condition-result.ts';
+import { no, noBecauseOf, yes } from '../../src/prove/condition-result.ts';
 import { fromFinding } from '../../src/prove/questions.ts';
 import { type ComponentView, externalInputs } from '../../src/rewrite/component-view.ts';
 import type { Condition, Match } from '../../src/rewrite/rule.ts';
@@ -90,7 +90,9 @@ export const keepsOrder: Condition = {
           (cutsThrough(proposal) && lateSends(match).some((c) => c.head.relation === channel.name)),
     );
     if (touched === undefined) return yes();
-    return no(
+    return noBecauseOf(
+      touched,
+      'ordered',
       `\`${touched.name}\` is declared \`ordered\`, but separate processes have no common order`,
     );
   },
@@ -170,7 +172,11 @@ export const lateSendsMayBeLost: Condition = {
       ({ name, flags }) => sent.has(name) && !flags.lossy,
     );
     if (reliable === undefined) return yes();
-    return no(`\`${reliable.name}\` is reliable, but a crash could lose its messages`);
+    return noBecauseOf(
+      reliable,
+      'lossy',
+      `\`${reliable.name}\` is reliable, but a crash could lose its messages`,
+    );
   },
 };
 

@@ -8,7 +8,7 @@ import { finding, type Question } from '../../src/analysis/finding.ts';
 import { functional } from '../../src/analysis/functional.ts';
 import { readsOf } from '../../src/ir/clause.ts';
 import { channelNamed } from '../../src/ir/schema.ts';
-import { no, yes } from '../../src/prove/condition-result.ts';
+import { no, noBecauseOf, yes } from '../../src/prove/condition-result.ts';
 import { fromFinding } from '../../src/prove/questions.ts';
 import type { ComponentView } from '../../src/rewrite/component-view.ts';
 import type { Forward, ScanPayload } from '../../src/rewrite/language.ts';
@@ -146,7 +146,9 @@ export const repeatsHarmless: Condition = {
         (id) => id !== clause.id,
       );
       if (others.length > 0 && absorbed.kind === 'fails') {
-        return no(
+        return noBecauseOf(
+          channel,
+          'repeats',
           `\`${clause.id}\` and \`${others.join('`, `')}\` may send one \`${channel.name}\` in one tick, which its reader would get twice`,
         );
       }
@@ -156,7 +158,9 @@ export const repeatsHarmless: Condition = {
         questions.push(...absorbed.questions);
         continue;
       }
-      return no(
+      return noBecauseOf(
+        channel,
+        'repeats',
         `\`${channel.name}\` is not declared \`duplicating\`, its reader is sensitive to duplicates, and several forwarded facts may send the same message`,
       );
     }

@@ -3,7 +3,7 @@
 import { duplicateInsensitive } from '../../src/analysis/delivery.ts';
 import { finding, type Question } from '../../src/analysis/finding.ts';
 import { readsOf } from '../../src/ir/clause.ts';
-import { no } from '../../src/prove/condition-result.ts';
+import { noBecauseOf } from '../../src/prove/condition-result.ts';
 import { lawsNeeded } from '../../src/prove/lattice-laws.ts';
 import { fromFinding } from '../../src/prove/questions.ts';
 import type { Condition } from '../../src/rewrite/rule.ts';
@@ -33,7 +33,9 @@ export const singleSender: Condition = {
       const absorbed = duplicateInsensitive(wholeProgram(base, channel, site), channel);
       if (absorbed.kind === 'open') questions.push(...absorbed.questions);
       if (absorbed.kind !== 'fails') continue;
-      return no(
+      return noBecauseOf(
+        channel,
+        'repeats',
         `\`${clause.id}\` and \`${others.join('`, `')}\` may send one \`${channel.name}\` in one tick, which its reader would get twice`,
       );
     }

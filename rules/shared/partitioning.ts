@@ -13,8 +13,8 @@ import type { Argument } from '../../src/certify/witness.ts';
 import { type Clause, readsOf } from '../../src/ir/clause.ts';
 import { printKeys } from '../../src/ir/partition-key.ts';
 import type { Channel } from '../../src/ir/program.ts';
-import { visibleIn } from '../../src/ir/schema.ts';
-import { no, yes } from '../../src/prove/condition-result.ts';
+import { channelNamed, visibleIn } from '../../src/ir/schema.ts';
+import { no, noBecauseOf, yes } from '../../src/prove/condition-result.ts';
 import {
   type DependenciesOf,
   encodeClauses,
@@ -94,10 +94,12 @@ export const messagesCarryKey: Condition = {
     const component = asComponent(site);
     const dependencies = inferDependencies(component.program);
     const found = messagesFollowKey(component, policy, dependencies, absorbed);
-    return fromFinding(found, {
-      program: base,
-      declared,
-    });
+    const result = fromFinding(found, { program: base, declared });
+    const [name = ''] = found.kind === 'fails' ? found.reasons.flatMap((r) => r.relations) : [];
+    const channel = channelNamed(base, name);
+    return result.kind === 'no' && channel !== undefined
+      ? noBecauseOf(channel, 'repeats', result.reason)
+      : result;
   },
 };
 

@@ -15,6 +15,14 @@ export interface RejectedRewrite {
   readonly verdict: 'refuted' | 'unknown' | 'not-applicable';
   /** Facts that demonstrate the failure, for example two that must join but would be separated. */
   readonly counterexample: readonly string[];
+  /** Present if the condition fails because of a guarantee that a channel gives. */
+  readonly blockedBy?: BlockingFlag;
+}
+
+/** A channel that is `ordered` or a `bag`, or that is not `lossy` or not `duplicating`. */
+export interface BlockingFlag {
+  readonly channel: string;
+  readonly flag: 'ordered' | 'bag' | 'lossy' | 'duplicating';
 }
 
 export type StopReason = 'saturated' | 'iterations' | 'nodes' | 'matches' | 'time' | 'interrupted';

@@ -155,6 +155,7 @@ predicted effect.
 
   optimize trace plan.json
   optimize trace plan.json --step 2
+  optimize trace plan.json --why-not replica
   optimize trace paxos.ir --machines 20 --why-not partition/co-hashing@proposer`,
     )
     .argument('<plan>', 'a plan, a program, or latest')
@@ -162,7 +163,7 @@ predicted effect.
     .option('--declined', 'the rejected rewrites, with reasons', false)
     .option('--step <n>', 'one step with all its proof obligations')
     .option('--why <role>', 'the steps that created or changed a role')
-    .option('--why-not <rule[@role]>', 'why a rewrite is not in the plan')
+    .option('--why-not <role|rule[@role]>', 'what keeps a rewrite out of the plan')
     .option('--json', 'print JSON', false)
     .optionsGroup('When the input is a program:')
     .addOption(machinesOption())

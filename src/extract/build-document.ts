@@ -61,7 +61,7 @@ export interface RunFindings {
 
 type UncheckedStep = UncheckedPlan['trace'][number];
 
-/** Describes an extracted plan. The certificate checker adds its results later. */
+/** Describes an extracted plan. The certificate and the advice are added later. */
 export function documentOf(
   extracted: Extracted,
   saturated: Saturated,
@@ -107,6 +107,8 @@ export function documentOf(
     declined: saturated.declined,
     ...(run.brokenDependencies.length === 0 ? {} : { brokenDependencies: run.brokenDependencies }),
     search: searchReportOf(extracted, saturated, run),
+    blocked: [],
+    diagnoses: [],
   };
 }
 

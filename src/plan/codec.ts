@@ -87,7 +87,29 @@ const declined = z.object({
   reason: z.string(),
   verdict: z.enum(['refuted', 'unknown', 'not-applicable']),
   counterexample: texts,
+  blockedBy: z
+    .object({ channel: z.string(), flag: z.enum(['ordered', 'bag', 'lossy', 'duplicating']) })
+    .exactOptional(),
 });
+
+const span = z.object({ start: count, end: count });
+
+const obstacle = z.object({ rule: z.string(), line: z.int().positive(), span, reason: z.string() });
+
+const blocked = obstacle.extend({
+  role: z.string(),
+  counterexample: texts,
+  gainIfUnblocked: amount,
+  basis: z.enum(['prediction', 'bound']),
+  throughput: amount,
+  machines: count,
+  togetherWith: texts.exactOptional(),
+  suggestion: z.string().exactOptional(),
+  edits: z.array(span.extend({ text: z.string() })).exactOptional(),
+  option: z.literal('--route-clients').exactOptional(),
+});
+
+const diagnosis = z.object({ role: z.string(), legal: texts, obstacles: z.array(obstacle) });
 
 const brokenDependency = z.object({
   relation: z.string(),
@@ -143,7 +165,9 @@ const schema: z.ZodType<PlanDocument> = z.object({
   declined: z.array(declined),
   brokenDependencies: z.array(brokenDependency).exactOptional(),
   search,
-  ifClientsRouted: frontierPoint.exactOptional(),
+  // Earlier versions wrote plans without advice.
+  blocked: z.array(blocked).default([]),
+  diagnoses: z.array(diagnosis).default([]),
   certificate,
 });
 

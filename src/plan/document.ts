@@ -7,6 +7,7 @@
  */
 
 import type { ObligationVerdict, RejectedRewrite, SearchReport } from '../base/search-record.ts';
+import type { Span } from '../base/source.ts';
 
 export const PLAN_SCHEMA = 'compart/plan@1';
 
@@ -33,11 +34,6 @@ export interface PlanDocument {
   readonly plan: Deployment & { readonly channels: readonly PlanChannel[] };
   /** The second-best plan. Absent if no other plan was found. */
   readonly runnerUp?: RunnerUp;
-  /**
-   * The best plan if clients routed their own messages. It is an uncertified prediction, and is
-   * present only if its gain over `plan` exceeds the model's tolerance.
-   */
-  readonly ifClientsRouted?: FrontierPoint;
   /** The Pareto front of machines against throughput, by ascending machines. */
   readonly frontier: readonly FrontierPoint[];
   /** The rewrites that lead from the original to the plan, in order. */
@@ -51,6 +47,59 @@ export interface PlanDocument {
   readonly brokenDependencies?: readonly BrokenDependencyText[];
   /** The size of the search and the reason why it ended. */
   readonly search: SearchReport;
+  /** The rewrites that would relieve the bottleneck if they were legal, largest gain first. */
+  readonly blocked: readonly BlockedRewrite[];
+  /** For each role of the plan, why it is not divided further. Empty after an interrupt. */
+  readonly diagnoses: readonly RoleDiagnosis[];
+}
+
+/** A part of the original program that prevents a rewrite. */
+export interface Obstacle {
+  readonly rule: string;
+  /** The 1-based line on which `span` starts. */
+  readonly line: number;
+  /** Offsets into `program.text`. */
+  readonly span: Span;
+  /** The cause, in the names of the original program. */
+  readonly reason: string;
+}
+
+export interface BlockedRewrite extends Obstacle {
+  /** The role of the original program. */
+  readonly role: string;
+  /** Facts that must meet, but have different keys. Empty if none is known. */
+  readonly counterexample: readonly string[];
+  /** `throughput` divided by that of the original program. */
+  readonly gainIfUnblocked: number;
+  /**
+   * A `prediction` is the uncertified result of following `suggestion`. A `bound` assumes that the
+   * blocked work divides evenly at no cost, and may use up to twice the machine limit.
+   */
+  readonly basis: 'prediction' | 'bound';
+  /** Commands per second, if the rewrite were unblocked. */
+  readonly throughput: number;
+  readonly machines: number;
+  /** The roles of other bottlenecks that the bound assumes to be relieved as well. */
+  readonly togetherWith?: readonly string[];
+  /** What to do, and how it changes the meaning of the program. Absent if no remedy is known. */
+  readonly suggestion?: string;
+  /** The suggestion as changes of `program.text`, to be applied one after the other. */
+  readonly edits?: readonly Replacement[];
+  /** The suggestion as an option of the command line. */
+  readonly option?: '--route-clients';
+}
+
+/** Replaces a span of a text. */
+export interface Replacement extends Span {
+  readonly text: string;
+}
+
+export interface RoleDiagnosis {
+  /** The role of the plan. */
+  readonly role: string;
+  /** The rules that could split or partition the role further. */
+  readonly legal: readonly string[];
+  readonly obstacles: readonly Obstacle[];
 }
 
 export interface Certificate {

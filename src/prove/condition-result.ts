@@ -1,5 +1,7 @@
 /** The result of checking one side condition of a rule on one match. */
 
+import type { BlockingFlag } from '../base/search-record.ts';
+import type { Channel } from '../ir/program.ts';
 import type { Obligation } from '../smt/obligation.ts';
 import type { Solver } from '../smt/solver.ts';
 
@@ -13,6 +15,7 @@ export type ConditionResult =
       readonly reason: string;
       /** Facts that demonstrate the failure; empty for a syntactic reason. */
       readonly counterexample: readonly string[];
+      readonly blockedBy?: BlockingFlag;
     }
   /** The condition holds if the solver proves all obligations. */
   | {
@@ -44,4 +47,17 @@ export function yes(assumed: readonly string[] = []): ConditionResult {
 /** The result of a condition that fails. `counterexample` lists facts that show the failure. */
 export function no(reason: string, counterexample: readonly string[] = []): ConditionResult {
   return { kind: 'no', reason, counterexample };
+}
+
+/**
+ * The result of a condition that fails because of a channel's flag. `repeats` stands for the flag
+ * that forbids sending a message twice. The advice tries the program without the guarantee.
+ */
+export function noBecauseOf(
+  { name, flags }: Channel,
+  blocking: BlockingFlag['flag'] | 'repeats',
+  reason: string,
+): ConditionResult {
+  const flag = blocking !== 'repeats' ? blocking : flags.bag ? 'bag' : 'duplicating';
+  return { kind: 'no', reason, counterexample: [], blockedBy: { channel: name, flag } };
 }

@@ -4,6 +4,7 @@
  */
 
 import { defined } from '../base/assert.ts';
+import type { RejectedRewrite } from '../base/search-record.ts';
 import { yieldToEventLoop } from '../base/time-slice.ts';
 import type { ConditionResult } from '../prove/condition-result.ts';
 import { printCounterexample } from '../prove/encode/counterexample.ts';
@@ -25,13 +26,7 @@ export type Outcome =
       /** What the conditions assume of external functions. */
       readonly assumed: readonly string[];
     }
-  | {
-      readonly kind: 'declined';
-      readonly condition: string;
-      readonly reason: string;
-      readonly verdict: 'refuted' | 'unknown' | 'not-applicable';
-      readonly counterexample: readonly string[];
-    };
+  | ({ readonly kind: 'declined' } & Omit<RejectedRewrite, 'rule' | 'at'>);
 
 type Evaluated = { readonly condition: string; readonly holds: ConditionResult };
 
@@ -98,8 +93,8 @@ function outcomeOf(
 ): Outcome {
   for (const { condition, holds } of evaluated) {
     if (holds.kind !== 'no') continue;
-    const { reason, counterexample } = holds;
-    return { kind: 'declined', condition, reason, verdict: 'not-applicable', counterexample };
+    const { kind: _, reason, ...evidence } = holds;
+    return { kind: 'declined', condition, reason, verdict: 'not-applicable', ...evidence };
   }
   for (const { condition, holds } of evaluated) {
     for (const obligation of holds.kind === 'ask' ? holds.obligations : []) {

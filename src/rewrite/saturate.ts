@@ -319,10 +319,10 @@ class Search {
   #record({ rule, match, outcome }: Decided<RefinementRule, Match>): void {
     if (outcome.kind === 'declined') {
       const at = match.site.component.role;
-      const { condition, reason, verdict, counterexample } = outcome;
-      const key = JSON.stringify([rule.name, at, condition, reason]);
+      const { kind: _, ...refusal } = outcome;
+      const key = JSON.stringify([rule.name, at, refusal.condition, refusal.reason]);
       if (this.#declined.has(key)) return;
-      this.#declined.set(key, { rule: rule.name, at, condition, reason, verdict, counterexample });
+      this.#declined.set(key, { rule: rule.name, at, ...refusal });
       return;
     }
     const { egraph } = this.#space;

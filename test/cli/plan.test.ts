@@ -99,6 +99,10 @@ test('trace --why and --why-not distinguish used, rejected and unmatched rules',
   const rejected = document.declined[0];
   const why = await run('trace', 'plan.json', '--why-not', `${rejected?.rule}@${rejected?.at}`);
   expect(why.out).toContain(rejected?.condition);
+  const leader = await run('trace', 'plan.json', '--why-not', 'leader');
+  expect(leader.out).toMatch(
+    /Clients send `req` to one address.*\n +voting\.ir:\d+ \| channel req/,
+  );
   const role = await run('trace', 'plan.json', '--why-not', 'relay@nobody');
   expect(role.status).toBe(2);
   // The rule name is checked before the program is optimized.
@@ -326,12 +330,13 @@ test('the default report of prove fits one screen and lists the steps', async ()
   expect(out).toMatch(/^ {2}1\. \S+ +certified +\d+ +\d+\.\d\d$/m);
 });
 
-test('the default report for Paxos fits one screen and shows no clauses', async () => {
+test('the default report for Paxos fits one screen and shows no generated clauses', async () => {
   const { status, out } = await run('paxos.ir', '--model', 'throughput');
   expect(out).toContain('cost model `published`');
   expect(status).toBe(0);
   expectOneScreen(out, /^paxos\.ir: \d\.\d\dx predicted throughput on \d+ machines \(was 8\)$/);
   expect(out).toMatch(/^ {2}\+ proposerP2a +2 +sends p2a +split from proposer$/m);
   expect(out).toMatch(/^ {2}Pareto front /m);
-  expect(out).not.toMatch(/ :[-+~] /);
+  expect(out).toMatch(/Partitioning replica: at most .*\n +`next` puts all commands in one order/);
+  expect(out.replace(/^ +paxos\.ir:\d+ \|.*$/gm, '')).not.toMatch(/ :[-+~] /);
 });

@@ -4,9 +4,11 @@ import { expect, test } from 'vitest';
 import type { PlanProofs } from '../../src/api/plan-proofs.ts';
 import { optimizeReport } from '../../src/cli/report/optimize-report.ts';
 import { planReport } from '../../src/cli/report/prove-report.ts';
-import { traceReport, whyNotReport } from '../../src/cli/report/trace-report.ts';
+import { traceReport } from '../../src/cli/report/trace-report.ts';
 import { verifyReport } from '../../src/cli/report/verify-report.ts';
+import { whyNotReport } from '../../src/cli/report/why-not-report.ts';
 import { styleOf } from '../../src/cli/terminal/terminal.ts';
+import type { BlockedRewrite } from '../../src/plan/document.ts';
 import { defaultScope } from '../../src/verify/model/scope.ts';
 import type { ExhaustiveReport } from '../../src/verify/search/model-check.ts';
 import { samplePlan } from '../support/sample-plan.ts';
@@ -49,6 +51,7 @@ const summary = `sample.ir: 2.50x predicted throughput on 10 machines (was 6)
 
   Rewrites     1 applied, 0 rejected
   Proof        1 of 1 rewrite certified for runs of any length; Z3 proved 1 obligation
+  Faults       the plan assumes crash faults, not Byzantine ones
   Pareto front 1.00 k/s on 6, 2.50 k/s on 10 (plan)
 `;
 
@@ -84,6 +87,7 @@ const details = `sample.ir: 2.50x predicted throughput on 10 machines (was 6)
 
   Rewrites     1 applied, 0 rejected
   Proof        1 of 1 rewrite certified for runs of any length; Z3 proved 1 obligation
+  Faults       the plan assumes crash faults, not Byzantine ones
   Search       saturated: 2 iterations, 10 e-nodes, 5 e-classes
                plan 9ba464 is the best in the searched space
   Pareto front 1.00 k/s on 6, 2.50 k/s on 10 (plan)
@@ -176,23 +180,48 @@ test('a missed target and an early stop appear in the headline', () => {
   );
 });
 
-test('an unchanged program lists its rejected rewrites, starting with the bottleneck', () => {
-  const decline = (at: string) => ({
-    rule: 'partition/co-hashing',
-    at,
-    condition: 'keyed-inputs',
-    reason: `\`${at}\` counts everything`,
-    verdict: 'not-applicable' as const,
-    counterexample: [],
-  });
-  const plan = { ...samplePlan.original, channels: [] };
-  const declined = [decline('store'), decline('server')];
-  const text = optimizeReport({ ...samplePlan, plan, trace: [], declined }, context, stream(120));
-  const [server, store] = ['server', 'store'].map((at) =>
-    text.indexOf(`partition/co-hashing on ${at}: keyed-inputs`),
+const sourceLine = `  total(n + 1) :+ ${'long(x), '.repeat(14)}total(n)`;
+const blockedPlan = (count: number): typeof samplePlan => {
+  const start = 1 + sourceLine.lastIndexOf('total(n)');
+  const blocked = Array.from(
+    { length: count },
+    (_, at): BlockedRewrite => ({
+      rule: 'partition/co-hashing',
+      role: `role${at}`,
+      line: 2,
+      span: { start, end: start + 'total(n)'.length },
+      reason: 'the facts of `total` meet',
+      counterexample: ['total(0)', 'total(1)'],
+      gainIfUnblocked: 9 - at,
+      basis: 'prediction',
+      throughput: 1000 * (9 - at),
+      machines: 12,
+      suggestion: 'Edit it. '.repeat(20),
+    }),
   );
-  expect(server).toBeGreaterThan(0);
-  expect(store).toBeGreaterThan(server ?? 0);
+  return { ...samplePlan, program: { ...samplePlan.program, text: `\n${sourceLine}\n` }, blocked };
+};
+
+test('a blocked rewrite shows its gain, its reason, and carets under the cause', () => {
+  for (const columns of [60, 100]) {
+    const report = optimizeReport(blockedPlan(1), context, stream(columns));
+    const lines = report.split('\n');
+    const at = lines.findIndex((line) => line.includes('sample.ir:2 | …'));
+    expect(lines[at - 1]?.trim()).toBe('The facts of `total` meet.');
+    expect(lines[at + 1]?.indexOf('^'.repeat(8))).toBe(lines[at]?.indexOf('total(n)'));
+    expect(lines[at]?.length).toBeLessThanOrEqual(columns);
+    expect(report).toContain('1. Partitioning role0, with the edit below: 9.00x');
+    expect(report).toContain('total(0) and total(1)');
+  }
+});
+
+test('three blocked rewrites fit one screen beside many roles, and --verbose lists all', () => {
+  const roles = Array.from({ length: 6 }, () => samplePlan.plan.roles).flat();
+  const large = { ...blockedPlan(5), plan: { ...samplePlan.plan, roles } };
+  const text = optimizeReport(large, { ...context, saved: 'runs/1' }, stream(100));
+  expectOneScreen(text, /^sample\.ir: 2\.50x/);
+  expect(text.match(/Partitioning role\d/g)).toHaveLength(3);
+  expect(optimizeReport(large, verbose, stream(100))).toContain('5. Partitioning role4');
 });
 
 test('the trace is a table, then each step with its diff', () => {
@@ -218,9 +247,38 @@ step 1  decouple/functional  on server   1.00 k/s -> 2.50 k/s (+150%)
 `);
 });
 
-test('a rule that was never rejected is not reported as rejected', () => {
-  const text = whyNotReport(samplePlan, 'relay', 'store', stream(90));
-  expect(text).toMatch(/^relay on store was not rejected, but is not in the plan\./);
+test('--why-not names the obstacles of a role although no rule matched', () => {
+  const { blocked, ...plan } = blockedPlan(1);
+  const diagnoses = [{ role: 'store', legal: [], obstacles: blocked }];
+  const document = { ...plan, blocked: [], diagnoses };
+  for (const rule of [null, 'partition/partial']) {
+    const text = whyNotReport(document, { rule, role: 'store' }, stream(90));
+    expect(text).toContain('the bottleneck is worker');
+    expect(text).toContain('The facts of `total` meet.');
+    expect(text.includes('it matches none of the processes')).toBe(rule !== null);
+  }
+});
+
+test('--why-not only counts the rejections that cite generated names', () => {
+  const declined = [
+    '`total` is on disk',
+    '`totalCrosses3` has no key',
+    '`server.7Tells` reads',
+  ].map((reason) => ({
+    rule: 'partition/co-hashing',
+    at: 'store',
+    condition: 'keyed-inputs',
+    reason,
+    verdict: 'not-applicable' as const,
+    counterexample: [],
+  }));
+  const text = whyNotReport(
+    { ...blockedPlan(0), declined },
+    { rule: null, role: 'store' },
+    stream(90),
+  );
+  expect(text).toContain('`total` is on disk\n2 rewrites of generated clauses');
+  expect(text).not.toMatch(/Crosses|Tells/);
 });
 
 test('the verify report states what was inferred instead of explored', () => {

@@ -1,4 +1,4 @@
-/** Runs the commands of the README and the tutorial, and compares the output that they show. */
+/** Runs the commands of the README and the guides, and compares the output that they show. */
 
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -6,6 +6,7 @@ import { expect, test } from 'vitest';
 import { freshFolder, runProcess } from '../cli/support.ts';
 import { root } from '../support/files.ts';
 import { codeBlocks, missingLines, shownCommands } from '../support/markdown.ts';
+import { soak } from '../support/tiers.ts';
 
 /**
  * Follows a document from top to bottom in an empty folder, and returns the commands that it ran.
@@ -45,6 +46,10 @@ test('the README shows the real output for the shipped voting protocol', async (
   const shipped = readFileSync(join(root, 'protocols/voting.ir'), 'utf8');
   expect(excerpt).toContain('role leader');
   expect(missingLines(excerpt.split('\n'), shipped)).toEqual([]);
+});
+
+test('the guide to scalable protocols shows real reports', soak, async () => {
+  expect(await follow('docs/writing-scalable-protocols.md')).toHaveLength(4);
 });
 
 test('a shown line must be printed, in order', () => {

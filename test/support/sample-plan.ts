@@ -105,4 +105,6 @@ export const samplePlan: PlanDocument = {
     cutOff: {},
     elapsedMs: 12,
   },
+  blocked: [],
+  diagnoses: [],
 };

@@ -12,7 +12,7 @@ import {
 import { eventClause, eventRelations } from '../../../src/analysis/events.ts';
 import type { Clause, HeadArgument } from '../../../src/ir/clause.ts';
 import type { Channel } from '../../../src/ir/program.ts';
-import { no, yes } from '../../../src/prove/condition-result.ts';
+import { no, noBecauseOf, yes } from '../../../src/prove/condition-result.ts';
 import type { ComponentView } from '../../../src/rewrite/component-view.ts';
 import type { Condition, Match, Proposal } from '../../../src/rewrite/rule.ts';
 import { asComponent } from '../cut.ts';
@@ -76,7 +76,11 @@ export const mayBeLost: Condition = {
     const sent = sentBy(match, moved);
     const reliable = sent.find((channel) => !channel.flags.lossy);
     if (reliable !== undefined)
-      return no(`\`${reliable.name}\` is reliable, but a crash could lose its messages`);
+      return noBecauseOf(
+        reliable,
+        'lossy',
+        `\`${reliable.name}\` is reliable, but a crash could lose its messages`,
+      );
     const staying = new Set(sentBy(match, rest).map((channel) => channel.name));
     const both = sent.find((channel) => staying.has(channel.name));
     if (both !== undefined) return no(`\`${both.name}\` would be sent by both components`);
@@ -99,9 +103,11 @@ export const mayBeHeldBack: Condition = {
     if (ranked !== undefined) return no(`\`${ranked.id}\` sends a default or an index`);
     const sent = sentBy(match, moved);
     const ordered = sent.find((channel) => channel.flags.ordered);
-    if (ordered !== undefined) return no(`\`${ordered.name}\` is declared \`ordered\``);
+    if (ordered !== undefined)
+      return noBecauseOf(ordered, 'ordered', `\`${ordered.name}\` is declared \`ordered\``);
     const bag = sent.find((channel) => channel.flags.bag);
-    if (bag !== undefined) return no(`\`${bag.name}\` is declared \`bag\`, so duplicates matter`);
+    if (bag !== undefined)
+      return noBecauseOf(bag, 'bag', `\`${bag.name}\` is declared \`bag\`, so duplicates matter`);
     const lost = mayBeLost.holds(match);
     if (lost.kind !== 'yes') return lost;
     return yes();

@@ -9,7 +9,7 @@ import { defined } from '../../../src/base/assert.ts';
 import { groupBy } from '../../../src/base/collections.ts';
 import { atomOf, type Clause } from '../../../src/ir/clause.ts';
 import type { Channel } from '../../../src/ir/program.ts';
-import { no, yes } from '../../../src/prove/condition-result.ts';
+import { no, noBecauseOf, yes } from '../../../src/prove/condition-result.ts';
 import type { ComponentView } from '../../../src/rewrite/component-view.ts';
 import type { Policy } from '../../../src/rewrite/language.ts';
 import type { Condition, Match, Proposal } from '../../../src/rewrite/rule.ts';
@@ -144,17 +144,30 @@ export const mayBeLost: Condition = {
     const sentInRounds = [...sends.filter((clause) => !readsOne(clause, inputs)), ...sumSends];
     const reliable = sentInRounds.map(channelOf).find(({ flags }) => !flags.lossy);
     if (reliable !== undefined)
-      return no(`\`${reliable.name}\` is reliable, but a crash could lose its messages`);
+      return noBecauseOf(
+        reliable,
+        'lossy',
+        `\`${reliable.name}\` is reliable, but a crash could lose its messages`,
+      );
     const counted = sumSends.map(channelOf).find(({ flags }) => flags.bag);
     if (counted !== undefined)
-      return no(`\`${counted.name}\` is declared \`bag\`, so duplicates matter`);
+      return noBecauseOf(
+        counted,
+        'bag',
+        `\`${counted.name}\` is declared \`bag\`, so duplicates matter`,
+      );
     const groups = [replicatedSends, sends, sumSends].map((clauses) => clauses.map(channelOf));
     const twice = groups.flatMap((channels, at) =>
       channels.filter((each) => groups.some((other, index) => index > at && other.includes(each))),
     );
     const external = new Set(program.roles.filter((role) => role.external).map(({ name }) => name));
     const repeated = twice.find(({ flags, to }) => !flags.duplicating || external.has(to));
-    if (repeated !== undefined) return no(`\`${repeated.name}\` would be sent from two places`);
+    if (repeated !== undefined)
+      return noBecauseOf(
+        repeated,
+        'duplicating',
+        `\`${repeated.name}\` would be sent from two places`,
+      );
     return yes();
   },
 };

@@ -19,6 +19,7 @@ import { type Dependencies, inferDependencies } from '../dependencies/inference.
 import {
   type AtomTerms,
   applyToColumns,
+  type CoLocation,
   type CoLocationTerms,
   coLocationTerms,
   resolveCoLocation,
@@ -66,12 +67,11 @@ export function functionPolicies(
     [...found].map(([name, list]) => [name, list.map((each) => each.expression)]),
   );
   if (isKeyless) return { policies: [], candidates };
-  const terms = new Map([...found].map(([name, list]) => [name, list.map((each) => each.term)]));
   const keyTermOf = (name: string, index: number): KeyTerm => {
     const functions = candidates.get(name) ?? [];
     return functions[index] ?? index - functions.length;
   };
-  const valued = constraints.map((each) => resolveCoLocation(each, terms));
+  const valued = resolveAll(constraints, found);
   const { policies } = searchPolicies(component, valued, limits, keyTermOf);
   const byColumns = partitioningPolicies(component, dependencies, limits).policies;
   return {
@@ -80,6 +80,22 @@ export function functionPolicies(
     ),
     candidates,
   };
+}
+
+/** Resolves constraints so that the candidate functions can be keys, like columns. */
+export function withKeyFunctions(
+  component: Component,
+  constraints: readonly CoLocationTerms[],
+): readonly CoLocation[] {
+  return resolveAll(constraints, candidatesOf(component, constraints));
+}
+
+function resolveAll(
+  constraints: readonly CoLocationTerms[],
+  found: ReadonlyMap<string, readonly Candidate[]>,
+): readonly CoLocation[] {
+  const terms = new Map([...found].map(([name, list]) => [name, list.map((each) => each.term)]));
+  return constraints.map((each) => resolveCoLocation(each, terms));
 }
 
 function usesFunction(policy: Keys): boolean {

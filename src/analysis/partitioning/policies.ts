@@ -74,7 +74,7 @@ export function searchPolicies<P extends KeyTerm>(
   limits: KeySearchLimits,
   keyTermOf: KeyTermOf<P>,
 ): KeySearch<P> {
-  const results = connectedGroups(component, constraints).map((connected) =>
+  const results = connectedGroups(interfaceOf(component).references, constraints).map((connected) =>
     searchGroup(connected, limits, keyTermOf),
   );
   const reasons = results.flatMap((result) => result.reasons);
@@ -84,6 +84,20 @@ export function searchPolicies<P extends KeyTerm>(
     policies: options.length === 0 ? [] : combineGroups(options, limits.policiesMax),
     reasons,
   };
+}
+
+/**
+ * Returns a key column for each relation of the constraints, or null if no choice satisfies them.
+ * Relations for which the search reaches its limit are left out.
+ */
+export function keyColumns(constraints: readonly CoLocation[]): ReadonlyMap<string, number> | null {
+  const names = constraints.flatMap(({ atoms }) => atoms.map(({ relation }) => relation));
+  const results = connectedGroups(names, constraints).map((connected) =>
+    assignColumns(connected, { ...defaultKeySearchLimits, policiesMax: 1 }),
+  );
+  if (results.some(({ assignments, exhausted }) => exhausted && assignments.length === 0))
+    return null;
+  return new Map(results.flatMap(({ assignments: [first = []] }) => [...first]));
 }
 
 /** Returns a reason for each relation or clause of the component that cannot have a key. */
@@ -142,7 +156,7 @@ interface RelationGroup {
 }
 
 function connectedGroups(
-  component: Component,
+  names: readonly string[],
   constraints: readonly CoLocation[],
 ): readonly RelationGroup[] {
   const entries = constraints.flatMap((constraint, at) =>
@@ -155,7 +169,7 @@ function connectedGroups(
     );
   const groups: RelationGroup[] = [];
   const done = new Set<string>();
-  for (const name of interfaceOf(component).references) {
+  for (const name of names) {
     if (done.has(name)) continue;
     const relations = [...reachable([name], neighbors)];
     for (const each of relations) done.add(each);

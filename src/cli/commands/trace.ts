@@ -12,13 +12,9 @@ import { commandMessages } from '../messages.ts';
 import { ruleNames } from '../options/optimizer.ts';
 import { unknownName } from '../options/values.ts';
 import { withClauseLocations } from '../report/clause-locations.ts';
-import {
-  rejectedReport,
-  stepReport,
-  traceReport,
-  whyNotReport,
-  whyReport,
-} from '../report/trace-report.ts';
+import { textOf } from '../report/common.ts';
+import { rejectedLines, stepReport, traceReport, whyReport } from '../report/trace-report.ts';
+import { type WhyNot, whyNotParts, whyNotReport } from '../report/why-not-report.ts';
 
 export interface TraceFlags extends PlanFlags {
   readonly declined: boolean;
@@ -85,29 +81,33 @@ function traceText(view: View, flags: TraceFlags, { terminal }: Context): string
   const { out } = terminal;
   if (flags.step !== undefined) return stepReport(view, Number(flags.step) - 1, out);
   if (flags.why !== undefined) return whyReport(document, flags.why, out);
-  if (flags.whyNot !== undefined) {
-    const { rule, role } = parseRuleAtRole(flags.whyNot);
-    return whyNotReport(document, rule, role, out);
-  }
-  return flags.declined ? rejectedReport(document.declined, out) : traceReport(view, out);
+  if (flags.whyNot !== undefined) return whyNotReport(document, parseWhyNot(flags.whyNot), out);
+  if (!flags.declined) return traceReport(view, out);
+  const lines = rejectedLines(document, document.declined, out);
+  return textOf(lines.length === 0 ? ['no rewrite was rejected'] : lines);
 }
 
-/** Parses `RULE@ROLE` or `RULE`. A null role matches every role. */
-function parseRuleAtRole(text: string): { readonly rule: string; readonly role: string | null } {
+/** Parses `RULE`, `ROLE`, `RULE@ROLE`, or `@ROLE` for a role that is named like a rule. */
+function parseWhyNot(text: string): WhyNot {
   const at = text.indexOf('@');
-  return at < 0
+  if (at >= 0) return { rule: at === 0 ? null : text.slice(0, at), role: text.slice(at + 1) };
+  return isRule(text) || text.includes('/')
     ? { rule: text, role: null }
-    : { rule: text.slice(0, at), role: text.slice(at + 1) };
+    : { rule: null, role: text };
+}
+
+/** Checks whether a name is that of a rule or of a family of rules. */
+function isRule(text: string): boolean {
+  return ruleNames().some((name) => name === text || name.startsWith(`${text}/`));
 }
 
 type Problems = readonly ReturnType<typeof commandMessages.report>[] | null;
 
 function unknownRule({ whyNot }: TraceFlags): Problems {
   if (whyNot === undefined) return null;
-  const { rule } = parseRuleAtRole(whyNot);
-  const names = ruleNames();
-  if (names.some((name) => name === rule || name.startsWith(`${rule}/`))) return null;
-  const unknown = unknownName('rule', rule, names);
+  const { rule } = parseWhyNot(whyNot);
+  if (rule === null || isRule(rule)) return null;
+  const unknown = unknownName('rule', rule, ruleNames());
   return unknown.kind === 'err' ? unknown.error : null;
 }
 
@@ -125,7 +125,7 @@ function checkFlags(document: PlanDocument, flags: TraceFlags): Problems {
       document.plan.roles.map((each) => each.name),
     );
   if (flags.whyNot === undefined) return null;
-  const { role } = parseRuleAtRole(flags.whyNot);
+  const { role } = parseWhyNot(flags.whyNot);
   const roles = [...document.original.roles, ...document.plan.roles].map((each) => each.name);
   return role === null ? null : unknownRole(role, [...new Set(roles)]);
 }
@@ -150,11 +150,7 @@ function traceDocument(document: PlanDocument, flags: TraceFlags): object {
     };
   }
   if (flags.whyNot !== undefined) {
-    const { rule, role } = parseRuleAtRole(flags.whyNot);
-    const matches = (each: { readonly rule: string; readonly at: string }): boolean =>
-      (each.rule === rule || each.rule.startsWith(`${rule}/`)) &&
-      (role === null || each.at === role);
-    return { schema, trace: all.filter(matches), declined: document.declined.filter(matches) };
+    return { schema, ...whyNotParts(document, parseWhyNot(flags.whyNot)) };
   }
   return flags.declined
     ? { schema, declined: document.declined }

@@ -1,11 +1,9 @@
 /**
- * The text report of `optimize`: the predicted gain, the roles of the plan, and its certificate.
- * `--verbose` adds the generated clauses and search statistics.
+ * The text report of `optimize`: the predicted gain, the roles of the plan, its certificate, and the
+ * rewrites that the program blocks. `--verbose` adds the generated clauses and search statistics.
  */
 
 import stringWidth from 'string-width';
-import { defined } from '../../base/assert.ts';
-import { groupBy } from '../../base/collections.ts';
 import { counted, grouped } from '../../base/counted.ts';
 import { sha256 } from '../../base/digest.ts';
 import { changedRole, type RoleChange, roleChanges } from '../../plan/changes.ts';
@@ -13,6 +11,7 @@ import type { FrontierPoint, PlanDocument, PlanRole } from '../../plan/document.
 import { dollars, milliseconds, percent, rate } from '../terminal/figures.ts';
 import { fitTable, labelled, table, truncate, wrap } from '../terminal/layout.ts';
 import type { Stream } from '../terminal/terminal.ts';
+import { blockedLines } from './blocked.ts';
 import { certificateLines, refutedRewriteTexts, unsafeLines } from './certificate.ts';
 import {
   earlyStopText,
@@ -21,6 +20,7 @@ import {
   limitLines,
   nameList,
   reportStream,
+  screenLines,
   tally,
   textOf,
 } from './common.ts';
@@ -38,11 +38,11 @@ export interface ReportContext {
   readonly verbose: boolean;
 }
 
-/**
- * The maximum number of lines for the roles, or for the reasons why nothing changed, without
- * `--verbose`.
- */
-const bodyLinesMax = 14;
+/** The maximum number of lines for the roles without `--verbose`. Advice needs some of the room. */
+const bodyLinesMax = { alone: 14, withAdvice: 9 };
+
+/** The most blocked rewrites that are listed without `--verbose`. */
+const blockedMax = 3;
 
 export function optimizeReport(
   document: PlanDocument,
@@ -59,7 +59,7 @@ export function optimizeReport(
   const caveat = `All figures are predictions of the cost model \`${document.cost.model}\`, not measurements.`;
   const sections = [
     wrap(headline(document, context, stream), columns, 2),
-    limit(body, bodyLinesMax, 4),
+    limit(body, document.blocked.length > 0 ? bodyLinesMax.withAdvice : bodyLinesMax.alone, 4),
     verbose && isChanged ? planDiff(document, stream) : [],
     [
       ...predictionTable(document, verbose, columns - 2),
@@ -69,14 +69,20 @@ export function optimizeReport(
       ...limit(unsafeLines(document, stream), 4),
       ...field('Rewrites', [rewritesText(document, verbose)], columns),
       ...certificateLines(document, columns, verbose),
+      ...field('Faults', ['the plan assumes crash faults, not Byzantine ones'], columns),
       ...limit(field('Bug', refutedRewriteTexts(document), columns), 3).map(style.error),
       ...(verbose ? searchLines(document, columns) : []),
       ...limit(field('Clients', clientTexts(document), columns), 4),
       ...machineLines(document, context, columns),
       ...closingLines(context, columns),
     ],
-  ];
+  ].filter((lines) => lines.length > 0);
+  const room = screenLines - sections.flat().length - sections.length;
+  const advice = verbose
+    ? blockedLines(document, document.blocked, stream)
+    : blockedLines(document, document.blocked.slice(0, blockedMax), stream, room);
   return sections
+    .toSpliced(-1, 0, advice)
     .filter((lines) => lines.length > 0)
     .map(textOf)
     .join('\n');
@@ -198,45 +204,21 @@ function partitioning({ partitionKey }: PlanRole, routes: readonly string[]): re
   return [`partitioned by ${(routed.length > 0 ? routed : partitionKey).join(', ')}`];
 }
 
-/** Lists the rejected rewrites of an unchanged program, starting with those of its bottleneck. */
+/** Says why a program is unchanged, unless its blocked rewrites do. */
 function whyUnchanged(
-  { declined, original, search, frontier, cost }: PlanDocument,
+  { blocked, original, search, frontier, cost }: PlanDocument,
   { reached }: ReportContext,
   columns: number,
 ): readonly string[] {
-  if (!reached || (declined.length === 0 && search.stop !== 'saturated')) return [];
+  if (!reached) return [];
   const within = frontier.filter(({ machines }) => machines <= (cost.machinesMax ?? machines));
   const gain = (within.at(-1)?.throughput ?? 0) / original.predicted.throughput;
   const isTooSmall = cost.objective === 'throughput' && cost.target === undefined && gain >= 1.005;
+  if (!isTooSmall && (blocked.length > 0 || search.stop !== 'saturated')) return [];
   const verdict = isTooSmall
     ? `The fastest plan is predicted to give ${gain.toFixed(2)}x. Given the error of the cost model, that does not justify more machines.`
-    : 'No rewrite helps under this cost model and machine limit.';
-  const opening = isTooSmall || declined.length === 0 ? labelled('', verdict, columns, 2) : [];
-  if (declined.length === 0) return opening;
-  const { bottleneck } = original.predicted;
-  const ordered = [
-    ...declined.filter(({ at }) => at === bottleneck),
-    ...declined.filter(({ at }) => at !== bottleneck),
-  ];
-  const distinct = [
-    ...groupBy(ordered, ({ rule, at, condition }) => `${rule} ${at} ${condition}`).values(),
-  ].flatMap((same) => same.slice(0, 1));
-  const reasons = [...groupBy(distinct, ({ at, reason }) => `${at} ${reason}`).values()];
-  return [
-    ...opening,
-    '  Rejected rewrites:',
-    ...reasons.flatMap((same) =>
-      wrap(reasonText(same), columns - 4, 2).map((line) => `    ${line}`),
-    ),
-  ];
-}
-
-/** Merges rejections that share a role and a reason. */
-function reasonText(same: PlanDocument['declined']): string {
-  const all = (key: 'rule' | 'condition' | 'verdict'): string =>
-    [...new Set(same.map((each) => each[key]))].join(', ');
-  const { at, reason } = defined(same[0], 'a group is not empty');
-  return `${all('rule')} on ${at}: ${all('condition')}: ${reason} (${all('verdict')})`;
+    : `No rewrite helps under this cost model and machine limit. \`trace --why-not ${original.predicted.bottleneck}\` says why.`;
+  return labelled('', verdict, columns, 2);
 }
 
 function predictionTable(
@@ -282,13 +264,8 @@ function rewritesText({ trace, declined }: PlanDocument, verbose: boolean): stri
   return `${trace.length} applied, ${declined.length} rejected${details}${hint}`;
 }
 
-/** States the routes that clients must know, or else the gain if they routed their own messages. */
-function clientTexts({ cost, original, plan, ifClientsRouted }: PlanDocument): readonly string[] {
-  if (ifClientsRouted !== undefined) {
-    const { machines, throughput } = ifClientsRouted;
-    const gain = (throughput / original.predicted.throughput).toFixed(2);
-    return [`with --route-clients: ${gain}x predicted on ${counted(machines, 'machine')}`];
-  }
+/** States the routes that clients must know. */
+function clientTexts({ cost, plan }: PlanDocument): readonly string[] {
   if (cost.routeClients !== true) return [];
   const roles = new Set(plan.roles.map(({ name }) => name));
   const routes = plan.channels

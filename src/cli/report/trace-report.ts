@@ -4,9 +4,10 @@
  */
 
 import { FILE_HEADERS_ONLY, formatPatch, structuredPatch } from 'diff';
-import { defaultRules, rules } from '../../../rules/index.ts';
+import { usesSourceNames } from '../../advice/cause.ts';
 import { counted } from '../../base/counted.ts';
 import type { RejectedRewrite } from '../../base/search-record.ts';
+import { CERTIFICATE_CONDITION } from '../../extract/exclusions.ts';
 import type { PlanDocument, TraceStep } from '../../plan/document.ts';
 import { percent, rate } from '../terminal/figures.ts';
 import { foldTable, labelled, wrap } from '../terminal/layout.ts';
@@ -74,13 +75,20 @@ export function stepReport(view: TraceView, at: number, stream: Stream): string 
   return `${lines.join('\n')}\n`;
 }
 
-/** Formats rejected rewrites with the condition that failed. */
-export function rejectedReport(
+/**
+ * Formats rejected rewrites with the condition that failed. Those that are about generated clauses
+ * are only counted, because the user cannot change these clauses.
+ */
+export function rejectedLines(
+  { program }: PlanDocument,
   declined: readonly RejectedRewrite[],
   { columns, style }: Stream,
-): string {
-  if (declined.length === 0) return 'no rewrite was rejected\n';
-  const lines = declined.flatMap((each) => {
+): readonly string[] {
+  const own = declined.filter(
+    ({ condition, reason }) =>
+      [CERTIFICATE_CONDITION, 'if-cheaper'].includes(condition) || usesSourceNames(reason, program),
+  );
+  const lines = own.flatMap((each) => {
     const { rule, at, condition, reason, verdict, counterexample } = each;
     return [
       ...wrap(
@@ -95,7 +103,9 @@ export function rejectedReport(
       ),
     ];
   });
-  return `${lines.join('\n')}\n`;
+  const others = declined.length - own.length;
+  const note = `${counted(others, 'rewrite')} of generated clauses: rejected (--json has the reasons)`;
+  return others === 0 ? lines : [...lines, ...wrap(note, columns, 2)];
 }
 
 /** Explains which steps created or changed a role, and their predicted effects. */
@@ -128,42 +138,6 @@ export function whyReport(document: PlanDocument, roleName: string, stream: Stre
     }),
   ];
   return `${lines.join('\n')}\n`;
-}
-
-/**
- * Explains why a rule is or is not in the plan. It was used, was rejected, is opt-in, led to no
- * better plan, or matched no component of the program.
- */
-export function whyNotReport(
-  document: PlanDocument,
-  rule: string,
-  role: string | null,
-  stream: Stream,
-): string {
-  const isAtRole = (at: string): boolean => role === null || at === role;
-  const isRule = (name: string): boolean => name === rule || name.startsWith(`${rule}/`);
-  const used = document.trace.flatMap((step, at) =>
-    isRule(step.rule) && isAtRole(step.at) ? [at + 1] : [],
-  );
-  const declined = document.declined.filter((each) => isRule(each.rule) && isAtRole(each.at));
-  const where = role === null ? '' : ` on ${role}`;
-  const usedText = used.length === 0 ? [] : [`${rule}${where} is used: step ${used.join(', ')}`];
-  if (declined.length > 0) {
-    return `${usedText.map((line) => `${line}\n`).join('')}${rejectedReport(declined, stream)}`;
-  }
-  if (used.length > 0) return `${usedText.join('\n')}\n`;
-  const isOptIn = rules.some((each) => each.name === rule && !defaultRules.includes(each));
-  if (isOptIn) {
-    const text = `${rule} was not rejected. It is an opt-in rule (\`--rules all,${rule}\`); if it was enabled, it matched nothing${where}.`;
-    return `${wrap(text, stream.columns).join('\n')}\n`;
-  }
-  const times = Object.entries(document.search.rules).filter(([name]) => isRule(name));
-  const applied = times.reduce((sum, [, count]) => sum + count, 0);
-  const text =
-    applied > 0 && role === null
-      ? `${rule} was applied ${counted(applied, 'time')} during the search, but no plan that uses it is better under this cost model and machine limit.`
-      : `${rule}${where} was not rejected, but is not in the plan. Either it matched nothing, or it led to no better plan (it was applied ${counted(applied, 'time')} in total).`;
-  return `${wrap(text, stream.columns).join('\n')}\n`;
 }
 
 function stepHead(
