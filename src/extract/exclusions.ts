@@ -28,6 +28,13 @@ export class Exclusions {
   readonly #doubts = new Map<string, boolean>();
   #offersDoubted = true;
 
+  /** Returns the exclusions for a plan that will not be certified. */
+  static withoutDoubted(): Exclusions {
+    const exclusions = new Exclusions();
+    exclusions.#offersDoubted = false;
+    return exclusions;
+  }
+
   /** Records a verdict for all rewrites with the same doubt. A refusal is final. */
   resolve(doubt: RejectedRewrite, isCertified: boolean): void {
     const key = keyOf(doubt);

@@ -4,6 +4,7 @@
  */
 
 import { defined } from '../base/assert.ts';
+import type { RejectedRewrite } from '../base/search-record.ts';
 import { yieldToEventLoop } from '../base/time-slice.ts';
 import type { ConditionResult } from '../prove/condition-result.ts';
 import { printCounterexample } from '../prove/encode/counterexample.ts';
@@ -29,13 +30,7 @@ export type Outcome =
     }
   | Rejection;
 
-export interface Rejection {
-  readonly kind: 'declined';
-  readonly condition: string;
-  readonly reason: string;
-  readonly verdict: 'refuted' | 'unknown' | 'not-applicable';
-  readonly counterexample: readonly string[];
-}
+export type Rejection = { readonly kind: 'declined' } & Omit<RejectedRewrite, 'rule' | 'at'>;
 
 interface Evaluated {
   readonly condition: string;
@@ -130,8 +125,8 @@ function firstFailure(
 ): Rejection | null {
   for (const { condition, holds } of evaluated) {
     if (holds.kind !== 'no') continue;
-    const { reason, counterexample } = holds;
-    return { kind: 'declined', condition, reason, verdict: 'not-applicable', counterexample };
+    const { kind: _, reason, ...evidence } = holds;
+    return { kind: 'declined', condition, reason, verdict: 'not-applicable', ...evidence };
   }
   for (const { condition, holds } of evaluated) {
     for (const obligation of holds.kind === 'ask' ? holds.obligations : []) {

@@ -348,10 +348,9 @@ class Search {
   /** Returns the record of a rejection. Matches that fail in the same way share one. */
   #decline(rule: string, { site }: Match, rejection: Rejection): RejectedRewrite {
     const at = site.component.role;
-    const { condition, reason, verdict, counterexample } = rejection;
-    const key = JSON.stringify([rule, at, condition, reason]);
-    const known = this.#declined.get(key);
-    const record = known ?? { rule, at, condition, reason, verdict, counterexample };
+    const { kind: _, ...refusal } = rejection;
+    const key = JSON.stringify([rule, at, refusal.condition, refusal.reason]);
+    const record = this.#declined.get(key) ?? { rule, at, ...refusal };
     this.#declined.set(key, record);
     return record;
   }
