@@ -1,9 +1,10 @@
 /** Tells the user which rewrites their program blocks, and what unblocking them gains (ADR 26). */
 
 import { at } from '../base/assert.ts';
+import { locationOf } from '../base/linked-source.ts';
 import { memoized } from '../base/memoized.ts';
 import { sortedBy } from '../base/order.ts';
-import { lineIndex, positionAt, type Source } from '../base/source.ts';
+import { positionAt, type Source } from '../base/source.ts';
 import { yieldToEventLoop } from '../base/time-slice.ts';
 import { leavesOfTree } from '../extract/cheapest-plan.ts';
 import type { Extracted } from '../extract/extract.ts';
@@ -82,10 +83,9 @@ function roleDiagnosis(
   };
 }
 
-const linesOf = memoized((source: Source) => lineIndex(source.text));
-
 function obstacleOf(source: Source, { rule, span, reason }: Cause): Obstacle {
-  const { line } = positionAt(linesOf(source), span.start);
+  const place = locationOf(source, span);
+  const { line } = positionAt(place.index, place.span.start);
   return { rule, line, span: { start: span.start, end: span.end }, reason };
 }
 

@@ -56,7 +56,7 @@ export interface PlanDocument {
 /** A part of the original program that prevents a rewrite. */
 export interface Obstacle {
   readonly rule: string;
-  /** The 1-based line on which `span` starts. */
+  /** The 1-based line on which `span` starts, in the main file or an imported one. */
   readonly line: number;
   /** Offsets into `program.text`. */
   readonly span: Span;

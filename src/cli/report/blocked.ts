@@ -2,8 +2,9 @@
 
 import stringWidth from 'string-width';
 import { counted } from '../../base/counted.ts';
+import { locationOf } from '../../base/linked-source.ts';
 import { visible } from '../../base/snippet.ts';
-import { lineIndex, lineSpan } from '../../base/source.ts';
+import { lineIndex, lineSpan, positionAt } from '../../base/source.ts';
 import type { BlockedRewrite, Obstacle, PlanDocument } from '../../plan/document.ts';
 import { truncate, wrap } from '../terminal/layout.ts';
 import type { Stream } from '../terminal/terminal.ts';
@@ -74,10 +75,12 @@ export function obstacleLines(
   stream: Stream,
 ): readonly string[] {
   const { columns, style } = stream;
-  const whole = lineSpan(lineIndex(program.text), line);
+  const file = locationOf({ name: `${program.name}.ir`, text: program.text }, span);
+  const index = lineIndex(program.text);
+  const whole = lineSpan(index, positionAt(index, span.start).line);
   const part = (from: number, to: number): string =>
     visible(program.text.slice(from, Math.min(to, whole.end)).replaceAll('\t', ' '));
-  const place = `${truncate(program.name, Math.floor(columns / 4))}.ir:${line}`;
+  const place = `${truncate(file.name.replace(/\.ir$/, ''), Math.floor(columns / 4))}.ir:${line}`;
   const room = Math.max(10, columns - indent.length - stringWidth(place) - 3);
   const [marked, after] = [part(span.start, span.end), part(span.end, whole.end)];
   // A line that is too long loses its start, so that the marked text stays visible.

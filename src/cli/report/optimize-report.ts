@@ -206,7 +206,7 @@ function partitioning({ partitionKey }: PlanRole, routes: readonly string[]): re
 
 /** Says why a program is unchanged, unless its blocked rewrites do. */
 function whyUnchanged(
-  { blocked, original, search, frontier, cost }: PlanDocument,
+  { blocked, original, search, frontier, cost, runnerUp }: PlanDocument,
   { reached }: ReportContext,
   columns: number,
 ): readonly string[] {
@@ -215,8 +215,14 @@ function whyUnchanged(
   const gain = (within.at(-1)?.throughput ?? 0) / original.predicted.throughput;
   const isTooSmall = cost.objective === 'throughput' && cost.target === undefined && gain >= 1.005;
   if (!isTooSmall && (blocked.length > 0 || search.stop !== 'saturated')) return [];
+  // The tolerance first selects the smallest plan that is as good as the fastest.
+  const chosenGain = (runnerUp?.predicted.throughput ?? 0) / original.predicted.throughput;
+  const why =
+    chosenGain > 1 && chosenGain < gain
+      ? `A smaller one, with ${chosenGain.toFixed(2)}x, is within the cost model's error of both that plan and the original.`
+      : 'That gain is within the error of the cost model.';
   const verdict = isTooSmall
-    ? `The fastest plan is predicted to give ${gain.toFixed(2)}x. Given the error of the cost model, that does not justify more machines.`
+    ? `The fastest plan is predicted to give ${gain.toFixed(2)}x. ${why}`
     : `No rewrite helps under this cost model and machine limit. \`trace --why-not ${original.predicted.bottleneck}\` says why.`;
   return labelled('', verdict, columns, 2);
 }

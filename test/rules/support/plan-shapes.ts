@@ -6,7 +6,7 @@
 import { printPolicy } from '../../../rules/shared/partitioning.ts';
 import { canonicalJson } from '../../../src/base/digest.ts';
 import { sortedStrings } from '../../../src/base/order.ts';
-import type { ClassId } from '../../../src/egraph/ids.ts';
+import type { ClassId, NodeId } from '../../../src/egraph/ids.ts';
 import type { Saturated } from '../../../src/rewrite/saturate.ts';
 import type { SearchSpace } from '../../../src/rewrite/space.ts';
 
@@ -69,7 +69,7 @@ function halves(
   });
 }
 
-function sends(space: SearchSpace, component: ClassId, wanted: readonly string[]): boolean {
+function sends(space: SearchSpace, component: NodeId, wanted: readonly string[]): boolean {
   const own = new Set(space.base.channels.map(({ name }) => name));
   const { clauses } = space.viewOf(component).component;
   const sent = clauses.filter(({ kind, head }) => kind === 'send' && own.has(head.relation));

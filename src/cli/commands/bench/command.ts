@@ -45,7 +45,7 @@ export async function benchCommand(
   const { plan, finished, interrupted } = input.value;
   const tooEarly = 'interrupted before anything was measured';
   if (interrupted !== null) return fail(tooEarly, interrupted);
-  if (finished?.reached === false) {
+  if (finished?.optimized.reached === false) {
     const needed = plan.document.original.machines;
     return fail(`no plan fits on ${flags.machines} machines; ${file} needs ${needed}`, EXIT.no);
   }
