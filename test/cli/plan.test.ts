@@ -215,7 +215,7 @@ const edits: readonly (readonly [place: string, (plan: PlanDocument) => PlanDocu
       ir: plan.ir.replace(/channel vote\([^)]*\): \w+ -> \w+/, '$& reliable'),
     }),
   ],
-  ['--> edited.json#ir:', (plan) => ({ ...plan, ir: plan.ir.replace('done(', 'dnoe(') })],
+  ['--> edited.json#ir:', (plan) => ({ ...plan, ir: plan.ir.replace('!done(', '!dnoe(') })],
   ['no parameter `g`', (plan) => ({ ...plan, program: { ...plan.program, parameters: { g: 1 } } })],
   [
     '`program.name` is "../x", expected',

@@ -74,6 +74,9 @@ channel ok(x: int): server -> client
 ${rest}
 `;
 
+const tested = (tests: string): string =>
+  `relation odd(c: client)  odd(c) :- put(c, x), ${tests}  ok@c(0) :~ odd(c)`;
+
 const stored = 'relation seen(x: int)  seen(x) :- put(_, x)  persist seen';
 
 /**
@@ -103,7 +106,7 @@ export const deadCode: EquationRule = equation({
         'relation n(i: int)  init n(0)  n(i + 1) :+ n(i), put(_, _)  n(i) :+ n(i), !put(_, _)',
       ),
       program('ok@c(0) :~ put(c, _), debug == 1', 'param debug = 0'),
-      program('ok@c(0) :~ put(c, x), x < 0, x > 0'),
+      program(tested('x < 0, x > 0')),
       program(
         'relation off()  off() :- stop()  persist off  ok@c(0) :~ put(c, _), !off()',
         'channel stop(): server -> server',
@@ -117,7 +120,7 @@ export const deadCode: EquationRule = equation({
         condition: 'no invariant refers to it',
       },
       {
-        program: program('ok@c(0) :~ put(c, x), x > 0, x < 2'),
+        program: program(tested('x > 0, x < 2')),
         role: 'server',
         condition: 'the conditions contradict each other',
       },

@@ -17,7 +17,6 @@ import { importsBeside } from '../../api/import-files.ts';
 import { shippedFolder } from '../../api/shipped-folder.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import type { Source } from '../../base/source.ts';
-import { linkImports } from '../../syntax/link.ts';
 import { EXIT } from '../exit-status.ts';
 import { type Failure, inputError, sourceError } from '../failure.ts';
 import { commandMessages } from '../messages.ts';
@@ -70,7 +69,9 @@ export async function readProgramText(
 }
 
 /** Appends the imported files to a program's text, so that later steps read no files. */
-export function withImports(text: InputText): Result<InputText, Failure> {
+export async function withImports(text: InputText): Promise<Result<InputText, Failure>> {
+  // The help also loads this file, and must not wait for the parser.
+  const { linkImports } = await import('../../syntax/link.ts');
   const linked = linkImports(text.source, importsBeside(text.path ?? '.'));
   if (linked.kind === 'err') return err(sourceError(linked.error, text.source));
   return ok({ ...text, source: linked.value });

@@ -28,7 +28,7 @@ export async function readPlanOrProgram(
   if (text.kind === 'err') return text;
   const { source, isShipped } = text.value;
   if (!/\.json$/.test(file) && !/^\s*[{[]/.test(source.text)) {
-    const linked = withImports(text.value);
+    const linked = await withImports(text.value);
     if (linked.kind === 'err') return linked;
     return ok({ kind: 'program', source: linked.value.source, isShipped });
   }

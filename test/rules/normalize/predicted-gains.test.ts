@@ -162,7 +162,8 @@ test('reordering joins lets a broadcast move off the stateful process', soak, as
 });
 
 test('a rate is sent once instead of with every order', async () => {
-  const plan = await compiled('repeated-rates');
+  // With `rate` inlined, the desk can be partitioned, which gains more on nine machines.
+  const plan = await compiled('repeated-rates', without('normalize/fuse-clauses'));
   expect(stepsOf(plan)).toEqual(['normalize/send-once']);
   expect(gain(plan)).toBeGreaterThan(1.05);
 });
