@@ -33,6 +33,8 @@ import {
   union,
 } from './tick.ts';
 
+const NAMED_CLAUSES_MAX = 40;
+
 /** The argument for a relay: the staying process passes its inputs on to the moved one. */
 export function relay(step: Step): Accounted {
   const { after, before, proof } = step;
@@ -69,7 +71,9 @@ export function relay(step: Step): Accounted {
   }
   demand(originals.size === forwards.length, 'the relay does not send on every new channel');
   proof.claim({ lemma: 'faults', title: 'the relay never faults', goal: not(or(front.faults())) });
-  product(step, role, [{ role: moved, originals, isNamed: true }]);
+  // With hypotheses, the query about the faults of a role like Raft's exceeds the solver's budget.
+  const isNamed = role.clauses.length <= NAMED_CLAUSES_MAX;
+  product(step, role, [{ role: moved, originals, isNamed }]);
   return { roles: [role.name], channels: forwards.map(({ name }) => name) };
 }
 

@@ -85,7 +85,7 @@ function isSame(a: unknown, b: unknown): boolean {
 
 /**
  * Channels must keep their flags. A client channel must also keep its columns, and its receiver if
- * clients send it. An internal channel may lose columns, or become a relation of its receiver.
+ * clients send it. An internal channel may lose columns, and one within a member may disappear.
  */
 function changedChannels(base: Program, plan: Program, routeClients: boolean): readonly string[] {
   const external = new Set(base.roles.filter((role) => role.external).map((role) => role.name));
@@ -95,9 +95,8 @@ function changedChannels(base: Program, plan: Program, routeClients: boolean): r
     const inPlan = planned.get(name);
     const isInner = !external.has(from) && !external.has(to);
     if (inPlan === undefined) {
-      return isInner && isDerivedBy(plan, baseRole(base, to), name)
-        ? []
-        : [`it has no channel \`${name}\``];
+      const isLocal = isInner && baseRole(base, from) === baseRole(base, to);
+      return isLocal ? [] : [`it has no channel \`${name}\``];
     }
     const known = columns.filter((each) => inPlan.columns.some((other) => isSame(each, other)));
     if (!isSame([inPlan.columns, inPlan.flags], [isInner ? known : columns, flags])) {
@@ -110,12 +109,6 @@ function changedChannels(base: Program, plan: Program, routeClients: boolean): r
       ? [`clients send \`${name}\` to \`${to}\`, not to \`${inPlan.to}\``]
       : [];
   });
-}
-
-function isDerivedBy({ roles }: Program, member: string, name: string): boolean {
-  return roles.some(
-    (role) => memberOf(role) === member && role.relations.some((each) => each.name === name),
-  );
 }
 
 /**

@@ -256,6 +256,7 @@ test('a badly cut pipeline is fused and then cut again', soak, async () => {
   const plan = await compiled('pipeline', rules, undefined, 4);
   expect([...new Set(stepsOf(plan))]).toEqual([
     'normalize/fuse-roles',
+    'normalize/fuse-clauses',
     'relay',
     'partition/co-hashing',
   ]);
