@@ -48,7 +48,7 @@ interface Place {
 }
 
 /** Each edit returns null if it does not apply to the clause. */
-const edits = {
+const edits: Readonly<Record<string, (place: Place) => Replacement | null>> = {
   'reorder a body': ({ clause, prng }) => {
     const atoms = prng.shuffle(clause.body.filter(({ kind }) => kind === 'atom'));
     const rest = clause.body.filter(({ kind }) => kind !== 'atom');
@@ -119,9 +119,9 @@ const edits = {
       relations: [volatile(name, [])],
     };
   },
-} satisfies Record<string, (place: Place) => Replacement | null>;
+};
 
-export const editNames = Object.keys(edits) as readonly (keyof typeof edits)[];
+export const editNames: readonly string[] = Object.keys(edits);
 
 function isSimpleAtom(literal: Literal): boolean {
   return (
@@ -169,13 +169,14 @@ function isLattice({ type }: { readonly type: Type }): boolean {
  */
 export function respell(
   program: Program,
-  edit: keyof typeof edits,
+  edit: string,
   prng: Prng,
 ): { readonly program: Program; readonly text: string } | null {
+  const apply = defined(edits[edit], 'the edit exists');
   const name = freshName(program, 'extra');
   const places = program.roles.flatMap((role) => role.clauses.map((clause) => ({ role, clause })));
   for (const { role, clause } of prng.shuffle(places)) {
-    const found: Replacement | null = edits[edit]({ program, role, clause, name, prng });
+    const found = apply({ program, role, clause, name, prng });
     if (found === null) continue;
     const written = found.clauses.map((each) =>
       each === clause ? each : { ...each, written: 'clause' as const },
