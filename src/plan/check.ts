@@ -85,7 +85,8 @@ function isSame(a: unknown, b: unknown): boolean {
 
 /**
  * Channels must keep their flags. A client channel must also keep its columns, and its receiver if
- * clients send it. An internal channel may lose columns, and one within a member may disappear.
+ * clients send it. An internal channel may lose columns, or become a relation of its receiver. One
+ * within a member may disappear.
  */
 function changedChannels(base: Program, plan: Program, routeClients: boolean): readonly string[] {
   const external = new Set(base.roles.filter((role) => role.external).map((role) => role.name));
@@ -95,8 +96,9 @@ function changedChannels(base: Program, plan: Program, routeClients: boolean): r
     const inPlan = planned.get(name);
     const isInner = !external.has(from) && !external.has(to);
     if (inPlan === undefined) {
-      const isLocal = isInner && baseRole(base, from) === baseRole(base, to);
-      return isLocal ? [] : [`it has no channel \`${name}\``];
+      const member = baseRole(base, to);
+      const mayGo = isInner && (baseRole(base, from) === member || isDerivedBy(plan, member, name));
+      return mayGo ? [] : [`it has no channel \`${name}\``];
     }
     const known = columns.filter((each) => inPlan.columns.some((other) => isSame(each, other)));
     if (!isSame([inPlan.columns, inPlan.flags], [isInner ? known : columns, flags])) {
@@ -109,6 +111,12 @@ function changedChannels(base: Program, plan: Program, routeClients: boolean): r
       ? [`clients send \`${name}\` to \`${to}\`, not to \`${inPlan.to}\``]
       : [];
   });
+}
+
+function isDerivedBy({ roles }: Program, member: string, name: string): boolean {
+  return roles.some(
+    (role) => memberOf(role) === member && role.relations.some((each) => each.name === name),
+  );
 }
 
 /**
