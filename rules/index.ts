@@ -29,6 +29,7 @@ import { quorumFirst } from './normalize/quorum-first/rule.ts';
 import { sendOnce } from './normalize/send-once/rule.ts';
 import { shareDefinitions } from './normalize/share-definitions/rule.ts';
 import { shareProxies } from './normalize/share-proxies/rule.ts';
+import { slowPath } from './normalize/slow-path/rule.ts';
 import { splitMessage } from './normalize/split-message/rule.ts';
 import { takeOnce } from './normalize/take-once/rule.ts';
 import { partitionCoHashing } from './partition/co-hashing/rule.ts';
@@ -53,6 +54,7 @@ export const rules: readonly Rule[] = [
   sendOnce,
   pushAggregation,
   pushTotal,
+  slowPath,
   batchMessages,
   broadcastTree,
   shareProxies,

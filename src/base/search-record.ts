@@ -41,3 +41,6 @@ export interface SearchReport {
   readonly cutOff: Readonly<Record<string, number>>;
   readonly elapsedMs?: number;
 }
+
+/** The name under which the checker's refusals appear among the rejected rewrites. */
+export const CERTIFICATE_CONDITION = 'certificate';

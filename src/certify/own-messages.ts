@@ -25,13 +25,24 @@ export function ownMessagesStay(step: Step): void {
         // Partitioning proves that a partition's own messages return to it.
         const returns =
           writer.parts === null || (sender === writer && witness.argument.kind === 'partition');
-        if (to === writer.name && returns) continue;
+        if ((to === writer.name && returns) || waitsForRound(step, name)) continue;
         proof.leaveOpen(
           `\`${to}\` may receive \`${name}\` before its cause is on the disk of \`${writer.name}\``,
         );
       }
     }
   }
+}
+
+/**
+ * Checks whether the channel is a replicated input of barrier rounds. Its messages then take effect
+ * only after every partition has confirmed a lock, and so has flushed the tick that sent them. A
+ * locked partition could send one later only if a delay expired, which the protocol excludes.
+ */
+function waitsForRound({ witness: { argument } }: Step, channel: string): boolean {
+  if (argument.kind !== 'protocol' || argument.stream !== null) return false;
+  const payloads = argument.barrier?.payloads ?? [];
+  return payloads.some(({ kind, of }) => kind === 'input' && of === channel);
 }
 
 export function hasDisk(role: Role): boolean {

@@ -25,6 +25,7 @@ import { protocol } from './protocol/argument.ts';
 import { derivedOnce, sentIfBest, sentOnce } from './redundancy.ts';
 import type { Accounted, Step } from './rewrite.ts';
 import { sharing } from './sharing.ts';
+import { slowPath } from './slow-path.ts';
 import { deadCode, triggered } from './spelling.ts';
 import { tree } from './tree.ts';
 import type { Witness } from './witness.ts';
@@ -92,6 +93,7 @@ function argue(step: Step): Accounted {
     .with({ kind: 'sent-once' }, (names) => sentOnce(step, names))
     .with({ kind: 'sent-if-best' }, (names) => sentIfBest(step, names))
     .with({ kind: 'combined' }, (names) => combined(step, names))
+    .with({ kind: 'slow-path' }, (names) => slowPath(step, names))
     .with({ kind: 'mapping' }, ({ channel, images }) => mapping(step, channel, images))
     .with({ kind: 'sharing' }, (names) => sharing(step, names))
     .with({ kind: 'fusion' }, ({ first, second }) => fusion(step, first, second))

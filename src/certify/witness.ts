@@ -68,9 +68,9 @@ const channelImage = z.object({
 
 const columns = list(z.int().nonnegative());
 
-const orders = byName(
-  z.object({ operator: z.enum(['min', 'max']), ranked: columns, free: columns }),
-);
+const order = z.object({ operator: z.enum(['min', 'max']), ranked: columns, free: columns });
+
+const orders = byName(order);
 
 /** An object with a name in each of the fields. */
 function names<const K extends string>(...fields: K[]) {
@@ -108,10 +108,12 @@ const barrier: z.ZodType<BarrierNames> = z.object({
   gates: list(names('of', 'now', 'held')),
   copies: list(names('of', 'copy')),
   diskCopies: list(names('of', 'copy')),
-  sums: list(transfer.extend({ trigger: name, shares: name, total: name })),
+  sums: list(
+    transfer.extend({ trigger: name, shares: name, total: name, gathers: name.exactOptional() }),
+  ),
   snapshots: list(names('of', 'copy').extend({ isStable: z.boolean() })),
   counters: z.object({ coordinator: counter, process: counter }),
-  collectsGarbage: z.boolean(),
+  recoveryTicks: z.literal([0, 1, 2]),
 });
 
 const stream: z.ZodType<StreamNames> = names(
@@ -156,6 +158,10 @@ const argument: z.ZodType<Argument> = z.discriminatedUnion('kind', [
     results: columns,
     orders,
   }),
+  names('role', 'channel', 'shared', 'ready', 'waiting', 'raise').extend({
+    kind: z.literal('slow-path'),
+    order,
+  }),
   z.object({ kind: z.literal('mapping'), channel: name, images: list(channelImage) }),
   z.object({ kind: z.literal('sharing'), role: name, removed: name, kept: name }),
   z.object({ kind: z.literal('fusion'), first: name, second: name }),
@@ -193,6 +199,7 @@ export type Argument =
   | SentOnce
   | SentIfBest
   | Combined
+  | SlowPath
   | { readonly kind: 'mapping'; readonly channel: string; readonly images: readonly ChannelImage[] }
   | Sharing
   /** The role `first` sends the messages that become facts, and `second` reads them. */
@@ -313,6 +320,17 @@ export interface Combined {
   readonly orders: Orders;
 }
 
+/**
+ * The role's clauses read `ready` instead of `channel`. A message that would change the relation
+ * `shared` stays in `waiting` until the role has sent itself the new fact on `raise`.
+ */
+export interface SlowPath
+  extends Names<'role' | 'channel' | 'shared' | 'ready' | 'waiting' | 'raise'> {
+  readonly kind: 'slow-path';
+  /** A fact changes nothing if `shared` has one that is as good. */
+  readonly order: Order;
+}
+
 /** A cut whose components run a generated protocol: barrier rounds, a batch stream, or both. */
 export interface ProtocolWitness {
   readonly kind: 'protocol';
@@ -363,12 +381,19 @@ export interface BarrierNames {
   readonly gates: readonly Names<'of' | 'now' | 'held'>[];
   readonly copies: readonly Copy[];
   readonly diskCopies: readonly Copy[];
-  /** The aggregates across partitions. Each holds only together with its replicated `trigger`. */
-  readonly sums: readonly (Transfer & Names<'trigger' | 'shares' | 'total'>)[];
+  /**
+   * The aggregates across partitions. Each holds only together with its replicated `trigger`. With
+   * `gathers`, the shares are the facts of that relation, and the coordinator aggregates them.
+   */
+  readonly sums: readonly (Transfer &
+    Names<'trigger' | 'shares' | 'total'> & { readonly gathers?: string })[];
   readonly snapshots: readonly (Copy & { readonly isStable: boolean })[];
   readonly counters: Readonly<Record<'coordinator' | 'process', CounterNames>>;
-  /** True if a round may change the disk of a partition. */
-  readonly collectsGarbage: boolean;
+  /**
+   * The ticks after a restart in which a partition makes up for a round that it missed. It is 0 if
+   * no round changes the disk of a partition.
+   */
+  readonly recoveryTicks: 0 | 1 | 2;
 }
 
 /** The generated names of a batch stream, as `rules/shared/batching` describes them. */

@@ -6,15 +6,12 @@
  * in the final space only if the checker has certified it.
  */
 
-import type { RejectedRewrite } from '../base/search-record.ts';
+import { CERTIFICATE_CONDITION, type RejectedRewrite } from '../base/search-record.ts';
 import type { Argument } from '../certify/witness.ts';
 import { type ConditionResult, no, yes } from '../prove/condition-result.ts';
 import type { Match, PassMatch, Rule } from '../rewrite/rule.ts';
 import type { Application, Saturated } from '../rewrite/saturate.ts';
 import { type PlanSpace, spaceWithout } from './plan-table.ts';
-
-/** The name under which the checker's refusals appear among the rejected rewrites. */
-export const CERTIFICATE_CONDITION = 'certificate';
 
 /** After this many refusals a whole rule is excluded, because each one costs an extraction. */
 const refusalsMax = 6;

@@ -25,7 +25,7 @@ interface SearchOutcome extends PlanOutcome {
 }
 
 /**
- * Repeats the search without each `if-cheaper` pass that the best plan so far uses, and greedily
+ * Repeats the search without each default pass that the best plan so far uses, and greedily
  * keeps the better plan. Dropped passes are listed as rejected rewrites.
  */
 export async function onlyIfCheaper<Outcome extends SearchOutcome>(
@@ -36,12 +36,17 @@ export async function onlyIfCheaper<Outcome extends SearchOutcome>(
   let [best, rules] = [found, request.rules];
   const rejected: RejectedRewrite[] = [];
   for (const rule of request.rules) {
-    if (rule.kind !== 'program' || rule.taken !== 'if-cheaper') continue;
+    if (rule.kind !== 'program' || rule.taken === 'on-request') continue;
     const steps = best.saturated.normalized.steps.filter((step) => step.rule === rule);
     if (steps.length === 0 || request.signal?.aborted === true) continue;
     const others = rules.filter((each) => each !== rule);
     const without = await search(others);
-    if (without.kind === 'err' || !isBetter(without.value, best, request)) continue;
+    if (without.kind === 'err') continue;
+    const isKept =
+      rule.taken === 'if-needed'
+        ? isBetter(best, without.value, request)
+        : !isBetter(without.value, best, request);
+    if (isKept) continue;
     rejected.push(...rejectionsOf(best, steps));
     [best, rules] = [without.value, others];
   }

@@ -7,11 +7,12 @@
  */
 
 import { defined } from '../base/assert.ts';
-import type { RejectedRewrite } from '../base/search-record.ts';
+import { CERTIFICATE_CONDITION, type RejectedRewrite } from '../base/search-record.ts';
+import { certifyStep } from '../certify/step.ts';
 import { withoutCapture } from '../ir/names.ts';
 import type { Program } from '../ir/program.ts';
 import type { Solver } from '../smt/solver.ts';
-import { decide } from './decide.ts';
+import { decide, type Outcome } from './decide.ts';
 import { NO_FACTS, type ProgramFacts } from './program-facts.ts';
 import type { PassMatch, PassRule } from './rule.ts';
 
@@ -74,19 +75,16 @@ export async function normalize(base: Program, options: NormalizeOptions): Promi
       }
       const decided = await decide<PassMatch, PassRule>(batch, solver, signal);
       // Take one step per round, because the other proposals were made for the old program.
-      for (const [index, { rule, match, outcome }] of decided.entries()) {
+      for (const [index, { rule, match, outcome: filtered }] of decided.entries()) {
         const { at, summary, key } = defined(batch[index], 'there is one decision per candidate');
-        if (outcome.kind === 'declined') {
-          const { condition, reason, verdict, counterexample } = outcome;
-          declined.set(key, { rule: rule.name, at, condition, reason, verdict, counterexample });
-        } else
-          taken ??= {
-            rule,
-            match: { ...match, after: withoutCapture(match.after) },
-            at,
-            summary,
-            assumed: outcome.assumed,
-          };
+        const step = { rule, match: { ...match, after: withoutCapture(match.after) }, at, summary };
+        const outcome = await checked(step, filtered, options);
+        if (outcome.kind === 'accepted') {
+          taken = { ...step, assumed: outcome.assumed };
+          break;
+        }
+        const { condition, reason, verdict, counterexample } = outcome;
+        declined.set(key, { rule: rule.name, at, condition, reason, verdict, counterexample });
       }
       if (taken !== null) break;
     }
@@ -97,6 +95,26 @@ export async function normalize(base: Program, options: NormalizeOptions): Promi
     // The step may have removed the reason for an earlier rejection.
     declined.clear();
   }
+}
+
+/** Asks the certificate checker about an accepted step, if that is the side condition of its pass. */
+async function checked(
+  { rule, match }: Pick<PassStep, 'rule' | 'match'>,
+  outcome: Outcome,
+  { solver, signal }: NormalizeOptions,
+): Promise<Outcome> {
+  if (outcome.kind === 'declined' || rule.taken !== 'if-needed') return outcome;
+  const { before, after } = match;
+  const witness = { subject: null, roles: {}, argument: rule.witness(match) };
+  const { status, problems } = await certifyStep(before, after, witness, solver, signal);
+  if (status === 'certified') return outcome;
+  return {
+    kind: 'declined',
+    condition: CERTIFICATE_CONDITION,
+    reason: problems[0] ?? 'the certificate checker has no proof for it',
+    verdict: 'unknown',
+    counterexample: [],
+  };
 }
 
 /** Returns the facts or messages that a clause produces per command, on the busiest member. */

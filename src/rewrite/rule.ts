@@ -230,10 +230,12 @@ export interface PassDefinition<Change> {
    * When the pass is used:
    *
    * - `if-cheaper`: by default. It may prevent a cut, so the program is also searched without it.
+   * - `if-needed`: by default, but it only prepares a cut, so a plan must be better with it. The
+   *   certificate checker is its side condition, and `where` only spares the checker some matches.
    * - `on-request`: only when named explicitly. One of its conditions is only tested by simulation,
    *   its plans have too many states to model-check, or the cost model cannot predict its benefit.
    */
-  readonly taken: 'if-cheaper' | 'on-request';
+  readonly taken: 'if-cheaper' | 'if-needed' | 'on-request';
   readonly theorem: string;
   /**
    * Proposes candidates. It must be pure and yield finitely many, in a deterministic order.

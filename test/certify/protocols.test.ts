@@ -246,7 +246,7 @@ const forgeries: readonly Forgery[] = [
     what: 'a witness that denies garbage collection',
     rule: partial,
     original: collectsGarbage,
-    witness: [['"collectsGarbage":true', '"collectsGarbage":false']],
+    witness: [['"recoveryTicks":1', '"recoveryTicks":0']],
   },
   { what: 'a witness with another key', rule: partial, witness: [['"cell":[0]', '"cell":[]']] },
   {

@@ -23,7 +23,7 @@ import {
   restoredAlike,
 } from '../../shared/coordinator/conditions.ts';
 import { coordinatorProposals } from '../../shared/coordinator/match.ts';
-import { isTransient } from '../../shared/coordinator/split.ts';
+import { isTransient, sumClauses } from '../../shared/coordinator/split.ts';
 import { asComponent, protocolWitness } from '../../shared/cut.ts';
 
 /**
@@ -35,44 +35,37 @@ const sumsAddUp: Condition = {
   holds: (match) => {
     const { split, policy } = candidateOf(match);
     const component = asComponent(match.site);
-    for (const { relation, clause, fold, column, over, trigger } of split.sums) {
-      const folded = clause.head.args[column];
-      const named = new Set(
-        folded?.kind === 'aggregate'
-          ? folded.of.flatMap((each) => (each.kind === 'variable' ? [each.name] : []))
-          : [],
-      );
-      const key = policy[over.relation] ?? [];
-      const isShown = key.every((keyTerm) => {
-        const arg = typeof keyTerm === 'number' ? over.args[keyTerm] : undefined;
-        return arg?.kind === 'variable' && named.has(arg.name);
-      });
-      if (fold === 'sum') {
-        return no(
-          `a partition's share of \`${relation.name}\` may overflow where the total does not`,
-        );
-      }
-      if (fold === 'count' && !(isShown && key.length > 0)) {
-        return no(`two partitions may count the same value of \`${relation.name}\``);
+    for (const { relation, clause, fold, over, trigger } of split.sums) {
+      const folded = fold?.operator === 'count' ? clause.head.args[fold.column] : undefined;
+      if (folded?.kind === 'aggregate') {
+        const named = folded.of.flatMap((each) => (each.kind === 'variable' ? [each.name] : []));
+        const key = policy[over.relation] ?? [];
+        const isShown = key.every((keyTerm) => {
+          const arg = typeof keyTerm === 'number' ? over.args[keyTerm] : undefined;
+          return arg?.kind === 'variable' && named.includes(arg.name);
+        });
+        if (!isShown || key.length === 0) {
+          return no(`two partitions may count the same value of \`${relation.name}\``);
+        }
       }
       const isInitial = match.site.role.initial.some((fact) => fact.relation === relation.name);
       if (isInitial || trigger === null || !isTransient(component, trigger.relation)) {
         return no(`\`${relation.name}\` may hold between barrier rounds`);
       }
     }
-    const timed = split.sumSends
+    const timed = [...split.sumSends, ...sumClauses(split, 'coordinator')]
       .flatMap((clause) => readsOf(component, clause))
       .find(({ source, mode }) => source === 'timer' || mode === 'expired');
     if (timed !== undefined) {
       return no(`the snapshot of a round does not record when \`${timed.relation}\` fires`);
     }
-    const unsealed = split.sumSends.find(
-      (clause) =>
-        !split.sums.some(({ relation }) => presentAtoms(clause, relation.name).length > 0),
+    const seals = split.sums.flatMap(({ relation, trigger }) => [relation.name, trigger?.relation]);
+    const unsealed = split.sumSends.find((clause) =>
+      seals.every((name) => presentAtoms(clause, name ?? '').length === 0),
     );
     return unsealed === undefined
       ? yes()
-      : no(`\`${unsealed.id}\` reads only the absence of a sum`);
+      : no(`\`${unsealed.id}\` reads the absence of a sum, also between barrier rounds`);
   },
 };
 

@@ -100,7 +100,7 @@ export const replicatedAlike: Condition = {
     // The other clauses of the coordinator run only there.
     const replicated = neededCopies(split, component);
     const counted = [
-      ...[...replicatedInputs, ...inputs, ...sums.map((sum) => sum.relation)].map(
+      ...[...replicatedInputs, ...inputs, ...sums.map((sum) => sum.reported)].map(
         ({ name }) => name,
       ),
       ...replicated.map((clause) => clause.head.relation),

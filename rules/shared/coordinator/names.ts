@@ -2,6 +2,7 @@
  * Names and declares the relations and channels that the barrier protocol in `protocol.ts` uses.
  */
 
+import { referencesOf } from '../../../src/analysis/component.ts';
 import type { BarrierNames, CounterNames } from '../../../src/certify/witness.ts';
 import { type Clause, readsOf } from '../../../src/ir/clause.ts';
 import { isConstant } from '../../../src/ir/predicate.ts';
@@ -9,7 +10,7 @@ import type { Channel, Relation } from '../../../src/ir/program.ts';
 import { type Column, INT } from '../../../src/ir/type.ts';
 import type { ComponentView } from '../../../src/rewrite/component-view.ts';
 import type { Fresh } from '../../../src/rewrite/rule.ts';
-import { relation } from '../cut.ts';
+import { asComponent, relation } from '../cut.ts';
 import {
   readOnDisk,
   relationNamed,
@@ -17,6 +18,7 @@ import {
   type Split,
   type Sum,
   seeds,
+  sumClauses,
 } from './split.ts';
 
 /**
@@ -188,13 +190,14 @@ export function namesFor({ view, split, copies, bystanders }: NamingContext, fre
   const sumNames = new Set(split.sums.map((sum) => sum.relation.name));
   const replicatedInputs = new Set(split.replicatedInputs.map(({ name }) => name));
   const own = new Set(split.replicated.map((clause) => clause.head.relation));
-  const atoms = split.sumSends.flatMap(({ body }) =>
-    body.flatMap((literal) =>
-      literal.kind === 'condition' || literal.kind === 'bind' ? [] : [literal],
-    ),
-  );
+  const recorded = [...split.sumSends, ...sumClauses(split, 'coordinator')];
   const read = new Set(
-    atoms.flatMap(({ kind, atom }) => (kind === 'stable' ? [] : [atom.relation])),
+    recorded.flatMap((clause) =>
+      referencesOf(asComponent(view), {
+        ...clause,
+        body: clause.body.filter(({ kind }) => kind !== 'stable'),
+      }),
+    ),
   );
   const keptNames = [...read].filter(
     (name) => !sumNames.has(name) && (replicatedInputs.has(name) || own.has(name)),
@@ -214,7 +217,7 @@ export function namesFor({ view, split, copies, bystanders }: NamingContext, fre
     counters: { coordinator: counter('Sum'), process: counter('Share') },
     kept: new Map(keptNames.map((name) => [name, fresh(`${name}Then`)])),
     keptDisk: new Map(
-      [...readOnDisk(split.sumSends)].map((name) => [name, fresh(`${name}DiskThen`)]),
+      [...readOnDisk(recorded)].map((name) => [name, fresh(`${name}DiskThen`)]),
     ),
     coordinator: named(coordinatorNames),
     process: named(processNames),
@@ -254,10 +257,10 @@ function payloadNames(
 }
 
 function sumNamesFor(sum: Sum, fresh: Fresh): SumNames {
-  const { name, columns } = sum.relation;
+  const { name } = sum.relation;
   return {
     sum,
-    variables: numbered(columns),
+    variables: numbered(sum.reported.columns),
     shares: fresh(`${name}Shares`),
     size: fresh(`${name}Size`),
     sent: fresh(`${name}Told`),
@@ -303,8 +306,9 @@ export function relationsOf(names: Names, { view }: NamingContext): readonly Rel
     ...sums.flatMap(({ sum, shares, size, received, receivedCount, total }) => [
       relation(size, one),
       relation(receivedCount, [PARTITION, ...one]),
-      relation(received, [PARTITION, TICK, ...sum.relation.columns]),
-      ...[shares, total].map((name) => relation(name, [TICK, ...sum.relation.columns])),
+      relation(received, [PARTITION, TICK, ...sum.reported.columns]),
+      relation(shares, [TICK, ...sum.reported.columns]),
+      relation(total, [TICK, ...sum.relation.columns]),
     ]),
     ...Object.values(names.counters).flatMap(({ counts, number, counted }) => [
       relation(counts, []),
@@ -366,12 +370,12 @@ export function channelsOf(role: string, names: Names): readonly Channel[] {
     channel(c.turn, []),
     channel(c.taken, sizes(sums)),
     ...payloads.map(({ sent, columns }) => channel(sent, columns)),
-    ...sums.map(({ sent, sum }) => channel(sent, [TICK, ...sum.relation.columns])),
+    ...sums.map(({ sent, sum }) => channel(sent, [TICK, ...sum.reported.columns])),
   ];
 }
 
 /** Returns the names that the certificate checker needs. */
-export function barrierWitness(names: Names, collectsGarbage: boolean): BarrierNames {
+export function barrierWitness(names: Names, recoveryTicks: BarrierNames['recoveryTicks']): BarrierNames {
   const { coordinator, process, channel, counters } = names;
   const pairs = (map: ReadonlyMap<string, string>) => [...map].map(([of, copy]) => ({ of, copy }));
   return {
@@ -386,12 +390,14 @@ export function barrierWitness(names: Names, collectsGarbage: boolean): BarrierN
     copies: pairs(names.copies),
     diskCopies: pairs(names.diskCopies),
     sums: names.sums.map(({ sum, variables: _, ...generated }) => {
-      return { ...generated, of: sum.relation.name, trigger: sum.trigger?.relation ?? '' };
+      const gathers = sum.fold === null ? { gathers: sum.reported.name } : {};
+      const trigger = sum.trigger?.relation ?? '';
+      return { ...generated, ...gathers, of: sum.relation.name, trigger };
     }),
     snapshots: [
       ...pairs(names.kept).map((each) => ({ ...each, isStable: false })),
       ...pairs(names.keptDisk).map((each) => ({ ...each, isStable: true })),
     ],
-    collectsGarbage,
+    recoveryTicks,
   };
 }

@@ -36,6 +36,7 @@ import {
   wildcardsFor,
 } from '../../../src/ir/build.ts';
 import {
+  type Atom,
   atomsOf,
   type Clause,
   type HeadArgument,
@@ -43,6 +44,7 @@ import {
   variablesIn,
 } from '../../../src/ir/clause.ts';
 import { type Expression, int, variable, WILDCARD } from '../../../src/ir/expression.ts';
+import { variablesOfClause } from '../../../src/ir/names.ts';
 import type { Channel } from '../../../src/ir/program.ts';
 import { type Renaming, renameRelations } from '../../../src/ir/rename.ts';
 import type { ComponentView } from '../../../src/rewrite/component-view.ts';
@@ -60,7 +62,7 @@ import {
   toAll,
   toOne,
 } from './names.ts';
-import { collectsGarbage, onlyPersists, type Split } from './split.ts';
+import { columnsOf, onlyPersists, recoveryTicks, type Split, sumClauses } from './split.ts';
 
 const [p, j] = [variable('p'), variable('j')];
 
@@ -108,13 +110,13 @@ export function buildCoordinated(
     stay: [
       ...[...split.replicated, ...split.replicatedSends, ...bystanders].map(forCoordinator),
       ...coordinatorProtocol(names),
-      ...sumSendClauses(split, names),
+      ...sumSendClauses(view, split, names),
     ],
     move: [...protocol, ...process],
     numbered: channels.filter(({ name }) => sent.has(name) || name === names.channel.turn),
     broadcasts: [...sent],
     names,
-    witness: barrierWitness(names, collectsGarbage(view, split)),
+    witness: barrierWitness(names, recoveryTicks(view, split)),
   };
 }
 
@@ -228,24 +230,21 @@ function combineShares(each: SumNames, names: Names): readonly Clause[] {
   const { coordinator: c, sums } = names;
   const x = variables(each.variables);
   const share = [p, j, ...x];
-  const folded = x[sum.column] ?? WILDCARD;
-  const head = x.map((value, index): HeadArgument => {
-    if (index !== sum.column) return plain(value);
-    const adds = sum.fold === 'count' || sum.fold === 'sum';
-    return {
-      kind: 'aggregate',
-      aggregate: adds ? 'sum' : sum.fold === 'min' ? 'min' : 'max',
-      of: adds ? [folded, p] : [folded],
-      fallback: null,
-    };
-  });
   const reported = atom(c.takenBy, [p, ...wildcardsFor(sums)]);
-  return [
+  const collected = [
     now(received, share, [holds(sent, share)]),
     persistWhile(received, share, lacks(c.ends, [])),
     now(receivedCount, [p, count([j, ...x], reported)], [holds(received, share)]),
-    now(total, [j, ...head], [holds(c.ends, []), holds(received, share)]),
   ];
+  if (sum.fold === null) return collected;
+  const { column, operator } = sum.fold;
+  const head = x.map((value, index): HeadArgument => {
+    if (index !== column) return plain(value);
+    return operator === 'count'
+      ? { kind: 'aggregate', aggregate: 'sum', of: [value, p], fallback: null }
+      : { kind: 'aggregate', aggregate: operator, of: [value], fallback: null };
+  });
+  return [...collected, now(total, [j, ...head], [holds(c.ends, []), holds(received, share)])];
 }
 
 /**
@@ -286,41 +285,52 @@ function rewriteForCoordinator(names: Names): (clause: Clause) => Clause {
 }
 
 /**
- * Generates the outputs that read sums. They are sent when all shares have arrived, and read the
- * replicated state from a snapshot of the tick that the shares belong to.
+ * Generates the outputs that read sums, and the sums of gathered facts. They are derived when all
+ * shares have arrived, and read the replicated state from a snapshot of the tick that the shares
+ * belong to.
  */
-function sumSendClauses({ sumSends }: Split, names: Names): readonly Clause[] {
+function sumSendClauses(view: ComponentView, split: Split, names: Names): readonly Clause[] {
   const { kept, keptDisk, sums, coordinator: c } = names;
   const counter = names.counters.coordinator;
   const inputs = takenInputs(names);
-  const atoms = sumSends.flatMap(atomsOf);
   const snapshot = (kind: 'atom' | 'stable', name: string, copy: string): readonly Clause[] => {
-    const { args = [] } = atoms.find(({ relation }) => relation === name) ?? {};
-    const x = args.map((_, at) => variable(`x${at + 1}`));
+    const x = columnsOf(view, name).map((_, at) => variable(`x${at + 1}`));
     const source = { kind, atom: atom(inputs.get(name) ?? name, x) };
     return [
       now(copy, [j, ...x], [holds(counter.counts, []), holds(counter.number, [j]), source]),
       persistWhile(copy, [j, ...x], lacks(c.ends, [])),
     ];
   };
-  const totals = sums.map(({ sum, total }) => [sum.relation.name, total] as const);
+  const totals = new Map(sums.map(({ sum, total }) => [sum.relation.name, total]));
   const reads = new Map([...kept, ...totals]);
   const numbered = (clause: Clause): Clause => {
-    const tick = variable(unusedName('j', new Set(variablesIn(clause.body))));
+    const tick = variable(unusedName('j', new Set(variablesOfClause(clause))));
+    const gathered = sums.find(({ sum }) => sum.clause === clause);
+    const inTick = (of: Atom, copies: ReadonlyMap<string, string>): Atom => {
+      if (of === gathered?.sum.over) return atom(gathered.received, [WILDCARD, tick, ...of.args]);
+      const copy = copies.get(of.relation);
+      return copy === undefined ? of : atom(copy, [tick, ...of.args]);
+    };
     const body = clause.body.map((literal): Literal => {
       if (literal.kind === 'condition' || literal.kind === 'bind') return literal;
-      const name = (literal.kind === 'stable' ? keptDisk : reads).get(literal.atom.relation);
-      if (name === undefined) return literal;
-      const args = [tick, ...literal.atom.args];
-      return literal.kind === 'negated' ? lacks(name, args) : holds(name, args);
+      if (literal.kind === 'stable') return { kind: 'atom', atom: inTick(literal.atom, keptDisk) };
+      return { ...literal, atom: inTick(literal.atom, reads) };
     });
-    return { ...clause, body };
+    const sealed = { ...clause, body: [...body, holds(c.ends, [])] };
+    if (gathered === undefined) return sealed;
+    const args = clause.head.args.map((arg) =>
+      arg.kind === 'aggregate' && arg.fallback !== null
+        ? { ...arg, fallback: { ...arg.fallback, over: inTick(arg.fallback.over, reads) } }
+        : arg,
+    );
+    const head = { ...clause.head, relation: gathered.total, args: [plain(tick), ...args] };
+    return { ...sealed, head };
   };
   return [
     ...counterClauses(counter, names, inputs),
     ...[...kept].flatMap(([name, copy]) => snapshot('atom', name, copy)),
     ...[...keptDisk].flatMap(([name, copy]) => snapshot('stable', name, copy)),
-    ...sumSends.map(numbered),
+    ...[...sumClauses(split, 'coordinator'), ...split.sumSends].map(numbered),
   ];
 }
 
@@ -422,8 +432,11 @@ function shareClauses(each: SumNames, names: Names): readonly Clause[] {
   const { opens } = names.process;
   const x = variables(each.variables);
   const share = [j, ...x];
+  const { counts, number } = names.counters.process;
+  // Unlike a sum, the gathered relation has facts in other ticks too.
+  const when = sum.fold === null ? [holds(counts, [])] : [];
   return [
-    now(shares, share, [holds(names.counters.process.number, [j]), holds(sum.relation.name, x)]),
+    now(shares, share, [...when, holds(number, [j]), holds(sum.reported.name, x)]),
     persistWhile(shares, share, lacks(opens, [])),
     toCoordinator(sent, [p, ...share], [holds(names.channel.turn, [p]), holds(shares, share)]),
     now(size, [count(share, atom(opens, []))], [holds(shares, share)]),
@@ -484,7 +497,7 @@ function rewriteForPartition(
     ...flushed,
     ...split.partitioned.map(gated),
     ...outlasting,
-    ...split.sums.map(({ clause }) => gated(clause)),
+    ...sumClauses(split, 'partition').map(gated),
   ];
 }
 

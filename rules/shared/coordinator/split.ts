@@ -25,18 +25,26 @@ import { asComponent } from '../cut.ts';
 
 /**
  * An aggregate over partitioned facts. Each partition computes a share, and the coordinator
- * combines the shares.
+ * combines the shares. If the aggregate cannot be computed from shares, the partitions report the
+ * facts themselves, and the coordinator runs the clause.
  */
 export interface Sum {
   readonly relation: Relation;
   readonly clause: Clause;
-  /** The index of the aggregate column in the head. */
-  readonly column: number;
-  readonly fold: 'count' | 'sum' | 'min' | 'max';
+  /** The relation whose facts the partitions report: `relation`, or that of `over`. */
+  readonly reported: Relation;
+  /** How the shares are combined. Null if the facts of `over` are gathered instead. */
+  readonly fold: Fold | null;
   /** The only body atom over partitioned facts. */
   readonly over: Atom;
   /** A replicated atom without which the aggregate has no result, or null if there is none. */
   readonly trigger: Atom | null;
+}
+
+interface Fold {
+  /** The index of the aggregate column in the head. */
+  readonly column: number;
+  readonly operator: 'count' | 'min' | 'max';
 }
 
 /** The channels and clauses of a component, split into replicated and partitioned ones. */
@@ -128,19 +136,24 @@ function sumsOf(
     each !== null && partitionedNames.has(each.relation);
   const isRest = new Set(rest);
   return rest.flatMap((clause): readonly Sum[] => {
-    const { head } = clause;
-    const summable = summableAggregate(clause);
-    if (summable === null || isPartitioned(summable.groups)) return [];
+    const { kind, head } = clause;
+    const aggregates = head.args.filter((arg) => arg.kind === 'aggregate');
+    if (kind !== 'now' || aggregates.length === 0) return [];
+    const groups = aggregates.flatMap(({ fallback }) => fallback?.over ?? []);
     const [only, ...more] = clause.body.filter((literal) => isPartitioned(atomOf(literal)));
-    if (more.length > 0 || only?.kind !== 'atom') return [];
+    if (groups.some(isPartitioned) || more.length > 0 || only?.kind !== 'atom') return [];
     const derivers = (deriversOf.get(head.relation) ?? []).filter((each) => isRest.has(each));
     const readers = readersOf(component).get(head.relation) ?? [];
     if (derivers.length !== 1 || readers.some((each) => each.kind !== 'send')) return [];
-    const relation = component.role.relations.find(({ name }) => name === head.relation);
-    if (relation === undefined || readers.length === 0) return [];
-    const { column, fold } = summable;
-    const required = summable.groups ?? presentIn(clause, component, partitionedNames);
-    return [{ relation, clause, column, fold, over: only.atom, trigger: required }];
+    const fold = foldOf(clause);
+    const trigger = groups[0] ?? presentIn(clause, component, partitionedNames);
+    const [relation, reported] = [head, fold === null ? only.atom : head].map((each) =>
+      component.role.relations.find(({ name }) => name === each.relation),
+    );
+    if (relation === undefined || reported === undefined || readers.length === 0) return [];
+    // Without a trigger, it is more likely an aggregate within each key.
+    if (fold === null && trigger === null) return [];
+    return [{ relation, clause, reported, fold, over: only.atom, trigger }];
   });
 }
 
@@ -153,8 +166,8 @@ function presentIn(clause: Clause, component: Component, partitioned: ReadonlySe
 }
 
 /**
- * Checks whether a relation is empty whenever the node is settled. That is true of an event. It is
- * also true if each fact removes the fact that derives it, as in `answers(i) :- owed(i), ..` with
+ * Checks whether a relation is empty whenever the node is settled. That is true of an event, and of
+ * a relation that only events derive for the next tick. It is also true if each fact removes the fact that derives it, as in `answers(i) :- owed(i), ..` with
  * `persist owed(i) until answers(i)`.
  */
 export function isTransient(component: Component, name: string): boolean {
@@ -180,47 +193,47 @@ export function isTransient(component: Component, name: string): boolean {
         derivers(each.atom.relation).length > 0 &&
         derivers(each.atom.relation).every(isRemoved),
     );
-  return derivers(name).length > 0 && derivers(name).every(consumes);
-}
-
-interface SummableAggregate extends Pick<Sum, 'column' | 'fold'> {
-  /** The atom that supplies the groups of the aggregate's default, if it has one. */
-  readonly groups: Atom | null;
+  const isDelayed = (clause: Clause): boolean => eventClause(component, clause);
+  return derivers(name).length > 0 && [consumes, isDelayed].some((is) => derivers(name).every(is));
 }
 
 /**
- * Returns the clause's only aggregate if it can be computed from shares, or else null. A count or
- * sum may default only to 0, because every empty partition contributes the default.
+ * Returns the clause's only aggregate if it can be computed from shares, or else null. A count may
+ * default only to 0, because every empty partition contributes the default. A share of a `sum` may
+ * overflow where the total does not.
  */
-function summableAggregate({ kind, head }: Clause): SummableAggregate | null {
+function foldOf({ head }: Clause): Fold | null {
   const column = head.args.findIndex((arg) => arg.kind === 'aggregate');
   const folded = head.args[column];
-  if (kind !== 'now' || folded?.kind !== 'aggregate') return null;
-  const { aggregate: fold, fallback, of } = folded;
+  if (folded?.kind !== 'aggregate') return null;
   if (head.args.some((arg, at) => at !== column && arg.kind !== 'plain')) return null;
-  const groups = fallback?.over ?? null;
-  switch (fold) {
-    case 'count':
-    case 'sum': {
-      const defaultsToZero = fallback === null || isZero(fallback.value);
-      return defaultsToZero ? { column, fold, groups } : null;
-    }
-    case 'min':
-    case 'max':
-      return fallback === null && of.length === 1 ? { column, fold, groups } : null;
-    default:
-      return null;
+  const { aggregate: operator, fallback, of } = folded;
+  if (operator === 'count') {
+    return fallback === null || isZero(fallback.value) ? { column, operator } : null;
   }
+  const isExtreme = operator === 'min' || operator === 'max';
+  return isExtreme && fallback === null && of.length === 1 ? { column, operator } : null;
 }
 
 function isZero(value: Expression): boolean {
   return value.kind === 'int' && value.value === 0;
 }
 
+/** Returns the clauses of the sums that run on each partition, or those that the coordinator runs. */
+export function sumClauses({ sums }: Split, side: 'partition' | 'coordinator'): readonly Clause[] {
+  return sums.flatMap(({ clause, fold }) =>
+    (fold === null) === (side === 'coordinator') ? clause : [],
+  );
+}
+
 /** Returns the replicated clauses that partitioned clauses depend on, transitively. */
 export function neededCopies(split: Split, component: Component): readonly Clause[] {
-  const users = [...split.partitioned, ...split.sums.map(({ clause }) => clause)];
-  const needed = new Set(users.flatMap((clause) => referencesOf(component, clause)));
+  const needed = new Set([
+    ...[...split.partitioned, ...sumClauses(split, 'partition')].flatMap((clause) =>
+      referencesOf(component, clause),
+    ),
+    ...split.sums.flatMap(({ trigger }) => trigger?.relation ?? []),
+  ]);
   for (let before = -1; before < needed.size; ) {
     before = needed.size;
     for (const clause of split.replicated) {
@@ -242,11 +255,7 @@ export function readOnDisk(clauses: readonly Clause[]): ReadonlySet<string> {
 
 /** Returns the replicated relations that a partition reads through `stable`. */
 export function replicatedOnDisk(split: Split, copies: readonly Clause[]): readonly string[] {
-  const read = readOnDisk([
-    ...copies,
-    ...split.partitioned,
-    ...split.sums.map((sum) => sum.clause),
-  ]);
+  const read = readOnDisk([...copies, ...split.partitioned, ...sumClauses(split, 'partition')]);
   return [...read].filter((name) => split.replicated.some(({ head }) => head.relation === name));
 }
 
@@ -269,19 +278,27 @@ export function onlyPersists(clause: Clause): boolean {
   return persistence.guards.every(({ kind }) => ['negated', 'condition', 'bind'].includes(kind));
 }
 
-/** Checks whether a round may delete facts from the disk of a partition. */
-export function collectsGarbage(view: ComponentView, { partitioned }: Split): boolean {
-  const component = asComponent(view);
-  const events = eventRelations(component);
-  return partitioned.some(
+/**
+ * Returns the ticks that a partition needs after a restart to make up for a round that it missed.
+ * Deleting garbage takes one. A round that adds facts takes two, because the messages that announce
+ * them wait for the flush.
+ */
+export function recoveryTicks(view: ComponentView, split: Split): 0 | 1 | 2 {
+  const events = eventRelations(asComponent(view));
+  const isDurable = ({ kind, head }: Clause): boolean =>
+    kind !== 'send' && relationNamed(view, head.relation).durable;
+  const written = split.partitioned.filter(isDurable);
+  const needsEvent = (clause: Clause): boolean => eventClause(asComponent(view), clause);
+  if (written.some((each) => persistenceOf(each) === null && !needsEvent(each))) return 2;
+  const collectsGarbage = written.some(
     ({ kind, head, body }) =>
       kind === 'next' &&
-      relationNamed(view, head.relation).durable &&
       body.some((each) => {
         const name = atomOf(each)?.relation;
         return name !== head.relation && !(name !== undefined && events.has(name));
       }),
   );
+  return collectsGarbage ? 1 : 0;
 }
 
 export function relationNamed(view: ComponentView, name: string): Relation {
@@ -375,7 +392,7 @@ function shareOf(sum: string): string {
   return `share of ${sum}`;
 }
 
-function columnsOf(view: ComponentView, name: string): readonly Column[] {
+export function columnsOf(view: ComponentView, name: string): readonly Column[] {
   const relation = view.role.relations.find((each) => each.name === name);
   const channel = view.program.channels.find((each) => each.name === name);
   return relation?.columns ?? channel?.columns ?? [];

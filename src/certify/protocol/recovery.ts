@@ -4,9 +4,10 @@
  * (docs/certificates.md#crashes-during-a-round).
  */
 
+import { at } from '../../base/assert.ts';
 import type { Clause, ClauseKind } from '../../ir/clause.ts';
 import { baseRole } from '../../ir/schema.ts';
-import { and, boolean, iff, implies, not, or } from '../../smt/build.ts';
+import { and, boolean, iff, implies, not, or, truth } from '../../smt/build.ts';
 import type { Formula } from '../../smt/formula.ts';
 import { headSorts, messageSorts } from '../clause.ts';
 import { hidesRepeats } from '../delivery.ts';
@@ -66,14 +67,14 @@ export function recovers(layout: Layout, barrier: BarrierNames): void {
   for (const name of partitioned) {
     if (!isCarried(name))
       claim(`a round writes nothing to the log \`${name}\``, isEmpty(round, name));
-    else if (!barrier.collectsGarbage) {
+    else if (barrier.recoveryTicks === 0) {
       claim(
         `a round does not change \`${name}\` on disk`,
         same(name, round.next(name), arbitrary(`kept ${name}`)),
       );
     }
   }
-  if (!barrier.collectsGarbage) return;
+  if (barrier.recoveryTicks === 0) return;
 
   const following = (label: string, isRestart: boolean, kept: (name: string) => FactSet) =>
     new Execution(proof, step.before, role, {
@@ -98,15 +99,28 @@ export function recovers(layout: Layout, barrier: BarrierNames): void {
       );
     }
   }
+  // With two ticks, the original runs one more tick of the round before it crashes.
+  const isLonger = barrier.recoveryTicks === 2;
+  const beforeCrash = isLonger ? [round, idle] : [round];
+  // After the first tick, both disks are those of the round, as the claims above and below show.
+  const second = (first: Execution, label: string): Execution =>
+    following(label, false, (name) => (durable.includes(name) ? round : first).next(name));
+  const wholes = isLonger ? [whole, second(whole, 'after a restart')] : [whole];
+  const torns = isLonger ? [torn, second(torn, 'after a torn restart')] : [torn];
+  const [wholeLast, tornLast] = [at(wholes, wholes.length - 1), at(torns, torns.length - 1)];
   const missed = 'a partition that missed the last round';
   for (const { name } of role.relations.filter((each) => isCarried(each.name))) {
-    claim(
-      `after a restart, ${missed} keeps the same \`${name}\``,
-      same(name, torn.next(name), whole.next(name)),
-    );
+    const title = `after a restart, ${missed} keeps the same \`${name}\``;
+    // The member may crash again at any time, so the disks must agree after every tick.
+    const runs = durable.includes(name) ? [...torns, ...wholes.slice(1)] : [tornLast];
+    const expected = (durable.includes(name) ? round : wholeLast).next(name);
+    for (const run of runs) claim(title, same(name, run.next(name), expected));
   }
   for (const { trigger } of barrier.sums) {
-    claim(`\`${trigger}\` is empty after a restart`, isEmpty(whole, trigger));
+    claim(
+      `\`${trigger}\` is empty after a restart`,
+      and(wholes.map((run) => isEmpty(run, trigger))),
+    );
   }
   const readsSum = (clause: Clause): boolean =>
     namesReadBy(clause).some((name) => barrier.sums.some(({ of }) => of === name));
@@ -116,23 +130,41 @@ export function recovers(layout: Layout, barrier: BarrierNames): void {
     const mayRepeat =
       hidesRepeats(step.before, channel) &&
       baseRole(step.before, channel.to) !== baseRole(step.before, role.name);
-    const sends = (run: Execution): FactSet =>
-      run.union(run.tick.derivations('send', name).filter(({ clause }) => !readsSum(clause)));
-    claim(
-      `after a restart, ${missed} sends the same \`${name}\` messages, and otherwise only repeats`,
-      all(messageSorts(round.tick, name), (message) =>
-        and([
-          implies(sends(whole)(message), sends(torn)(message)),
-          implies(
-            sends(torn)(message),
-            or([sends(whole)(message), and([boolean(mayRepeat), sends(round)(message)])]),
-          ),
-        ]),
-      ),
-    );
+    const derivations = (run: Execution) =>
+      run.tick.derivations('send', name).filter(({ clause }) => !readsSum(clause));
+    const sends =
+      (runs: readonly Execution[]): FactSet =>
+      (message) =>
+        or(runs.map((run) => run.union(derivations(run))(message)));
+    const eachClause = (run: Execution, holds: FactSet): readonly FactSet[] =>
+      derivations(run).map(
+        (each) => (message) => implies(run.union([each])(message), holds(message)),
+      );
+    const title = `after a restart, ${missed} sends the same \`${name}\` messages, and otherwise only repeats`;
+    const isAllowed: FactSet = (message) =>
+      or([sends(wholes)(message), and([boolean(mayRepeat), sends(beforeCrash)(message)])]);
+    const goals: readonly FactSet[] = [
+      ...wholes.flatMap((run) => eachClause(run, sends(torns))),
+      ...torns.flatMap((run) => eachClause(run, isAllowed)),
+      // A clause without an event remembers what it has sent, so each tick matters.
+      ...(isLonger && !mayRepeat
+        ? torns.map((run, index): FactSet => {
+            return (message) => iff(sends([run])(message), sends([at(wholes, index)])(message));
+          })
+        : []),
+      // The plan may have crashed before that tick, and so lost its messages.
+      ...(isLonger && !channel.flags.lossy ? eachClause(idle, nothing) : []),
+    ];
+    const formulas = goals.map((goal) => all(messageSorts(round.tick, name), goal));
+    // The solver does not get through the longer comparison as a whole.
+    for (const goal of isLonger ? formulas : [and(formulas)]) claim(title, goal);
   }
   claim(
     `after a restart, ${missed} faults only where the original does`,
-    implies(or(torn.tick.faults()), or([...whole.tick.faults(), ...round.tick.faults()])),
+    implies(faultsIn(torns), faultsIn([...wholes, ...beforeCrash])),
   );
+}
+
+function faultsIn(runs: readonly Execution[]): Formula {
+  return or(runs.flatMap(({ tick }) => tick.faults()));
 }

@@ -29,7 +29,7 @@ export function sumRelations(barrier: BarrierNames | null, side: Side): readonly
   if (barrier === null || barrier.sums.length === 0) return [];
   const { sums, snapshots, counters } = barrier;
   return side === 'moved'
-    ? [...sums.flatMap(({ of, shares }) => [of, shares]), ...Object.values(counters.process)]
+    ? [...sums.flatMap(({ of, shares, gathers }) => (gathers === undefined ? [of, shares] : [shares])), ...Object.values(counters.process)]
     : [
         ...sums.map(({ total }) => total),
         ...snapshots.map(({ copy }) => copy),
@@ -53,11 +53,16 @@ export function sumsAgree(layout: Layout, barrier: BarrierNames, ticks: Ticks): 
   counts(ticks, moved, counters.process, isTriggered);
   const ends = staying.facts(coordinator.ends)([]);
   for (const sum of sums) {
-    sharesAddUp(ticks, sum, ends);
+    const { gathers } = sum;
+    if (gathers === undefined) sharesAddUp(ticks, sum, ends);
     isTransient(layout, sum.trigger);
     behavesAs(proof, moved, sum.shares, 'collects the shares of a round', {
       now: ([number = PARTITION, ...fact]) =>
-        and([moved.facts(counters.process.number)([number]), moved.facts(sum.of)(fact)]),
+        and([
+          gathers === undefined ? smt.truth : moved.facts(counters.process.counts)([]),
+          moved.facts(counters.process.number)([number]),
+          moved.facts(gathers ?? sum.of)(fact),
+        ]),
       next: (fact) =>
         and([moved.facts(sum.shares)(fact), not(moved.facts(barrier.process.opens)([]))]),
     });
@@ -76,17 +81,29 @@ export function sumsAgree(layout: Layout, barrier: BarrierNames, ticks: Ticks): 
   }
 
   /** The original's tick with the given number, as the coordinator has recorded it. */
-  const recorded = (number: Term): Tick =>
+  const recorded = (number: Term, gathering?: Sum): Tick =>
     new Tick(original.program, original.role, ({ kind, relation }): FactSet => {
+      if (kind === 'atom' && relation === gathering?.gathers) {
+        const received = staying.facts(gathering.received);
+        return (fact) => some([intSort], (partition) => received([...partition, number, ...fact]));
+      }
       const total = sums.find(({ of }) => of === relation && kind === 'atom')?.total;
       const copy =
         total ??
         snapshots.find(
           ({ of, isStable }) => of === relation && kind === (isStable ? 'stable' : 'atom'),
         )?.copy;
-      demand(copy !== undefined, `\`${relation}\` is read together with a sum, but not recorded`);
+      demand(
+        copy !== undefined && kind !== 'expired',
+        `\`${relation}\` is read together with a sum, but not recorded`,
+      );
       return (fact) => staying.facts(copy)([number, ...fact]);
     });
+  const gathered = sums.flatMap((sum) =>
+    sum.gathers === undefined
+      ? []
+      : aggregatesGathered(layout, ticks, sum, ends, (number) => recorded(number, sum)),
+  );
   const reading = ({ clauses }: Tick['role'], names: readonly string[]) =>
     clauses.filter(
       (clause) =>
@@ -102,7 +119,9 @@ export function sumsAgree(layout: Layout, barrier: BarrierNames, ticks: Ticks): 
   );
   for (const { body, head } of originals) {
     const needsSum = body.some(
-      (each) => each.kind === 'atom' && sums.some(({ of }) => of === each.atom.relation),
+      (each) =>
+        each.kind === 'atom' &&
+        sums.some(({ of, trigger }) => [of, trigger].includes(each.atom.relation)),
     );
     demand(needsSum, `\`${head.relation}\` may be sent in a tick without sums`);
   }
@@ -121,7 +140,7 @@ export function sumsAgree(layout: Layout, barrier: BarrierNames, ticks: Ticks): 
       goal: all(messageSorts(original, name), (message) =>
         iff(
           sends(staying, images)(message),
-          inSomeTick((tick) => sends(tick, originals)(message)),
+          and([ends, inSomeTick((tick) => sends(tick, originals)(message))]),
         ),
       ),
     });
@@ -131,10 +150,10 @@ export function sumsAgree(layout: Layout, barrier: BarrierNames, ticks: Ticks): 
     title: 'the clauses that read sums divide by zero or overflow only where the original does',
     goal: implies(
       or(staying.faults(images)),
-      inSomeTick((tick) => or(tick.faults(originals))),
+      and([ends, inSomeTick((tick) => or(tick.faults(originals)))]),
     ),
   });
-  return [...originals, ...images];
+  return [...originals, ...images, ...gathered];
 }
 
 /** Shows that a process numbers the ticks in which a trigger holds, from 0. */
@@ -153,7 +172,7 @@ function counts({ proof }: Ticks, tick: Tick, names: CounterNames, isTriggered: 
 }
 
 /** Returns the aggregate that is a relation's only clause. */
-function aggregateOf(tick: Tick, name: string): Aggregation & { readonly operator: string } {
+function aggregateOf(tick: Tick, name: string): Aggregation & { readonly operator: string; readonly clause: Clause } {
   const [only, ...others] = tick.derivations('now', name);
   const { role } = tick;
   demand(
@@ -165,7 +184,7 @@ function aggregateOf(tick: Tick, name: string): Aggregation & { readonly operato
     !isInitial && relationNamed(role, name)?.durable === false,
     `the sum \`${name}\` is stored`,
   );
-  return { ...only.aggregation, operator: operatorOf(only.clause) };
+  return { ...only.aggregation, operator: operatorOf(only.clause), clause: only.clause };
 }
 
 /** Shows that the total combines the partitions' results into the result of the original. */
@@ -252,6 +271,77 @@ function sharesAddUp(ticks: Ticks, { of, trigger, total, received }: Sum, ends: 
     at(combined.inputs, 0).sorts.length === (isCount ? 2 : 1),
     `\`${total}\` folds other columns`,
   );
+}
+
+/**
+ * Shows that the total is the original's aggregate in each recorded tick, whose facts of the gathered
+ * relation are those of all partitions together. Returns the coordinator's clause.
+ */
+function aggregatesGathered(
+  layout: Layout,
+  { proof, original, staying }: Ticks,
+  { of, trigger, total, gathers = '' }: Sum,
+  ends: Formula,
+  recorded: (number: Term) => Tick,
+): Clause {
+  demand(layout.relationsAt('moved').includes(gathers), `\`${gathers}\` is not partitioned`);
+  const [whole, combined] = [aggregateOf(original, of), aggregateOf(staying, total)];
+  demand(
+    combined.shape === withTickColumn(whole.shape) &&
+      !layout.barrier?.sums.some((each) => namesReadBy(whole.clause).includes(each.of)),
+    `\`${total}\` is not the aggregate of \`${of}\``,
+  );
+  const groupSorts = whole.groupColumns.map((column) => at(original.sorts(of), column));
+  proof.claim({
+    lemma: 'tick',
+    title: `\`${of}\` holds only when \`${trigger}\` does`,
+    goal: implies(
+      some(groupSorts, whole.groups),
+      some(original.sorts(trigger), original.facts(trigger)),
+    ),
+    premises: () => original.premises(namesReadBy(whole.clause)),
+  });
+  const sameInTick: FactSet = ([number = PARTITION, ...group]) => {
+    const wanted = aggregateOf(recorded(number), of);
+    return and([
+      iff(combined.groups([number, ...group]), wanted.groups(group)),
+      ...wanted.inputs.map(({ sorts, holds }, index) =>
+        all(sorts, (value) =>
+          iff(at(combined.inputs, index).holds([number, ...group], value), holds(group, value)),
+        ),
+      ),
+    ]);
+  };
+  proof.claim({
+    lemma: 'protocol',
+    title: `\`${total}\` aggregates the \`${gathers}\` facts of all partitions when a round ends`,
+    goal: implies(ends, all([intSort, ...groupSorts], sameInTick)),
+  });
+  // A sum of some of the facts could overflow where that of all of them does not.
+  const values = at(combined.inputs, 0);
+  proof.claim({
+    lemma: 'faults',
+    title: `\`${total}\` divides by zero or overflows only where the original does`,
+    goal: and([
+      implies(
+        some([intSort, ...groupSorts], (group) =>
+          some(values.sorts, (value) => values.holds(group, value)),
+        ),
+        ends,
+      ),
+      implies(
+        or(staying.faults([combined.clause])),
+        some([intSort], (number) => or(recorded(at(number, 0)).faults([whole.clause]))),
+      ),
+    ]),
+  });
+  return combined.clause;
+}
+
+/** Returns the shape of an aggregation with one more plain column in front. */
+function withTickColumn(shape: string): string {
+  const [operators, inputs] = JSON.parse(shape) as [readonly unknown[], unknown];
+  return JSON.stringify([['plain', ...operators], inputs]);
 }
 
 /** Shows that a replicated relation is empty while the coordinator is settled, between rounds. */

@@ -1,7 +1,7 @@
 /** Describes the certificate of a plan in the reports of `optimize` and `trace`. */
 
 import { counted } from '../../base/counted.ts';
-import { CERTIFICATE_CONDITION } from '../../extract/exclusions.ts';
+import { CERTIFICATE_CONDITION } from '../../base/search-record.ts';
 import type { PlanDocument } from '../../plan/document.ts';
 import type { Stream } from '../terminal/terminal.ts';
 import { field, limitLines, violatedDependencyText } from './common.ts';
