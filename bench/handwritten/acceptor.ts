@@ -38,9 +38,6 @@ export class Acceptor implements Role {
       case 'p1a':
         this.#onP1a(...as('p1a', fact));
         break;
-      case 'uphold':
-        this.#promise(...as('uphold', fact));
-        break;
       case 'cut':
         this.#onCut(...as('cut', fact));
         break;
@@ -78,11 +75,11 @@ export class Acceptor implements Role {
   }
 
   #onP2a(proposer: number, command: Command, slot: number, number: number): void {
+    this.#promise(proposer, number);
     const top = this.#top;
     const effects = this.#effects;
     if (top === null) return;
     if (top.number !== number || top.proposer !== proposer) {
-      if (!isAbove(top.number, top.proposer, { number, proposer })) return;
       const rejection = [this.#me, command, slot, proposer, number, top.proposer, top.number];
       effects.send('p2b', proposer, rejection);
       return;

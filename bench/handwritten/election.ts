@@ -72,7 +72,6 @@ export class Election {
     for (let p = 0; p < this.#group.proposers; p++) {
       if (p !== this.#me) this.#effects.send('heartbeat', p, fact);
     }
-    for (let a = 0; a < this.#group.acceptors; a++) this.#effects.send('uphold', a, fact);
   }
 
   /** Starts an election if two consecutive checks saw no heartbeat. */

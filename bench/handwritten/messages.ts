@@ -11,7 +11,6 @@ export interface Messages {
   readonly get: readonly [client: number, id: number, key: number];
   readonly relayed: readonly [command: Command];
   readonly heartbeat: readonly [proposer: number, number: number];
-  readonly uphold: readonly [proposer: number, number: number];
   readonly p1a: readonly [proposer: number, number: number];
   readonly p1b: readonly [
     acceptor: number,
@@ -47,7 +46,6 @@ export interface Messages {
   readonly mark: readonly [replica: number, slot: number];
   readonly cut: readonly [slot: number];
   readonly trim: readonly [slot: number];
-  readonly prune: readonly [slot: number];
   readonly fetch: readonly [replica: number, slot: number];
   readonly snapshot: readonly [replica: number, slot: number, cells: number, sessions: number];
   readonly snapshotCell: readonly [replica: number, slot: number, key: number, value: string];

@@ -8,7 +8,7 @@ import { Election } from './election.ts';
 import { as, type Command, type Group } from './messages.ts';
 import type { Role } from './role.ts';
 
-/** The state of a slot that has not been pruned yet. */
+/** The state of a slot that has not been trimmed yet. */
 interface Instance {
   readonly command: Command;
   /** A bit set of the acceptors that voted for it in the current ballot. */
@@ -27,12 +27,8 @@ export class Proposer implements Role {
   #isLeading = false;
   #nextSlot = 0;
   readonly #instances = new Map<number, Instance>();
-  /**
-   * Watermarks from the replicas: no slot below `#trimmed` is resent, and none below `#pruned` is
-   * kept.
-   */
+  /** The watermark from the replicas. No slot below it is kept. */
   #trimmed = 0;
-  #pruned = 0;
 
   constructor(
     me: number,
@@ -63,10 +59,7 @@ export class Proposer implements Role {
         if (this.#isLeading) this.#propose(as('relayed', fact)[0]);
         break;
       case 'trim':
-        this.#trimmed = Math.max(this.#trimmed, as('trim', fact)[0]);
-        break;
-      case 'prune':
-        this.#onPrune(...as('prune', fact));
+        this.#onTrim(...as('trim', fact));
         break;
       case 'missing':
         this.#onMissing(...as('missing', fact));
@@ -156,14 +149,14 @@ export class Proposer implements Role {
     for (let r = 0; r < this.#group.replicas; r++) this.#effects.send('out', r, fact);
   }
 
-  #onPrune(slot: number): void {
-    for (; this.#pruned < slot; this.#pruned++) this.#instances.delete(this.#pruned);
+  #onTrim(slot: number): void {
+    for (; this.#trimmed < slot; this.#trimmed++) this.#instances.delete(this.#trimmed);
   }
 
   #onMissing(replica: number, slot: number): void {
     const instance = this.#instances.get(slot);
     if (instance?.isDecided === true) this.#effects.send('out', replica, [instance.command, slot]);
-    if (slot < this.#pruned) this.#effects.send('gone', replica, [this.#pruned]);
+    if (slot < this.#trimmed) this.#effects.send('gone', replica, [this.#trimmed]);
   }
 
   /** Resends the proposal or decision of each slot that is older than one timer period. */

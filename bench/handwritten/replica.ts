@@ -66,7 +66,6 @@ export class Replica implements Role {
     for (let a = 0; a < acceptors && safe !== null; a++) this.#effects.send('cut', a, [safe]);
     for (let p = 0; p < proposers && safe !== null; p++) {
       this.#effects.send('trim', p, [safe]);
-      this.#effects.send('prune', p, [safe]);
     }
     if (this.#learned.has(next)) return;
     for (let p = 0; p < proposers; p++) this.#effects.send('missing', p, [this.#me, next]);

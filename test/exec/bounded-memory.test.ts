@@ -57,7 +57,7 @@ test('Paxos holds about as many records after ten times as many commands', () =>
 });
 
 test('the test detects a proposer that never deletes its decisions', () => {
-  const clause = 'persist decided(_, s) until prunedTo(w), s < w';
+  const clause = 'persist decided(_, s) until lowest(w), s < w';
   const program = paxos((text) => {
     expect(text).toContain(clause);
     return text.replace(clause, 'persist decided');

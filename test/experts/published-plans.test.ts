@@ -55,7 +55,7 @@ const published: readonly {
     machines: 29,
     plan: {
       proposer: [
-        { sends: ['heartbeat', 'p1a', 'relayed', 'uphold'] },
+        { sends: ['heartbeat', 'p1a', 'relayed'] },
         { sends: ['p2a'], by: '(s)' },
         { sends: ['gone', 'out'], by: '(s)' },
       ],
@@ -63,7 +63,7 @@ const published: readonly {
       replica: [
         {
           sends: [
-            ...['answer', 'cut', 'fetch', 'mark', 'missing', 'prune', 'snapshot', 'snapshotCell'],
+            ...['answer', 'cut', 'fetch', 'mark', 'missing', 'snapshot', 'snapshotCell'],
             ...['snapshotSession', 'trim'],
           ],
         },

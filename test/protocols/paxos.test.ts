@@ -103,7 +103,8 @@ test('no relation grows with history', () => {
   expect(run.stop).toBe('done');
   for (const [relation, size] of run.sizes) {
     // The store has 100 keys. Everything else is bounded by the commands in flight.
-    const bound = relation.endsWith('.cell') ? 100 : 40;
+    // A candidate that lost an election keeps one log per acceptor until its next attempt.
+    const bound = relation.endsWith('.cell') ? 100 : relation.endsWith('.entry') ? 150 : 40;
     expect({ relation, size: Math.min(size, bound) }).toEqual({ relation, size });
   }
 });
