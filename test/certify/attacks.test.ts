@@ -37,9 +37,11 @@ describe('an edit of a plan is certified only if it keeps the behaviour', () => 
   test('a small sample', () => expectSound(representative, 4));
   for (const { name } of steppingRules) test(name, soak, () => expectSound(name, 20));
 
-  test('the comparison finds an edit that changes the behaviour', soak, () => {
+  test('the comparison finds an edit that changes the behaviour', () => {
     const text = ruleNamed(representative).examples.fires[0]?.program ?? '';
-    expect(differenceOf(load(text), load(text.replace('persist cell', '')))).not.toBeNull();
+    // The edit adds an answer. A missing one could pass for a lost or overtaken message.
+    const edited = text.replace('get(c, k), cell(k, x)', 'get(c, k), cell(_, x)');
+    expect(differenceOf(load(text), load(edited))).not.toBeNull();
   });
 });
 
