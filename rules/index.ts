@@ -5,6 +5,7 @@ import { alias } from './alias/rule.ts';
 import { decoupleAsymmetric } from './decouple/asymmetric/rule.ts';
 import { decoupleAsymmetricPartitioned } from './decouple/asymmetric-partitioned/rule.ts';
 import { decoupleFunctional } from './decouple/functional/rule.ts';
+import { decoupleJournal } from './decouple/journal/rule.ts';
 import { decoupleMonotonic } from './decouple/monotonic/rule.ts';
 import { decoupleMonotonicParts } from './decouple/monotonic-parts/rule.ts';
 import { decoupleMutuallyIndependent } from './decouple/mutually-independent/rule.ts';
@@ -76,6 +77,7 @@ export const rules: readonly Rule[] = [
   decoupleMonotonic,
   decoupleMonotonicParts,
   decoupleStateMachine,
+  decoupleJournal,
   decoupleAsymmetric,
   decoupleAsymmetricPartitioned,
   partitionCoHashing,

@@ -353,6 +353,7 @@ async function search(
         const profile = slowProfile(after);
         return profile === null ? null : rateOf(profile, role, clause);
       },
+      certify: certifyStep,
       fits: (after) => machinesOf(after) <= (request.machinesMax ?? Number.POSITIVE_INFINITY),
       optimizesLatency: request.objective === 'latency',
     },

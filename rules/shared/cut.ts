@@ -87,12 +87,6 @@ export function draftOf(clause: Term<Payload>): DraftClause {
   return { kind: 'new', term: clause, clause: termClause(clause) };
 }
 
-/** Returns a function that drafts a clause, reusing its e-class if the site already has it. */
-export function drafterFor(site: Site): (clause: Clause) => DraftClause {
-  const known = new Map(site.clauses.map((each) => [each.clause, each]));
-  return (clause) => known.get(clause) ?? site.draft(clause);
-}
-
 /**
  * Lists the channels of a construction as forwards. The broadcasts among them refer to the
  * parameter for the number of partitions.

@@ -21,8 +21,3 @@ export function relationOver(
   }));
   return volatile(name, typed);
 }
-
-/** Joins words in camel case. */
-export function nameAfter(first: string, ...rest: readonly string[]): string {
-  return [first, ...rest.map((word) => `${word.charAt(0).toUpperCase()}${word.slice(1)}`)].join('');
-}

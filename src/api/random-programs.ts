@@ -8,6 +8,7 @@
 
 import { defined } from '../base/assert.ts';
 import type { Prng } from '../base/prng.ts';
+import { camelCase } from '../base/unused-name.ts';
 import {
   atom,
   binary,
@@ -237,7 +238,7 @@ const clashWithDeclarations: Edit = (program, prng) => {
   const declared = [...program.channels, ...program.roles.flatMap((role) => role.relations)];
   const names = declared.flatMap(({ name }) => [
     ...SUFFIXES.map((suffix) => `${name}${suffix}`),
-    ...program.roles.map((role) => `${role.name}${name.charAt(0).toUpperCase()}${name.slice(1)}`),
+    ...program.roles.map((role) => camelCase(role.name, name)),
   ]);
   const added = [...new Set(names)]
     .filter((name) => !namesIn(program).has(name) && prng.chance(0.3))

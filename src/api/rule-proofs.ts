@@ -8,6 +8,7 @@ import { at } from '../base/assert.ts';
 import { Prng } from '../base/prng.ts';
 import { type Link, linksOf } from '../certify/chain.ts';
 import type { StepCertificate } from '../certify/proof.ts';
+import { certifyStep } from '../certify/step.ts';
 import { type SingleStep, singleSteps } from '../extract/single-steps.ts';
 import { printProgram } from '../ir/print/program.ts';
 import type { Program } from '../ir/program.ts';
@@ -80,6 +81,7 @@ const triesMax = 10;
 
 const facts: ProgramFacts = {
   ...NO_FACTS,
+  certify: certifyStep,
   difference: (before, after) => findAnswerDifference(before, after, { seed: 0, functions: {} }),
 };
 

@@ -44,3 +44,8 @@ export interface SearchReport {
 
 /** The name under which the checker's refusals appear among the rejected rewrites. */
 export const CERTIFICATE_CONDITION = 'certificate';
+
+/** Identifies a rejection. Matches that are rejected for the same reason share one record. */
+export function rejectionKey({ rule, at, condition, reason }: RejectedRewrite): string {
+  return JSON.stringify([rule, at, condition, reason]);
+}

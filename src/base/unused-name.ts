@@ -6,3 +6,8 @@ export function unusedName(hint: string, taken: ReadonlySet<string>): string {
   for (let number = 2; taken.has(name); number += 1) name = `${hint}${number}`;
   return name;
 }
+
+/** Joins words in camel case: `leader` and `reply` become `leaderReply`. */
+export function camelCase(first: string, ...rest: readonly string[]): string {
+  return [first, ...rest.map((word) => `${word.charAt(0).toUpperCase()}${word.slice(1)}`)].join('');
+}

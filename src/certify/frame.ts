@@ -4,10 +4,9 @@
  */
 
 import { canonicalJson } from '../base/digest.ts';
-import { atomOf } from '../ir/clause.ts';
 import { printExpression } from '../ir/print/expression.ts';
-import type { Channel, Invariant, Program, Role } from '../ir/program.ts';
-import { baseRole, channelNamed, roleNamed } from '../ir/schema.ts';
+import type { Channel, Program, Role } from '../ir/program.ts';
+import { baseRole, channelNamed, relationsIn, roleNamed } from '../ir/schema.ts';
 import { membersOf, partitionsOf } from '../ir/size.ts';
 import { sameTypes } from './compare.ts';
 import { equivalent } from './product.ts';
@@ -77,12 +76,10 @@ function checkDefinitions({ before, after, proof }: Step): void {
  */
 function checkSpecification({ before, after }: Step, accounted: Accounted): void {
   demand(canonicalJson(before.history) === canonicalJson(after.history), 'the history changed');
-  const namesIn = ({ body, conclusion }: Invariant): readonly string[] =>
-    [...body, ...conclusion].flatMap((literal) => atomOf(literal)?.relation ?? []);
   const isCut = before.roles.length < after.roles.length || accounted.partitioned !== undefined;
   for (const invariant of before.invariants) {
     const kept = after.invariants.find(({ name }) => name === invariant.name);
-    const mayChange = namesIn(invariant).some((name) => accounted.channels.includes(name));
+    const mayChange = relationsIn(invariant).some((name) => accounted.channels.includes(name));
     demand(
       kept === undefined
         ? isCut && invariant.scope === 'now'

@@ -260,7 +260,11 @@ function checkDeclarations(step: Step, witness: SlowPath, role: Role, image: Rol
  * Pairs the clauses that both roles have, with `ready` in place of the channel. The others are the
  * original's clauses that store a message in the shared relation, and the generated ones.
  */
-function matchClauses({ channel, shared, ready, waiting, raise }: SlowPath, role: Role, image: Role) {
+function matchClauses(
+  { channel, shared, ready, waiting, raise }: SlowPath,
+  role: Role,
+  image: Role,
+) {
   const stores = clausesOf(role, 'now', shared).filter(
     ({ body: [only, ...more] }) =>
       only?.kind === 'atom' && only.atom.relation === channel && more.length === 0,

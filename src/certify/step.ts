@@ -16,6 +16,7 @@ import { relay, tail } from './forwarding.ts';
 import { checkFrame } from './frame.ts';
 import { fusion } from './fusion.ts';
 import { InferredPremises } from './inferred.ts';
+import { journal } from './journal.ts';
 import { lagging } from './lagging.ts';
 import { mapping } from './mapping.ts';
 import { ownMessagesStay } from './own-messages.ts';
@@ -75,8 +76,10 @@ const withMemberIds = memoized(
 );
 
 function argue(step: Step): Accounted {
-  if (step.witness.subject !== null && step.witness.argument.kind !== 'none') ownMessagesStay(step);
-  return match(step.witness.argument)
+  const { subject, argument } = step.witness;
+  // Nothing depends on the follower of a journal, and its argument excludes messages from it.
+  if (subject !== null && !['none', 'journal'].includes(argument.kind)) ownMessagesStay(step);
+  return match(argument)
     .with({ kind: 'none' }, () => {
       throw new NotCovered('the certificate checker has no argument for this rule');
     })
@@ -86,6 +89,7 @@ function argue(step: Step): Accounted {
     .with({ kind: 'split' }, () => split(step))
     .with({ kind: 'partition' }, ({ keys }) => partition(step, keys))
     .with({ kind: 'protocol' }, (witness) => protocol(step, witness))
+    .with({ kind: 'journal' }, (names) => journal(step, names))
     .with({ kind: 'relay' }, () => relay(step))
     .with({ kind: 'tail' }, () => tail(step))
     .with({ kind: 'lagging' }, () => lagging(step))

@@ -9,8 +9,9 @@
 
 import { at } from '../base/assert.ts';
 import { reachable } from '../base/graph.ts';
-import { atomOf, type Clause, type ClauseKind } from '../ir/clause.ts';
+import type { Clause, ClauseKind } from '../ir/clause.ts';
 import type { Program, Role } from '../ir/program.ts';
+import { relationsIn } from '../ir/schema.ts';
 import { type Column, printType, type Type } from '../ir/type.ts';
 import { and, equal, falsity, implies, not, or } from '../smt/build.ts';
 import type { Formula, Term } from '../smt/formula.ts';
@@ -305,9 +306,7 @@ export function dominatedBy(sorts: readonly Sort[], order: Order, better: FactSe
 
 /** Leaves the step uncertified if an invariant mentions a name whose facts may differ. */
 export function unwatched({ after }: Step, name: string): void {
-  const watching = after.invariants.find(({ body, conclusion }) =>
-    [...body, ...conclusion].some((literal) => atomOf(literal)?.relation === name),
-  );
+  const watching = after.invariants.find((each) => relationsIn(each).includes(name));
   covered(watching === undefined, `the invariant \`${watching?.name}\` mentions \`${name}\``);
 }
 

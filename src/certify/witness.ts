@@ -130,6 +130,14 @@ const stream: z.ZodType<StreamNames> = names(
     .nullable(),
 });
 
+const journalPart = names('stored', 'sent', 'received');
+
+const journal = names('writes', 'written', 'applied', 'ack').extend({
+  kind: z.literal('journal'),
+  header: journalPart,
+  crossings: list(journalPart.extend(names('of', 'size', 'receivedCount', 'taken').shape)),
+});
+
 const argument: z.ZodType<Argument> = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('none') }),
   z.object({ kind: z.literal('equivalent') }),
@@ -174,6 +182,7 @@ const argument: z.ZodType<Argument> = z.discriminatedUnion('kind', [
     queue: name,
     pause: name,
   }),
+  journal,
   z.object({ kind: z.literal('partition'), keys }),
   z.object({
     kind: z.literal('protocol'),
@@ -206,6 +215,7 @@ export type Argument =
   | { readonly kind: 'fusion'; readonly first: string; readonly second: string }
   | BroadcastTree
   | ProtocolWitness
+  | JournalNames
   | { readonly kind: 'partition'; readonly keys: Keys };
 
 /** The role loses clauses that never fire, or whose results nothing observes. */
@@ -405,6 +415,22 @@ export interface StreamNames
   readonly acknowledgements:
     | (Names<'open' | 'closed' | 'waits' | 'done' | 'taken'> & { readonly held: readonly Copy[] })
     | null;
+}
+
+/** Numbered facts that the sender has on disk (`stored`) and sends. The receiver buffers them. */
+export type JournalPart = Names<'stored' | 'sent' | 'received'>;
+
+/**
+ * The generated names of a journal, as `rules/decouple/journal/protocol.ts` describes them. The
+ * sender adds an entry in each tick in which `writes` holds, and counts them in `written`. The
+ * receiver counts them in `applied`, and reports that number on `ack`.
+ */
+export interface JournalNames extends Names<'writes' | 'written' | 'applied' | 'ack'> {
+  readonly kind: 'journal';
+  /** The number of facts of each crossing in an entry. */
+  readonly header: JournalPart;
+  /** What an entry holds: the facts of `of` at the sender, which become `taken` at the receiver. */
+  readonly crossings: readonly (JournalPart & Names<'of' | 'size' | 'receivedCount' | 'taken'>)[];
 }
 
 /** A column of every fact of a role's relation, or of every message that the role receives. */

@@ -6,7 +6,11 @@
  * in the final space only if the checker has certified it.
  */
 
-import { CERTIFICATE_CONDITION, type RejectedRewrite } from '../base/search-record.ts';
+import {
+  CERTIFICATE_CONDITION,
+  type RejectedRewrite,
+  rejectionKey,
+} from '../base/search-record.ts';
 import type { Argument } from '../certify/witness.ts';
 import { type ConditionResult, no, yes } from '../prove/condition-result.ts';
 import type { Match, PassMatch, Rule } from '../rewrite/rule.ts';
@@ -34,20 +38,21 @@ export class Exclusions {
 
   /** Records a verdict for all rewrites with the same doubt. A refusal is final. */
   resolve(doubt: RejectedRewrite, isCertified: boolean): void {
-    const key = keyOf(doubt);
+    const key = rejectionKey(doubt);
     this.#doubts.set(key, isCertified && this.#doubts.get(key) !== false);
   }
 
   /** Checks whether the checker has certified a rewrite in spite of this rejection. */
   isOverruled(record: RejectedRewrite): boolean {
-    return this.#doubts.get(keyOf(record)) === true;
+    return this.#doubts.get(rejectionKey(record)) === true;
   }
 
   /** Stops offering the rewrites whose doubts are open. Returns true if there were any. */
   closeDoubts({ applications }: Saturated): boolean {
     const wereOffered = this.#offersDoubted;
     this.#offersDoubted = false;
-    const isOpen = ({ doubt }: Application) => doubt !== null && !this.#doubts.has(keyOf(doubt));
+    const isOpen = ({ doubt }: Application) =>
+      doubt !== null && !this.#doubts.has(rejectionKey(doubt));
     return wereOffered && [...applications.values()].some(isOpen);
   }
 
@@ -72,14 +77,10 @@ export class Exclusions {
       application !== undefined &&
       (this.#applications.has(application) ||
         (application.doubt !== null &&
-          !(this.#doubts.get(keyOf(application.doubt)) ?? this.#offersDoubted)) ||
+          !(this.#doubts.get(rejectionKey(application.doubt)) ?? this.#offersDoubted)) ||
         this.rejected.filter(({ rule }) => rule === application.rule.name).length >= refusalsMax);
     return spaceWithout(space, (node) => isExcluded(applications.get(node)));
   }
-}
-
-function keyOf({ rule, at, condition, reason }: RejectedRewrite): string {
-  return JSON.stringify([rule, at, condition, reason]);
 }
 
 /** Makes a rule reject the matches for which it has no argument that the checker could certify. */

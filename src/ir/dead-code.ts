@@ -1,10 +1,10 @@
 /** Finds the clauses of a role that can never fire, and those whose results nothing observes. */
 
 import { reachable } from '../base/graph.ts';
-import { atomOf, type Clause, type Literal, readsOf } from './clause.ts';
+import { type Clause, type Literal, readsOf } from './clause.ts';
 import { isAlwaysFalse } from './constant.ts';
 import type { Channel, Program, Role } from './program.ts';
-import { roleNamed } from './schema.ts';
+import { relationsIn, roleNamed } from './schema.ts';
 
 /** Checks whether no client and no clause sends on the channel. */
 export function isSilent(program: Program, { name, from }: Channel): boolean {
@@ -32,9 +32,7 @@ export function withoutDeadCode(program: Program, role: Role, silent: readonly s
   const observed = [
     ...firing.filter(({ kind }) => kind === 'send').flatMap(readsOf),
     ...role.relations.filter(({ durable }) => durable).map(({ name }) => name),
-    ...program.invariants
-      .flatMap(({ body, conclusion }) => [...body, ...conclusion])
-      .flatMap((literal) => atomOf(literal)?.relation ?? []),
+    ...program.invariants.flatMap(relationsIn),
   ];
   const live = reachable(observed, (name) =>
     firing.filter(({ head }) => head.relation === name).flatMap(readsOf),

@@ -2,7 +2,8 @@
 
 import { groupBy } from '../base/collections.ts';
 import { memoized } from '../base/memoized.ts';
-import type { Channel, Dependency, Program, Role } from './program.ts';
+import { atomOf } from './clause.ts';
+import type { Channel, Dependency, Invariant, Program, Role } from './program.ts';
 import { type Column, printType } from './type.ts';
 
 /** The schema of something that a body atom can read. `members` is the member list of a role. */
@@ -129,4 +130,9 @@ const memberLists = memoized((roles: readonly Role[]): ReadonlyMap<string, Visib
  */
 export function isStatic(kind: Visible['kind']): boolean {
   return kind === 'static' || kind === 'members';
+}
+
+/** Returns the relations and channels that an invariant mentions. */
+export function relationsIn({ body, conclusion }: Invariant): readonly string[] {
+  return [...body, ...conclusion].flatMap((literal) => atomOf(literal)?.relation ?? []);
 }

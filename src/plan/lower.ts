@@ -6,12 +6,13 @@
 
 import { defined } from '../base/assert.ts';
 import { groupBy } from '../base/collections.ts';
-import { unusedName } from '../base/unused-name.ts';
+import { camelCase, unusedName } from '../base/unused-name.ts';
 import { type Atom, atomOf, type Clause, type HeadArgument, type Literal } from '../ir/clause.ts';
 import { int } from '../ir/expression.ts';
 import { namesIn, withoutCapture } from '../ir/names.ts';
 import { keyExpression } from '../ir/partition-key.ts';
 import type { Channel, Invariant, Program, Role } from '../ir/program.ts';
+import { relationsIn } from '../ir/schema.ts';
 import type { PlacedComponent, Placement } from './placement.ts';
 
 export interface Lowered {
@@ -243,10 +244,6 @@ function routeUnread(channel: Channel, componentsOf: Indexed['components']): Cha
   return needsRoute ? { ...channel, route: [int(0)] } : channel;
 }
 
-function relationsIn({ body, conclusion }: Invariant): readonly string[] {
-  return [...body, ...conclusion].flatMap((literal) => atomOf(literal)?.relation ?? []);
-}
-
 /**
  * A `now` invariant is about one process, so it survives only if one role has all its relations.
  */
@@ -260,7 +257,7 @@ function isStillLocal(invariant: Invariant, roles: readonly Role[]): boolean {
 
 /**
  * Names the components. The home component keeps the role's name. The others are named after the
- * first channel that they send, preferring channels of the original.
+ * first channel that they send, preferring channels of the original that leave the member.
  */
 function nameComponents(base: Program, placement: Placement): readonly string[] {
   const introduced = new Set(placement.forwards.map((forward) => forward.channel.name));
@@ -272,13 +269,13 @@ function nameComponents(base: Program, placement: Placement): readonly string[] 
   return placement.components.map((component) => {
     if (component.home) return component.role;
     const sends = component.clauses.filter((clause) => clause.kind === 'send');
+    const old = sends.filter((clause) => !introduced.has(clause.head.relation));
     const main =
-      sends.find((clause) => !introduced.has(clause.head.relation)) ??
+      old.find(({ head }) => head.destination?.kind !== 'me') ??
+      old[0] ??
       sends[0] ??
       component.clauses[0];
-    const suffix = main?.head.relation ?? 'Part';
-    const stem = `${component.role}${suffix.charAt(0).toUpperCase()}${suffix.slice(1)}`;
-    const name = unusedName(stem, taken);
+    const name = unusedName(camelCase(component.role, main?.head.relation ?? 'Part'), taken);
     taken.add(name);
     return name;
   });

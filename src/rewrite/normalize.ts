@@ -8,7 +8,6 @@
 
 import { defined } from '../base/assert.ts';
 import { CERTIFICATE_CONDITION, type RejectedRewrite } from '../base/search-record.ts';
-import { certifyStep } from '../certify/step.ts';
 import { withoutCapture } from '../ir/names.ts';
 import type { Program } from '../ir/program.ts';
 import type { Solver } from '../smt/solver.ts';
@@ -104,14 +103,15 @@ async function checked(
   { solver, signal }: NormalizeOptions,
 ): Promise<Outcome> {
   if (outcome.kind === 'declined' || rule.taken !== 'if-needed') return outcome;
-  const { before, after } = match;
+  const { before, after, facts } = match;
   const witness = { subject: null, roles: {}, argument: rule.witness(match) };
-  const { status, problems } = await certifyStep(before, after, witness, solver, signal);
-  if (status === 'certified') return outcome;
+  const certificate = await facts.certify?.(before, after, witness, solver, signal);
+  const [reason] = certificate?.problems ?? ['the certificate checker is unavailable'];
+  if (reason === undefined) return outcome;
   return {
     kind: 'declined',
     condition: CERTIFICATE_CONDITION,
-    reason: problems[0] ?? 'the certificate checker has no proof for it',
+    reason,
     verdict: 'unknown',
     counterexample: [],
   };

@@ -1,6 +1,8 @@
-/** Measurements and constraints that passes use to decide whether a rewrite is worthwhile. */
+/** Measurements, constraints and checks that passes use to decide on a rewrite. */
 
+import type { Witness } from '../certify/witness.ts';
 import type { Program } from '../ir/program.ts';
+import type { Solver } from '../smt/solver.ts';
 
 /** Results of simulating the program. A null result means that the value was not measured. */
 export interface ProgramFacts {
@@ -17,6 +19,18 @@ export interface ProgramFacts {
   readonly difference: ((before: Program, after: Program) => string | null) | null;
   /** As `rate`, for a rewritten program in a run that is slow enough for timeouts to expire. */
   readonly rateWithTimeouts: (after: Program, role: string, clause: string) => number | null;
+  /**
+   * The certificate checker, or null if it is unavailable. A certified step has no problems.
+   */
+  readonly certify:
+    | ((
+        before: Program,
+        after: Program,
+        witness: Witness,
+        solver: Solver,
+        signal?: AbortSignal,
+      ) => Promise<{ readonly problems: readonly string[] }>)
+    | null;
   /** Whether a rewritten program stays within the machine limit. */
   readonly fits: (after: Program) => boolean;
   /** Whether the objective is latency. */
@@ -30,6 +44,7 @@ export const NO_FACTS: ProgramFacts = {
   repetitions: () => null,
   difference: null,
   rateWithTimeouts: () => null,
+  certify: null,
   fits: () => true,
   optimizesLatency: false,
 };

@@ -7,7 +7,7 @@
  * - A *pass* rewrites the whole program before the search starts (ADR 5).
  */
 
-import type { Argument, ProtocolWitness } from '../certify/witness.ts';
+import type { Argument, JournalNames, ProtocolWitness } from '../certify/witness.ts';
 import type { ClassId } from '../egraph/ids.ts';
 import type { Rule as EGraphRule } from '../egraph/rule.ts';
 import type { Term } from '../egraph/term.ts';
@@ -98,7 +98,7 @@ export type Proposal =
        */
       readonly partitioning?: Policy;
       /** The names of a generated protocol, which are the witness of the cut. */
-      readonly protocol?: ProtocolWitness;
+      readonly protocol?: ProtocolWitness | JournalNames;
       readonly summary: string;
     }
   | { readonly kind: 'partition'; readonly policy: Policy; readonly summary: string };
@@ -285,4 +285,10 @@ export function equation(rule: Omit<EquationRule, 'kind'>): EquationRule {
 /** Defines a pass, checking that its conditions accept the changes that it proposes. */
 export function passRule<Change>(rule: PassDefinition<Change>): PassRule {
   return { kind: 'program', ...rule };
+}
+
+/** Returns a function that drafts a clause, reusing its e-class if the site already has it. */
+export function drafterFor(site: Site): (clause: Clause) => DraftClause {
+  const known = new Map(site.clauses.map((each) => [each.clause, each]));
+  return (clause) => known.get(clause) ?? site.draft(clause);
 }

@@ -8,7 +8,12 @@
 
 import { defined } from '../base/assert.ts';
 import { canonicalJson } from '../base/digest.ts';
-import type { RejectedRewrite, SearchReport, StopReason } from '../base/search-record.ts';
+import {
+  type RejectedRewrite,
+  rejectionKey,
+  type SearchReport,
+  type StopReason,
+} from '../base/search-record.ts';
 import { yieldToEventLoop } from '../base/time-slice.ts';
 import type { ClassId, NodeId } from '../egraph/ids.ts';
 import { Saturation } from '../egraph/saturate.ts';
@@ -347,10 +352,10 @@ class Search {
 
   /** Returns the record of a rejection. Matches that fail in the same way share one. */
   #decline(rule: string, { site }: Match, rejection: Rejection): RejectedRewrite {
-    const at = site.component.role;
     const { kind: _, ...refusal } = rejection;
-    const key = JSON.stringify([rule, at, refusal.condition, refusal.reason]);
-    const record = this.#declined.get(key) ?? { rule, at, ...refusal };
+    const found = { rule, at: site.component.role, ...refusal };
+    const key = rejectionKey(found);
+    const record = this.#declined.get(key) ?? found;
     this.#declined.set(key, record);
     return record;
   }

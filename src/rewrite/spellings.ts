@@ -9,7 +9,7 @@ import type { Witness } from '../certify/witness.ts';
 import type { NodeId } from '../egraph/ids.ts';
 import type { Program } from '../ir/program.ts';
 import type { ComponentView } from './component-view.ts';
-import type { EquationRule, Respelling, Site } from './rule.ts';
+import { drafterFor, type EquationRule, type Site } from './rule.ts';
 import type { SearchSpace } from './space.ts';
 
 /** Resolves to true if the certificate checker proves that `after` refines `before`. */
@@ -51,7 +51,7 @@ export async function addSpellings(
         if (found.size >= SPELLINGS_MAX) return site.cutOff('spellings of a role');
         const { argument, summary } = respelling;
         const witness = { subject: null, roles: {}, argument };
-        const drafts = draftsOf(site, respelling);
+        const drafts = respelling.clauses.map(drafterFor(site));
         const view = space.viewOfDraft({
           ...site.view.component,
           clauses: drafts.map(({ clause }) => clause),
@@ -75,9 +75,4 @@ export async function addSpellings(
   await visit(written, []);
   space.egraph.rebuild();
   return found;
-}
-
-function draftsOf(site: Site, { clauses }: Respelling) {
-  const known = new Map(site.clauses.map((each) => [each.clause, each]));
-  return clauses.map((clause) => known.get(clause) ?? site.draft(clause));
 }

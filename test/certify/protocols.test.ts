@@ -74,6 +74,8 @@ const alarms = `${cells}  ${reads}  relation alarm(x: int)  relation alarms(x: i
 const collectsGarbage = program(
   `durable ${ranks}  durable ${cells}(k, x) until raised(x)  ${reads}, !raised(x)`,
 );
+const gathering = program(`${cells}  weight(sum<x, k>) :- raise(_, _), cell(k, x), x > 0
+  level@c(n) :~ raise(c, _), weight(n)  level@c(0) :~ raise(c, _), !weight(_)  ${reads}`);
 const delayedAlarms = program(`${alarms}  alarm(x) :- after 5 since cell(_, x)`);
 const beating = program(`${cells}  timer beat every 9  level@c(k) :~ put(c, k, _)
   answer@c(k, x) :~ beat(), cell(k, x), client(c)`);
@@ -103,6 +105,13 @@ describe('a correct step', soak, () => {
         low(min<x>, c) :- raise(c, _), cell(_, x)  high(c, max<x>) :- raise(c, _), cell(_, x)
         total@c(a, b) :~ low(a, c), high(c, b)  ${reads}`),
     ],
+    ...['collect<k, x>', 'max<x, k>', 'collect<k> default [] over raise(c, _)'].map((value) => [
+      `the gathered ${value}`,
+      sealing,
+      program(`${cells}  found(c, ${value}) :- raise(c, _), cell(k, x)
+        level@c(1) :~ found(c, ${value.startsWith('max') ? '_, _' : '_'})  ${reads}`),
+    ]),
+    ['the absence of a gathered sum', sealing, gathering],
     [
       'a sum next to the disk',
       sealing,
@@ -268,6 +277,18 @@ const forgeries: readonly Forgery[] = [
     what: 'a witness that takes a relation with columns for a flag',
     rule: sealing,
     witness: [['"takes":"serverTakes"', '"takes":"serverUnlocked"']],
+  },
+  {
+    what: 'a gathered sum without its filter',
+    rule: sealing,
+    original: gathering,
+    text: [[/(weightTotal\(j, sum.*?),\s+x > 0/s, '$1']],
+  },
+  {
+    what: 'the absence of a sum before all shares have arrived',
+    rule: sealing,
+    original: gathering,
+    text: [[/(!weightTotal\(j, _\).*?),\s+serverEnds\(\)/s, '$1']],
   },
   {
     what: 'a witness with a name that the plan lacks',

@@ -5,6 +5,7 @@
 
 import { afterAll, expect, test } from 'vitest';
 import { passes } from '../../rules/index.ts';
+import { CERTIFICATE_CONDITION } from '../../src/base/search-record.ts';
 import { createSolver } from '../../src/smt/solver.ts';
 import { soakUnless } from '../support/tiers.ts';
 import { passMutants } from './mutants/passes/all.ts';
@@ -39,7 +40,10 @@ for (const mutant of passMutants) {
 
 test('every condition with a counterexample has a mutant', () => {
   const shown = passes.flatMap((rule) =>
-    rule.examples.rejects.map((each) => `${rule.name} ${each.condition}`),
+    // The certificate checker cannot be left out.
+    rule.examples.rejects
+      .filter(({ condition }) => condition !== CERTIFICATE_CONDITION)
+      .map((each) => `${rule.name} ${each.condition}`),
   );
   const done = passMutants.map((each) => `${each.rule} ${each.without}`);
   expect(shown.filter((each) => !done.includes(each))).toEqual([]);

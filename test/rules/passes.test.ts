@@ -1,8 +1,10 @@
 /** The contract that every whole-program pass must meet, checked on its own examples. */
+
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { passes } from '../../rules/index.ts';
+import { CERTIFICATE_CONDITION } from '../../src/base/search-record.ts';
 import { printProgram } from '../../src/ir/print/program.ts';
 import type { Program } from '../../src/ir/program.ts';
 import { planProblems } from '../../src/plan/check.ts';
@@ -68,6 +70,9 @@ const summaries: Readonly<Record<string, readonly string[]>> = {
     'server.3 computes the `sum<x, part>` of `line` before sending, instead of store.1',
   ],
   'normalize/send-once': ['sends each `copy` of server.4 once'],
+  'normalize/slow-path': Array(3).fill(
+    'handles `put` at once unless it changes `terms`, and otherwise raises that first',
+  ),
   'normalize/ask-quorum': [
     'sends `copy` to 2 of 3 members, round-robin by `x`, and to all after a retransmission',
   ],
@@ -150,6 +155,9 @@ const reasons: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'plain-columns': '`copy` merges its facts in a lattice column',
     'repeats-harmless':
       '`copy` is read together with facts that may change before a duplicate arrives',
+  },
+  'normalize/slow-path': {
+    certificate: 'a `put` message that waits on disk may be handled twice after a crash',
   },
   'normalize/share-definitions': {
     unwatched: 'the invariant `got` refers to `known`',
@@ -234,7 +242,7 @@ for (const rule of passes) {
   test(`${rule.name} rejects each counterexample by the named condition`, async () => {
     const given: Record<string, string> = {};
     for (const { program, role, condition } of rule.examples.rejects) {
-      expect(rule.where.map((each) => each.name)).toContain(condition);
+      expect([...rule.where.map((each) => each.name), CERTIFICATE_CONDITION]).toContain(condition);
       const { steps, declined } = await rewritten(load(program), rule);
       expect(steps.map((each) => each.summary)).toEqual([]);
       const own = declined.filter((each) => each.at === role);

@@ -59,6 +59,14 @@ describe('the handed cases', () => {
     expect(plan.trace.at(-1)).toMatchObject({ rule: 'partition/co-hashing', at: 'replica' });
   });
 
+  test('textbook Paxos gets twice its throughput', soak, async () => {
+    const plan = await planOf(caseText('textbook-paxos'), 20);
+    expect(rulesOf(plan)).toEqual(
+      expect.arrayContaining(['normalize/slow-path', 'partition/sealing']),
+    );
+    expect(gainOf(plan)).toBeGreaterThan(2);
+  });
+
   const inlinedRival = shippedText('paxos')
     .replace('seen(i, n) :- rival(i, n)', '')
     .replace('rival(i, n) :- p2b', 'seen(i, n) :- p2b');

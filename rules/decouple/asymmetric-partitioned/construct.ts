@@ -66,19 +66,19 @@ export interface KeyedStreams extends Construction {
 
 /**
  * Generates the barrier protocol, if there are replicated inputs, and wraps the clauses of a
- * partition in one acknowledged stream per key. `bystanders` are the staying clauses that read a
+ * partition in one acknowledged stream per key. `otherReaders` are the staying clauses that read a
  * replicated input, and the result includes them.
  */
 export function buildKeyedStreams(
   spec: KeyedStreamsSpec,
-  bystanders: readonly Clause[],
+  otherReaders: readonly Clause[],
   fresh: Fresh,
 ): KeyedStreams {
   const { view, split, copies, key, crossings } = spec;
   const barrier =
     split.replicatedInputs.length === 0
       ? null
-      : buildCoordinated(view, split, copies, fresh, bystanders);
+      : buildCoordinated(view, split, copies, fresh, otherReaders);
   const process = barrier === null ? split.partitioned : barrier.move;
   const byId = new Map(view.component.clauses.map((clause) => [clause.id, clause]));
   const relationByChannel = new Map(crossings.map(({ name }) => [deltaChannelName(name), name]));

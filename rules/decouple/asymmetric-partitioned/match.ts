@@ -10,7 +10,7 @@ import { type Clause, readsOf } from '../../../src/ir/clause.ts';
 import type { Relation } from '../../../src/ir/program.ts';
 import type { Column } from '../../../src/ir/type.ts';
 import type { ComponentView } from '../../../src/rewrite/component-view.ts';
-import type { Proposal, Site } from '../../../src/rewrite/rule.ts';
+import { drafterFor, type Proposal, type Site } from '../../../src/rewrite/rule.ts';
 import { type CutSides, sidesBy } from '../../shared/batching/conditions.ts';
 import {
   addressOf,
@@ -29,7 +29,7 @@ import {
   type Split,
   splitByKeyedChannels,
 } from '../../shared/coordinator/split.ts';
-import { asComponent, drafterFor, forwardsOf } from '../../shared/cut.ts';
+import { asComponent, forwardsOf } from '../../shared/cut.ts';
 import { printPolicy } from '../../shared/partitioning.ts';
 import { registerKeyedForm } from './conditions.ts';
 import {
@@ -72,7 +72,7 @@ function proposalOf(site: Site, moved: MovedClauses, { policy, spec }: KeyedForm
   const replicatedInputs = spec.split.replicatedInputs.map(({ name }) => name);
   const rest = site.clauses.filter((each) => !moved.has(each));
   // A staying clause must see a replicated input in the tick of its round.
-  const bystanders = rest.filter(({ clause }) =>
+  const otherReaders = rest.filter(({ clause }) =>
     readsOf(clause).some((name) => replicatedInputs.includes(name)),
   );
   const key = canonicalJson([
@@ -80,12 +80,12 @@ function proposalOf(site: Site, moved: MovedClauses, { policy, spec }: KeyedForm
     ids,
     replicatedInputs,
     policy,
-    bystanders.map(({ id }) => id),
+    otherReaders.map(({ id }) => id),
   ]);
   const built = site.construct(key, (fresh) =>
     buildKeyedStreams(
       spec,
-      bystanders.map(({ clause }) => clause),
+      otherReaders.map(({ clause }) => clause),
       fresh,
     ),
   );
@@ -99,7 +99,7 @@ function proposalOf(site: Site, moved: MovedClauses, { policy, spec }: KeyedForm
   const text = printPolicy(spec.view, policy);
   return {
     kind: 'decouple',
-    stay: [...rest.filter((each) => !bystanders.includes(each)), ...built.stay.map(draft)],
+    stay: [...rest.filter((each) => !otherReaders.includes(each)), ...built.stay.map(draft)],
     move: built.move.map(draft),
     relayed: [],
     forwards: forwardsOf(built),

@@ -1,6 +1,7 @@
 /** The refinement rule `decouple/asymmetric`. */
 
 import {
+  drafterFor,
   type Examples,
   type Proposal,
   type RefinementRule,
@@ -21,7 +22,7 @@ import {
   type MovedClauses,
 } from '../../shared/batching/match.ts';
 import { ownsState, redirectable } from '../../shared/conditions.ts';
-import { drafterFor, forwardsOf, protocolWitness, readersIn } from '../../shared/cut.ts';
+import { forwardsOf, protocolWitness, readersIn } from '../../shared/cut.ts';
 
 /** Proposes every movable set that derives a relation which the staying clauses read. */
 function* asymmetricCuts(site: Site): Iterable<Proposal> {

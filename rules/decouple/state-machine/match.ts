@@ -33,6 +33,7 @@ import type { Channel, Relation } from '../../../src/ir/program.ts';
 import { renameRelations } from '../../../src/ir/rename.ts';
 import {
   type Construction,
+  drafterFor,
   type Fresh,
   type Proposal,
   RATE_MIN,
@@ -51,7 +52,6 @@ import {
 } from '../../shared/batching/stream.ts';
 import {
   asComponent,
-  drafterFor,
   forwardsOf,
   type KnownClause,
   readersIn,

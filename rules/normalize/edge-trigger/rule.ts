@@ -2,6 +2,7 @@
 
 import { isAggregating, persistenceOf } from '../../../src/analysis/clause-shape.ts';
 import { canonicalJson } from '../../../src/base/digest.ts';
+import { camelCase } from '../../../src/base/unused-name.ts';
 import { holds, lacks, next, now, variables } from '../../../src/ir/build.ts';
 import {
   type Atom,
@@ -23,7 +24,7 @@ import {
   type Respelling,
   type Site,
 } from '../../../src/rewrite/rule.ts';
-import { nameAfter, relationOver } from '../../shared/subquery.ts';
+import { relationOver } from '../../shared/subquery.ts';
 
 /** Proposes a trigger for each busy clause without an event. */
 function* addTriggers(site: Site): Iterable<Respelling> {
@@ -107,8 +108,8 @@ function triggered(site: Site, clause: Clause, causes: readonly Atom[]): Respell
   );
   const built = site.construct(canonicalJson(['trigger', clause]), (fresh) => {
     const [event, record] = [
-      fresh(nameAfter(channel, 'Trigger')),
-      fresh(nameAfter(channel, 'Before')),
+      fresh(camelCase(channel, 'Trigger')),
+      fresh(camelCase(channel, 'Before')),
     ];
     const triggers = literals.map((each, at) =>
       dropUnusedVariables(now(event, variables(shared), [each], `${event}${at + 1}`)),

@@ -2,6 +2,7 @@
 
 import { isAggregating } from '../../../src/analysis/clause-shape.ts';
 import { canonicalJson } from '../../../src/base/digest.ts';
+import { camelCase } from '../../../src/base/unused-name.ts';
 import { holds, now, variables } from '../../../src/ir/build.ts';
 import { atomOf, type Clause, type Literal, readsOf, variablesIn } from '../../../src/ir/clause.ts';
 import { eventRelations } from '../../../src/ir/events.ts';
@@ -16,7 +17,7 @@ import {
   type Site,
 } from '../../../src/rewrite/rule.ts';
 import { readersIn } from '../../shared/cut.ts';
-import { nameAfter, relationOver } from '../../shared/subquery.ts';
+import { relationOver } from '../../shared/subquery.ts';
 
 function* nameRareEvents(site: Site): Iterable<Respelling> {
   const named: string[] = [];
@@ -27,7 +28,7 @@ function* nameRareEvents(site: Site): Iterable<Respelling> {
     const needed = variablesOfClause(rest);
     const columns = [...new Set(variablesIn(filter))].filter((name) => needed.includes(name));
     const { measured } = site.construct(canonicalJson(['event', clause]), (fresh) => {
-      const name = fresh(nameAfter(clause.head.relation, 'On', atomOf(filter[0])?.relation ?? ''));
+      const name = fresh(camelCase(clause.head.relation, 'On', atomOf(filter[0])?.relation ?? ''));
       const relations = [relationOver(site, name, filter, columns)];
       return { relations, channels: [], measured: [now(name, variables(columns), filter)] };
     });

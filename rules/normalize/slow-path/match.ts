@@ -72,7 +72,9 @@ function asRaising(role: Role, channel: Channel, clause: Clause): Raising | null
   const takesAll =
     args.every(({ kind }) => kind === 'variable' || kind === 'wildcard') &&
     new Set(names).size === names.length;
-  const columns = clause.head.args.map((head) => columnOf(args, head.kind === 'plain' && head.value));
+  const columns = clause.head.args.map((head) =>
+    columnOf(args, head.kind === 'plain' && head.value),
+  );
   const isProjection = !columns.includes(-1) && new Set(columns).size < args.length;
   return takesAll && isProjection ? { role, channel, clause, shared, columns } : null;
 }

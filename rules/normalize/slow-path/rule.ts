@@ -34,13 +34,13 @@ const mostlyFast: PassCondition<SlowPathChange> = {
 const program = ({ kept = 'persist terms', flags = '', also = '' }): string => `
 role client external
 role front {
-  raise@s(c, n) :~ up(c, n), server(s)
+  raise@s(n) :~ up(n), server(s)
   put@s(c, k, n) :~ write(c, k, n), server(s)
 }
 role server {
   durable relation terms(n: int)
   durable relation cell(k: int, n: int)
-  terms(n) :- raise(_, n)
+  terms(n) :- raise(n)
   terms(n) :- put(_, _, n)
   term(max<n>) :- terms(n)
   ${kept}
@@ -48,12 +48,12 @@ role server {
   persist cell
   stored@c(k, n) :~ put(c, k, n), term(n)
   refused@c(k, m) :~ put(c, k, n), term(m), n < m
-  listed@c(k, n) :~ raise(c, _), cell(k, n)
+  listed@c(k, n) :~ raise(_), cell(k, n), client(c)
   ${also}
 }
-channel up(c: client, n: int): client -> front
+channel up(n: int): client -> front
 channel write(c: client, k: int, n: int): client -> front
-channel raise(c: client, n: int): front -> server ordered
+channel raise(n: int): front -> server
 channel put(c: client, k: int, n: int): front -> server ${flags}
 channel stored(k: int, n: int): server -> client
 channel refused(k: int, m: int): server -> client
@@ -106,8 +106,8 @@ export const slowPath: PassRule = passRule({
       { program: program({ kept: 'persist terms(n) until term(m), n < m' }), role: 'server' },
     ],
     rejects: [
-      rejected({ kept: 'terms(n) :+ term(n), !raise(_, _)' }),
-      rejected({ also: 'terms(n + 1) :+ raise(_, n)' }),
+      rejected({ kept: 'terms(n) :+ term(n), !raise(_)' }),
+      rejected({ also: 'terms(n + 1) :+ raise(n)' }),
       rejected({ flags: 'ordered' }),
       rejected({ flags: 'lossy' }),
     ],

@@ -3,6 +3,7 @@
  * their own channel.
  */
 
+import { camelCase } from '../../../src/base/unused-name.ts';
 import type { ChannelImage } from '../../../src/certify/witness.ts';
 import { type Atom, type Clause, type Literal, readsOf } from '../../../src/ir/clause.ts';
 import { renameInClause, replaceClauses } from '../../../src/ir/edit.ts';
@@ -121,7 +122,7 @@ function split(
   { isApart, apartReaders, isDivided }: Kind,
 ): PassProposal<ChannelSplit> | null {
   const reader = readers.find(({ clause }) => apartReaders.has(clause))?.clause.head.relation ?? '';
-  const suffix = `${reader.charAt(0).toUpperCase()}${reader.slice(1)}`;
+  const suffix = camelCase('', reader);
   const apart = freshName(program, `${channel.name}${suffix}`);
   const known = senders.map(({ clause }) => kindSent(clause, channel, isApart));
   if (isDivided && !known.includes('open')) return null;

@@ -8,6 +8,7 @@ import { eventClause } from '../../../src/analysis/events.ts';
 import type { Finding } from '../../../src/analysis/finding.ts';
 import { type Atom, atomOf, type Literal } from '../../../src/ir/clause.ts';
 import { variablesOf } from '../../../src/ir/expression.ts';
+import { relationsIn } from '../../../src/ir/schema.ts';
 import { membersOf } from '../../../src/ir/size.ts';
 import type { ConditionResult } from '../../../src/prove/condition-result.ts';
 import { no, yes } from '../../../src/prove/condition-result.ts';
@@ -78,9 +79,7 @@ export function unwatchedRelation<Change>(
     name: 'unwatched',
     holds: (match) => {
       const name = relationOf(match);
-      const watching = match.before.invariants.find(({ body, conclusion }) =>
-        [...body, ...conclusion].some((literal) => atomOf(literal)?.relation === name),
-      );
+      const watching = match.before.invariants.find((each) => relationsIn(each).includes(name));
       if (watching === undefined) return yes();
       return no(`the invariant \`${watching.name}\` refers to \`${name}\``);
     },

@@ -3,6 +3,7 @@
  */
 
 import { referencesOf } from '../../../src/analysis/component.ts';
+import { camelCase } from '../../../src/base/unused-name.ts';
 import type { BarrierNames, CounterNames } from '../../../src/certify/witness.ts';
 import { type Clause, readsOf } from '../../../src/ir/clause.ts';
 import { isConstant } from '../../../src/ir/predicate.ts';
@@ -157,15 +158,19 @@ export interface NamingContext {
   /** The replicated clauses that every partition evaluates too. */
   readonly copies: Split['replicated'];
   /** The coordinator's clauses that are not part of `view`. */
-  readonly bystanders: readonly Clause[];
+  readonly otherReaders: readonly Clause[];
 }
 
-export function namesFor({ view, split, copies, bystanders }: NamingContext, fresh: Fresh): Names {
+export function namesFor(
+  { view, split, copies, otherReaders }: NamingContext,
+  fresh: Fresh,
+): Names {
   const stem = split.role;
   const named = <K extends string>(names: readonly K[]): Readonly<Record<K, string>> =>
-    Object.fromEntries(
-      names.map((each) => [each, fresh(`${stem}${each.charAt(0).toUpperCase()}${each.slice(1)}`)]),
-    ) as Record<K, string>;
+    Object.fromEntries(names.map((each) => [each, fresh(camelCase(stem, each))])) as Record<
+      K,
+      string
+    >;
   const disk = [...replicatedOnDisk(split, copies)];
   const counter = (side: string): CounterNames => ({
     counts: fresh(`${stem}${side}Counts`),
@@ -175,7 +180,7 @@ export function namesFor({ view, split, copies, bystanders }: NamingContext, fre
   const payloads = [
     ...split.replicatedInputs.map(({ name, columns }) => {
       const payload = payloadNames('input', name, columns, fresh);
-      const readers = [...view.component.clauses, ...bystanders].filter((each) =>
+      const readers = [...view.component.clauses, ...otherReaders].filter((each) =>
         readsOf(each).includes(name),
       );
       const isStored = readers.every(
@@ -216,9 +221,7 @@ export function namesFor({ view, split, copies, bystanders }: NamingContext, fre
     diskCopies: new Map(disk.map((name) => [name, fresh(`${name}DiskCopy`)])),
     counters: { coordinator: counter('Sum'), process: counter('Share') },
     kept: new Map(keptNames.map((name) => [name, fresh(`${name}Then`)])),
-    keptDisk: new Map(
-      [...readOnDisk(recorded)].map((name) => [name, fresh(`${name}DiskThen`)]),
-    ),
+    keptDisk: new Map([...readOnDisk(recorded)].map((name) => [name, fresh(`${name}DiskThen`)])),
     coordinator: named(coordinatorNames),
     process: named(processNames),
     channel: named(channelNames),
@@ -375,7 +378,10 @@ export function channelsOf(role: string, names: Names): readonly Channel[] {
 }
 
 /** Returns the names that the certificate checker needs. */
-export function barrierWitness(names: Names, recoveryTicks: BarrierNames['recoveryTicks']): BarrierNames {
+export function barrierWitness(
+  names: Names,
+  recoveryTicks: BarrierNames['recoveryTicks'],
+): BarrierNames {
   const { coordinator, process, channel, counters } = names;
   const pairs = (map: ReadonlyMap<string, string>) => [...map].map(([of, copy]) => ({ of, copy }));
   return {

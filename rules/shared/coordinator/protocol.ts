@@ -85,7 +85,7 @@ const PARTITIONS_ASSUMED = 8;
 
 /**
  * Generates the coordinator and the partitions. `copies` are the replicated clauses that every
- * partition evaluates too. `bystanders` are further clauses of the coordinator that read replicated
+ * partition evaluates too. `otherReaders` are further clauses of the coordinator that read replicated
  * inputs.
  */
 export function buildCoordinated(
@@ -93,9 +93,9 @@ export function buildCoordinated(
   split: Split,
   copies: readonly Clause[],
   fresh: Fresh,
-  bystanders: readonly Clause[] = [],
+  otherReaders: readonly Clause[] = [],
 ): Coordinated {
-  const context = { view, split, copies, bystanders };
+  const context = { view, split, copies, otherReaders };
   const names = namesFor(context, fresh);
   const channels = channelsOf(split.role, names);
   const forCoordinator = rewriteForCoordinator(names);
@@ -108,7 +108,7 @@ export function buildCoordinated(
     parameters: [names.partitionCount],
     measured: profilingClauses(names, process.slice(0, copies.length)),
     stay: [
-      ...[...split.replicated, ...split.replicatedSends, ...bystanders].map(forCoordinator),
+      ...[...split.replicated, ...split.replicatedSends, ...otherReaders].map(forCoordinator),
       ...coordinatorProtocol(names),
       ...sumSendClauses(view, split, names),
     ],

@@ -7,7 +7,7 @@
 import { at } from '../../base/assert.ts';
 import type { Clause, ClauseKind } from '../../ir/clause.ts';
 import { baseRole } from '../../ir/schema.ts';
-import { and, boolean, iff, implies, not, or, truth } from '../../smt/build.ts';
+import { and, boolean, iff, implies, not, or } from '../../smt/build.ts';
 import type { Formula } from '../../smt/formula.ts';
 import { headSorts, messageSorts } from '../clause.ts';
 import { hidesRepeats } from '../delivery.ts';
@@ -48,34 +48,47 @@ export function isSilentInRounds(layout: Layout, kind: ClauseKind, name: string)
   });
 }
 
+function same({ tick }: Execution, name: string, one: FactSet, other: FactSet): Formula {
+  return all(tick.sorts(name), (fact) => iff(one(fact), other(fact)));
+}
+
+function isEmpty(run: Execution, name: string): Formula {
+  return not(some(run.tick.sorts(name), run.facts(name)));
+}
+
+function claimsOf({ step }: Layout): (title: string, goal: Formula) => void {
+  // The counterexample may start in a state that no run reaches.
+  return (title, goal) => step.proof.claim({ lemma: 'crash', title, goal, isSufficient: true });
+}
+
 /** Shows that the member restarts as the original does, whichever partitions missed the last round. */
 export function recovers(layout: Layout, barrier: BarrierNames): void {
-  const { step, cut } = layout;
-  const { proof } = step;
-  const { role } = cut;
-  const isCarried = (name: string): boolean => clausesOf(role, 'next', name).length > 0;
-  const durable = role.relations.filter((each) => each.durable).map(({ name }) => name);
-  const partitioned = durable.filter((name) => layout.isMoved(name));
+  const { role } = layout.cut;
+  const claim = claimsOf(layout);
   const round = roundTick(layout);
-  const same = (name: string, one: FactSet, other: FactSet): Formula =>
-    all(round.tick.sorts(name), (fact) => iff(one(fact), other(fact)));
-  const isEmpty = (run: Execution, name: string): Formula =>
-    not(some(run.tick.sorts(name), run.facts(name)));
-  const claim = (title: string, goal: Formula): void =>
-    // The counterexample may start in a state that no run reaches.
-    proof.claim({ lemma: 'crash', title, goal, isSufficient: true });
-  for (const name of partitioned) {
-    if (!isCarried(name))
+  for (const { name, durable } of role.relations) {
+    if (!durable || !layout.isMoved(name)) continue;
+    if (clausesOf(role, 'next', name).length === 0) {
       claim(`a round writes nothing to the log \`${name}\``, isEmpty(round, name));
-    else if (barrier.recoveryTicks === 0) {
+    } else if (barrier.recoveryTicks === 0) {
       claim(
         `a round does not change \`${name}\` on disk`,
-        same(name, round.next(name), arbitrary(`kept ${name}`)),
+        same(round, name, round.next(name), arbitrary(`kept ${name}`)),
       );
     }
   }
-  if (barrier.recoveryTicks === 0) return;
+  if (barrier.recoveryTicks > 0) catchesUp(layout, barrier, round);
+}
 
+/** Shows that a partition whose disk lacks a round derives it again from the coordinator's disk. */
+function catchesUp(layout: Layout, barrier: BarrierNames, round: Execution): void {
+  const { step, cut } = layout;
+  const { proof } = step;
+  const { role } = cut;
+  const claim = claimsOf(layout);
+  const isCarried = (name: string): boolean => clausesOf(role, 'next', name).length > 0;
+  const durable = role.relations.filter((each) => each.durable).map(({ name }) => name);
+  const partitioned = durable.filter((name) => layout.isMoved(name));
   const following = (label: string, isRestart: boolean, kept: (name: string) => FactSet) =>
     new Execution(proof, step.before, role, {
       label,
@@ -95,7 +108,7 @@ export function recovers(layout: Layout, barrier: BarrierNames): void {
     ] as const) {
       claim(
         `\`${name}\` stays the same on disk in ${when}`,
-        same(name, run.next(name), round.next(name)),
+        same(run, name, run.next(name), round.next(name)),
       );
     }
   }
@@ -114,7 +127,7 @@ export function recovers(layout: Layout, barrier: BarrierNames): void {
     // The member may crash again at any time, so the disks must agree after every tick.
     const runs = durable.includes(name) ? [...torns, ...wholes.slice(1)] : [tornLast];
     const expected = (durable.includes(name) ? round : wholeLast).next(name);
-    for (const run of runs) claim(title, same(name, run.next(name), expected));
+    for (const run of runs) claim(title, same(run, name, run.next(name), expected));
   }
   for (const { trigger } of barrier.sums) {
     claim(
@@ -122,47 +135,61 @@ export function recovers(layout: Layout, barrier: BarrierNames): void {
       and(wholes.map((run) => isEmpty(run, trigger))),
     );
   }
-  const readsSum = (clause: Clause): boolean =>
-    namesReadBy(clause).some((name) => barrier.sums.some(({ of }) => of === name));
   for (const name of sentBy([role])) {
-    const channel = oldChannel(step, name);
-    // A crash loses the messages within the member, so those cannot arrive again.
-    const mayRepeat =
-      hidesRepeats(step.before, channel) &&
-      baseRole(step.before, channel.to) !== baseRole(step.before, role.name);
-    const derivations = (run: Execution) =>
-      run.tick.derivations('send', name).filter(({ clause }) => !readsSum(clause));
-    const sends =
-      (runs: readonly Execution[]): FactSet =>
-      (message) =>
-        or(runs.map((run) => run.union(derivations(run))(message)));
-    const eachClause = (run: Execution, holds: FactSet): readonly FactSet[] =>
-      derivations(run).map(
-        (each) => (message) => implies(run.union([each])(message), holds(message)),
-      );
     const title = `after a restart, ${missed} sends the same \`${name}\` messages, and otherwise only repeats`;
-    const isAllowed: FactSet = (message) =>
-      or([sends(wholes)(message), and([boolean(mayRepeat), sends(beforeCrash)(message)])]);
-    const goals: readonly FactSet[] = [
-      ...wholes.flatMap((run) => eachClause(run, sends(torns))),
-      ...torns.flatMap((run) => eachClause(run, isAllowed)),
-      // A clause without an event remembers what it has sent, so each tick matters.
-      ...(isLonger && !mayRepeat
-        ? torns.map((run, index): FactSet => {
-            return (message) => iff(sends([run])(message), sends([at(wholes, index)])(message));
-          })
-        : []),
-      // The plan may have crashed before that tick, and so lost its messages.
-      ...(isLonger && !channel.flags.lossy ? eachClause(idle, nothing) : []),
-    ];
-    const formulas = goals.map((goal) => all(messageSorts(round.tick, name), goal));
+    const goals = sendsAlike(layout, barrier, name, { beforeCrash, wholes, torns });
     // The solver does not get through the longer comparison as a whole.
-    for (const goal of isLonger ? formulas : [and(formulas)]) claim(title, goal);
+    for (const goal of isLonger ? goals : [and(goals)]) claim(title, goal);
   }
   claim(
     `after a restart, ${missed} faults only where the original does`,
     implies(faultsIn(torns), faultsIn([...wholes, ...beforeCrash])),
   );
+}
+
+/** The ticks of the last round, and those after the restart with and without it on a partition. */
+type Recovery = Readonly<Record<'beforeCrash' | 'wholes' | 'torns', readonly Execution[]>>;
+
+/** States that a torn restart sends the messages of a whole one, and otherwise only repeats. */
+function sendsAlike(
+  { step, cut }: Layout,
+  { sums }: BarrierNames,
+  name: string,
+  { beforeCrash, wholes, torns }: Recovery,
+): readonly Formula[] {
+  const channel = oldChannel(step, name);
+  // A crash loses the messages within the member, so those cannot arrive again.
+  const mayRepeat =
+    hidesRepeats(step.before, channel) &&
+    baseRole(step.before, channel.to) !== baseRole(step.before, cut.role.name);
+  const readsSum = (clause: Clause): boolean =>
+    namesReadBy(clause).some((read) => sums.some(({ of }) => of === read));
+  const byClause = (runs: readonly Execution[]): readonly FactSet[] =>
+    runs.flatMap((run) =>
+      run.tick
+        .derivations('send', name)
+        .flatMap((each) => (readsSum(each.clause) ? [] : run.union([each]))),
+    );
+  const sends = (runs: readonly Execution[]): FactSet => {
+    const sets = byClause(runs);
+    return (message) => or(sets.map((set) => set(message)));
+  };
+  const within = (runs: readonly Execution[], allowed: FactSet): readonly Formula[] =>
+    byClause(runs).map((set) =>
+      all(messageSorts({ program: step.before }, name), (message) =>
+        implies(set(message), allowed(message)),
+      ),
+    );
+  // The plan may have crashed before the round's second tick, and so lost its messages.
+  const mayBeLost = channel.flags.lossy ? [] : within(beforeCrash.slice(1), nothing);
+  // Where a repeat is visible, it also matters in which tick a clause derives a message.
+  const areSame = mayRepeat
+    ? [...within(wholes, sends(torns)), ...within(torns, sends([...wholes, ...beforeCrash]))]
+    : torns.flatMap((torn, index) => {
+        const whole = at(wholes, index);
+        return [...within([whole], sends([torn])), ...within([torn], sends([whole]))];
+      });
+  return [...areSame, ...mayBeLost];
 }
 
 function faultsIn(runs: readonly Execution[]): Formula {

@@ -29,7 +29,12 @@ export function sumRelations(barrier: BarrierNames | null, side: Side): readonly
   if (barrier === null || barrier.sums.length === 0) return [];
   const { sums, snapshots, counters } = barrier;
   return side === 'moved'
-    ? [...sums.flatMap(({ of, shares, gathers }) => (gathers === undefined ? [of, shares] : [shares])), ...Object.values(counters.process)]
+    ? [
+        ...sums.flatMap(({ of, shares, gathers }) =>
+          gathers === undefined ? [of, shares] : [shares],
+        ),
+        ...Object.values(counters.process),
+      ]
     : [
         ...sums.map(({ total }) => total),
         ...snapshots.map(({ copy }) => copy),
@@ -172,7 +177,10 @@ function counts({ proof }: Ticks, tick: Tick, names: CounterNames, isTriggered: 
 }
 
 /** Returns the aggregate that is a relation's only clause. */
-function aggregateOf(tick: Tick, name: string): Aggregation & { readonly operator: string; readonly clause: Clause } {
+function aggregateOf(
+  tick: Tick,
+  name: string,
+): Aggregation & { readonly operator: string; readonly clause: Clause } {
   const [only, ...others] = tick.derivations('now', name);
   const { role } = tick;
   demand(

@@ -57,6 +57,20 @@ const broken: Readonly<Record<string, readonly BrokenPlan[]>> = {
       'violated',
     ],
   ],
+  'normalize/slow-path': [
+    [
+      'a waiting message is forgotten',
+      [[/putWaiting\(.*\) :\+ putWaiting.*/, '']],
+      ['write(0, 1, 1)'],
+      'stalls',
+    ],
+    [
+      'every message takes the fast path',
+      [['put(x1, x2, x3), terms(x3)', 'put(x1, x2, x3)']],
+      ['write(0, 1, 1)'],
+      'stalls',
+    ],
+  ],
   'normalize/split-message': [
     ['a sender keeps the old channel', [['entryPaid@b', 'entry@b']], ['put(0, 1)'], 'stalls'],
     ['a reader keeps the old channel', [[':- entryPaid', ':- entry']], ['put(0, 1)'], 'stalls'],

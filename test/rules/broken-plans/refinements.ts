@@ -2,7 +2,9 @@
  * Plan mutants for the refinement rules that generate no batch or barrier protocol: misrouted
  * messages, lost state and missing forwards.
  */
+
 import type { Scope } from '../../../src/verify/model/scope.ts';
+import { journalled } from '../mutants/journal.ts';
 import type { BrokenPlan } from './plan.ts';
 
 /** A program for one rule, with mutants of the plan that the rule makes of it. */
@@ -147,6 +149,37 @@ const puts = ['put(0, 1)'];
 const reads = ['put(0, 1)', 'get(0, 1)'];
 
 export const refinementPlanMutants: readonly PlanMutants[] = [
+  {
+    rule: 'decouple/journal',
+    program: journalled({}),
+    scope: { crashes: 1 },
+    broken: [
+      [
+        'an entry is sent before it is on disk',
+        [
+          [/stable (\w+Stored)/g, '$1'],
+          [/(Stored\(n[^)]*\)) :\+ (server(Writes|Number))/g, '$1 :- $2'],
+        ],
+        ['put(0, 1)', 'ask(0)', 'put(0, 2)'],
+        'violated',
+      ],
+      [
+        'the number of applied entries is not on disk',
+        [
+          ['durable relation serverApplied', 'relation serverApplied'],
+          ['stable serverApplied', 'serverApplied'],
+        ],
+        ['put(0, 1)', 'ask(0)'],
+        'violated',
+      ],
+      [
+        'an entry is applied before all its facts have arrived',
+        [[/,\s+acceptedHave\(x\d\)/, '']],
+        ['put(0, 1)', 'ask(0)'],
+        'violated',
+      ],
+    ],
+  },
   {
     rule: 'relay',
     program: relayed,

@@ -2,11 +2,13 @@
  * All condition mutants of refinement rules. Those of the simpler rules are defined here, and the
  * others are imported.
  */
+
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from '../../support/files.ts';
 import { asymmetricPartitionedMutants } from './asymmetric-partitioned.ts';
 import type { ConditionMutant } from './condition-mutant.ts';
+import { journalMutants } from './journal.ts';
 import { monotonicPartsMutants } from './monotonic-parts.ts';
 import { partialPartitioningMutants } from './partial-partitioning.ts';
 import { partitioningMutants } from './partitioning.ts';
@@ -340,6 +342,7 @@ channel gap(x: int): server -> client
   },
   ...monotonicPartsMutants,
   ...stateMachineMutants,
+  ...journalMutants,
   ...asymmetricPartitionedMutants,
   ...partitioningMutants,
   ...partialPartitioningMutants,

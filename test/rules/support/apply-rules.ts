@@ -69,6 +69,7 @@ export async function queriesOf(
 /** Program facts without cost information. Conditions that are tested by simulation do run. */
 export const runFacts: ProgramFacts = {
   ...NO_FACTS,
+  certify: certifyStep,
   difference: (before, after) => findAnswerDifference(before, after, { seed: 0, functions: {} }),
 };
 

@@ -1,0 +1,153 @@
+/** The matcher of `decouple/journal`: finds durable state that nothing else in the role reads. */
+
+import { hasLattice, persistenceOf } from '../../../src/analysis/clause-shape.ts';
+import { channelsReadBy, referencesOf } from '../../../src/analysis/component.ts';
+import { eventRelations } from '../../../src/analysis/events.ts';
+import { defined } from '../../../src/base/assert.ts';
+import { groupBy } from '../../../src/base/collections.ts';
+import { reachable } from '../../../src/base/graph.ts';
+import type { Clause } from '../../../src/ir/clause.ts';
+import { isEventClause } from '../../../src/ir/events.ts';
+import { renameRelations } from '../../../src/ir/rename.ts';
+import {
+  drafterFor,
+  type Match,
+  type Proposal,
+  RATE_MIN,
+  type Site,
+} from '../../../src/rewrite/rule.ts';
+import { asComponent, forwardsOf, type KnownClause, readersIn } from '../../shared/cut.ts';
+import { buildJournal, type Crossing } from './protocol.ts';
+
+const crossings = new WeakMap<Proposal, readonly Crossing[]>();
+
+export function crossingsOf({ proposal }: Match): readonly Crossing[] {
+  return defined(crossings.get(proposal), 'the matcher registers every proposal');
+}
+
+/**
+ * Proposes, for each durable relation that commands write, the clauses that depend on it. They are
+ * a state machine if they only act on some facts of the other clauses.
+ */
+export function* journalCuts(site: Site): Iterable<Proposal> {
+  const component = asComponent(site.view);
+  const declared = new Set(site.base.channels.map(({ name }) => name));
+  // A component that reads a generated channel is already behind a hop.
+  if ([...channelsReadBy(component)].some((name) => !declared.has(name))) return;
+  const local = site.clauses.filter(({ clause }) => clause.kind !== 'send');
+  const derivers = groupBy(local, ({ clause }) => clause.head.relation);
+  const companions = ({ clause: { kind, head } }: KnownClause): Site['clauses'] =>
+    kind === 'send'
+      ? []
+      : [...(derivers.get(head.relation) ?? []), ...(readersIn(site).get(head.relation) ?? [])];
+  const found = new Set<string>();
+  for (const { name, durable } of site.view.role.relations) {
+    const start = derivers.get(name) ?? [];
+    if (!durable || !start.some(({ clause }) => site.rate(clause.id) >= RATE_MIN)) continue;
+    const inside = reachable(start, companions);
+    const moved = site.clauses.filter((each) => inside.has(each));
+    const key = moved.map(({ id }) => id).join();
+    if (moved.length === site.clauses.length || found.has(key)) continue;
+    found.add(key);
+    const clauses = moved.map(({ clause }) => clause);
+    const inputs = inputsOf(site, clauses);
+    if (inputs === null) continue;
+    const built = site.construct(`journal ${key}`, (fresh) =>
+      buildJournal(site.view.component.role, inputs, fresh),
+    );
+    const reads = new Map(built.witness.crossings.map(({ of, taken }) => [of, taken]));
+    const renaming = { reads, disk: new Map(), heads: new Map() };
+    const draft = drafterFor(site);
+    const proposal: Proposal = {
+      kind: 'decouple',
+      stay: [...site.clauses.filter((each) => !inside.has(each)), ...built.sender.map(draft)],
+      move: [...built.receiver, ...clauses.map((each) => renameRelations(each, renaming))].map(
+        draft,
+      ),
+      relayed: [],
+      forwards: forwardsOf(built),
+      protocol: built.witness,
+      summary: `keeps \`${name}\` on a process that gets ${inputs.map((each) => `\`${each.name}\``).join(', ')} from a journal on disk`,
+    };
+    crossings.set(proposal, inputs);
+    yield proposal;
+  }
+}
+
+/**
+ * Returns what the clauses read of the others, with as few triggers as possible. Returns null unless
+ * they are a state machine.
+ */
+function inputsOf({ view }: Site, moved: readonly Clause[]): readonly Crossing[] | null {
+  const component = asComponent(view);
+  const derived = new Set(
+    moved.flatMap(({ kind, head }) => (kind === 'send' ? [] : head.relation)),
+  );
+  const read = new Set(moved.flatMap((clause) => referencesOf(component, clause)));
+  const timers = view.role.timers.map(({ name }) => ({ name, columns: [] }));
+  const inputs = [...view.role.relations, ...view.program.channels, ...timers].filter(
+    ({ name }) => read.has(name) && !derived.has(name),
+  );
+  const names = inputs.map(({ name }) => name);
+  const isPlain =
+    [...names, ...derived].every((name) => !hasLattice(component, name)) &&
+    moved.every(({ body }) => body.every(({ kind }) => kind !== 'stable' && kind !== 'expired'));
+  const initial = view.role.initial.map(({ relation }) => relation);
+  const isIdle = (triggers: readonly string[]): boolean => idlesWithout(triggers, moved, initial);
+  if (!isPlain || !isIdle(names)) return null;
+  // Stored relations are the first to become mere context, because they rarely become empty.
+  const events = eventRelations(component);
+  const isEvent = (name: string): number => Number(events.has(name) || !isRelation(view, name));
+  let triggers = names;
+  for (const name of names.toSorted((a, b) => isEvent(a) - isEvent(b))) {
+    const others = triggers.filter((each) => each !== name);
+    if (isIdle(others)) triggers = others;
+  }
+  return inputs.map(({ name, columns }) => ({ name, columns, isTrigger: triggers.includes(name) }));
+}
+
+export function isRelation(view: Site['view'], name: string): boolean {
+  return view.role.relations.some((each) => each.name === name);
+}
+
+/** Checks that the clauses keep their state and send nothing while the triggers are empty. */
+function idlesWithout(
+  triggers: readonly string[],
+  moved: readonly Clause[],
+  initial: readonly string[],
+): boolean {
+  const local = groupBy(
+    moved.filter(({ kind }) => kind !== 'send'),
+    ({ head }) => head.relation,
+  );
+  const empty = new Set(triggers);
+  for (let before = -1; before < empty.size; ) {
+    before = empty.size;
+    for (const [name, clauses] of local) {
+      const isEmpty = clauses.every((each) => each.kind === 'now' && isEventClause(each, empty));
+      if (isEmpty && !initial.includes(name)) empty.add(name);
+    }
+  }
+  const keepsAll = (clause: Clause): boolean => {
+    const persistence = persistenceOf(clause);
+    if (persistence?.kind !== 'guarded') return persistence !== null;
+    const isGeneral = persistenceOf({ ...clause, body: clause.body.filter(isNotNegated) });
+    return (
+      isGeneral?.kind === 'exact' &&
+      persistence.guards.every((each) => each.kind === 'negated' && empty.has(each.atom.relation))
+    );
+  };
+  const isSilent = (clause: Clause): boolean => isEventClause(clause, empty);
+  return (
+    moved.every((clause) => clause.kind !== 'send' || isSilent(clause)) &&
+    [...local].every(([name, clauses]) =>
+      clauses.some(({ kind }) => kind === 'next')
+        ? clauses.some(keepsAll) && clauses.every((each) => keepsAll(each) || isSilent(each))
+        : !initial.includes(name),
+    )
+  );
+}
+
+function isNotNegated({ kind }: Clause['body'][number]): boolean {
+  return kind !== 'negated';
+}

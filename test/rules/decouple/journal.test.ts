@@ -1,0 +1,57 @@
+/** `decouple/journal` on Raft, whose log and state machine are both on disk. */
+
+import { afterAll, expect, test } from 'vitest';
+import { shippedText } from '../../../bench/shipped.ts';
+import { publishedModel } from '../../../cost-models/index.ts';
+import { decoupleJournal } from '../../../rules/decouple/journal/rule.ts';
+import { at } from '../../../src/base/assert.ts';
+import { optimize, verify } from '../../../src/index.ts';
+import { printProgram } from '../../../src/ir/print/program.ts';
+import { createSolver } from '../../../src/smt/solver.ts';
+import { certify, stepsOf } from '../../certify/support/steps.ts';
+import { soak } from '../../support/tiers.ts';
+import { load } from '../../verify/support.ts';
+import { applyChanges } from '../broken-plans/plan.ts';
+
+const solver = createSolver({ workersMax: 1 });
+afterAll(() => solver.dispose());
+
+/** Raft with a state machine that spends 50 µs on each write. */
+const costlyRaft = applyChanges(shippedText('raft'), [
+  ['role client external', 'function execute(v: string): string extern cost 50\n$&'],
+  ['store(k, v) :+ write(k, v)', 'store(k, execute(v)) :+ write(k, v)'],
+]);
+
+test('a costly state machine of Raft gets a process and a disk of its own', soak, async () => {
+  const functions = { execute: (value: unknown) => `${value}` };
+  const result = await optimize(
+    { name: 'raft.ir', text: costlyRaft },
+    { functions, model: publishedModel },
+  );
+  if (result.kind === 'err') throw new Error(result.error[0]?.message);
+  const { document } = result.value;
+  const { trace, certificate, plan, original } = document;
+  expect(trace.map(({ rule }) => rule)).toContain(decoupleJournal.name);
+  expect(certificate.verdict).toBe('certified');
+  expect(plan.predicted.throughput / original.predicted.throughput).toBeGreaterThan(1.2);
+  const checked = verify(document, { functions, scope: null, seeds: 3, comparedSeeds: 0 });
+  expect(checked.kind === 'ok' && checked.value.verdict).toBe('no-violation-found');
+});
+
+test.each([
+  ['nothing', [], true],
+  ['an acknowledgement that deletes one entry too many', [['n < m', 'n <= m']], false],
+  ['an acknowledgement of the next entry', [['serverAck@me(n)', 'serverAck@me(n + 1)']], false],
+  ['a buffer that drops the entry that is due', [['m <= n', 'm < n']], false],
+  ['an input that causes no entry', [['serverWrites() :- ask(_)', '']], false],
+  [
+    'a journal in memory',
+    [[/durable (relation askStored)(.*)stable (askStored)/s, '$1$2$3']],
+    false,
+  ],
+] as const)('the checker on a plan with %s', async (_, changes, isRight) => {
+  const example = load(at(decoupleJournal.examples.fires, 0).program);
+  const step = at(await stepsOf(decoupleJournal, example, solver), 0);
+  const { status } = await certify(step, solver, applyChanges(printProgram(step.after), changes));
+  expect(status === 'certified').toBe(isRight);
+});
