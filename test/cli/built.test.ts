@@ -10,7 +10,7 @@ import { transformSync } from 'esbuild';
 import { beforeAll, expect, test } from 'vitest';
 import { blockOf } from '../egraph/support/docs-page.ts';
 import { root } from '../support/files.ts';
-import { integration } from '../support/tiers.ts';
+import { integration, soak } from '../support/tiers.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'compart-'));
 
@@ -31,7 +31,7 @@ test('the built command finds the shipped protocols and the solver', () => {
   expect(built('voting.ir', '--machines', '8')).toContain('rewrites certified');
 });
 
-test('the built command verifies a plan in worker processes', () => {
+test('the built command verifies a plan in worker processes', soak, () => {
   expect(built('verify', 'latest', '--seeds', '4')).toContain('refines');
 });
 

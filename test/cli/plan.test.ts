@@ -330,13 +330,19 @@ test('the default report of prove fits one screen and lists the steps', async ()
   expect(out).toMatch(/^ {2}1\. \S+ +certified +\d+ +\d+\.\d\d$/m);
 });
 
-test('the default report for Paxos fits one screen and shows no generated clauses', async () => {
-  const { status, out } = await run('paxos.ir', '--model', 'throughput');
-  expect(out).toContain('cost model `published`');
-  expect(status).toBe(0);
-  expectOneScreen(out, /^paxos\.ir: \d\.\d\dx predicted throughput on \d+ machines \(was 8\)$/);
-  expect(out).toMatch(/^ {2}\+ proposerP2a +2 +sends p2a +split from proposer$/m);
-  expect(out).toMatch(/^ {2}Pareto front /m);
-  expect(out).toMatch(/Partitioning replica: at most .*\n +`next` puts all commands in one order/);
-  expect(out.replace(/^ +paxos\.ir:\d+ \|.*$/gm, '')).not.toMatch(/ :[-+~] /);
-});
+test(
+  'the default report for Paxos fits one screen and shows no generated clauses',
+  soak,
+  async () => {
+    const { status, out } = await run('paxos.ir', '--model', 'throughput');
+    expect(out).toContain('cost model `published`');
+    expect(status).toBe(0);
+    expectOneScreen(out, /^paxos\.ir: \d\.\d\dx predicted throughput on \d+ machines \(was 8\)$/);
+    expect(out).toMatch(/^ {2}\+ proposerP2a +2 +sends p2a +split from proposer$/m);
+    expect(out).toMatch(/^ {2}Pareto front /m);
+    expect(out).toMatch(
+      /Partitioning replica: at most .*\n +`next` puts all commands in one order/,
+    );
+    expect(out.replace(/^ +paxos\.ir:\d+ \|.*$/gm, '')).not.toMatch(/ :[-+~] /);
+  },
+);

@@ -51,6 +51,27 @@ test.each([
   expect(['interrupted', 'saturated']).toContain(JSON.parse(ran.out).search.stop);
 });
 
+test('SIGTERM ends a function that never returns', soak, async () => {
+  freshFolder();
+  const text = `function echo(x: int): int extern
+    role client external
+    role server { pong@c(id, echo(id)) :~ ping(c, id) }
+    channel ping(c: client, id: int): client -> server
+    channel pong(id: int, x: int): server -> client
+    workload { issue ping(me, id) to server until pong(id, _) }`;
+  writeFileSync('echo.ir', text);
+  writeFileSync(
+    'echo.mjs',
+    `import { writeSync } from 'node:fs';
+    export function echo() { writeSync(2, 'looping'); for (;;); }`,
+  );
+  const interrupt = { after: 'looping', signal: 'SIGTERM' } as const;
+  const { status, err } = await runProcess(['echo.ir', '--functions', 'echo.mjs'], { interrupt });
+  expect(err).toContain('looping');
+  // The signal itself ends the process, which therefore has no exit status.
+  expect(status).toBe(-1);
+});
+
 test('an interrupted verify reports the verdict so far', soak, async () => {
   freshFolder();
   const { text } = shippedSource('voting');

@@ -16,22 +16,26 @@ beforeAll(async () => {
   writeFileSync('wrong.json', JSON.stringify({ ...plan, ir }));
 });
 
-test('the result is independent of the number of workers, and sim replays the counterexample', async () => {
-  const flags = ['verify', 'wrong.json', '--states', '1', '--seeds', '12', '--json'];
-  const alone = await runProcess([...flags, '--workers', '1']);
-  const shared = await runProcess([...flags, '--workers', '3']);
-  expect(alone.status).toBe(1);
-  expect(shared).toEqual(alone);
-  const { counterexample } = JSON.parse(alone.out);
-  expect(counterexample.claim).toContain('not linearizable');
-  // The run had 40 commands before shrinking.
-  expect(counterexample.history.length).toBeLessThanOrEqual(20);
-  const again = await run('sim', 'wrong.json', ...counterexample.replay.flags, '--json');
-  expect(again.status).toBe(1);
-  const { verdict, linearizable, history } = JSON.parse(again.out);
-  expect({ verdict, linearizable }).toEqual({ verdict: 'violated', linearizable: 'violated' });
-  expect(history.length).toBe(counterexample.history.length);
-});
+test(
+  'the result is independent of the number of workers, and sim replays the counterexample',
+  soak,
+  async () => {
+    const flags = ['verify', 'wrong.json', '--states', '1', '--seeds', '12', '--json'];
+    const alone = await runProcess([...flags, '--workers', '1']);
+    const shared = await runProcess([...flags, '--workers', '3']);
+    expect(alone.status).toBe(1);
+    expect(shared).toEqual(alone);
+    const { counterexample } = JSON.parse(alone.out);
+    expect(counterexample.claim).toContain('not linearizable');
+    // The run had 40 commands before shrinking.
+    expect(counterexample.history.length).toBeLessThanOrEqual(20);
+    const again = await run('sim', 'wrong.json', ...counterexample.replay.flags, '--json');
+    expect(again.status).toBe(1);
+    const { verdict, linearizable, history } = JSON.parse(again.out);
+    expect({ verdict, linearizable }).toEqual({ verdict: 'violated', linearizable: 'violated' });
+    expect(history.length).toBe(counterexample.history.length);
+  },
+);
 
 test('--only injects just the faults with the given numbers', async () => {
   const figures = async (...flags: readonly string[]): Promise<{ readonly lost: number }> => {

@@ -1,4 +1,5 @@
 /** The fit behind `optimize calibrate`, and the plans that the default model chooses. */
+
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -10,6 +11,7 @@ import { readCostModel, writeCostModel } from '../../src/extract/cost-model-file
 import { type OptimizeOptions, optimize } from '../../src/index.ts';
 import { measureWorkload } from '../../src/sim/profile/measure-workload.ts';
 import { root } from '../support/files.ts';
+import { soak } from '../support/tiers.ts';
 import { load } from '../verify/support.ts';
 
 const folder = join(root, 'cost-models/calibration/node');
@@ -49,17 +51,24 @@ async function observed(): Promise<readonly Observed[]> {
   return found;
 }
 
-test('the calibration programs exercise every term, and the fit recovers known costs', async () => {
-  const all = await observed();
-  const samples = all.flatMap((each) => each.samples);
-  expect(workTerms.filter((term) => samples.every(({ work }) => work[term] === 0))).toEqual([]);
-  const { model } = fitModel(all, 'test', 1);
-  expect(model.batching).toEqual({ messages: 500, tick: 80, flush: 200 });
-  expect(model.latency).toMatchObject({ hopMs: 0.05, syncMs: 2 });
-  expect(model.tolerance).toBeLessThan(0.01);
-  expect(unitCosts(model).receive).toBeCloseTo(0.3 + 80 / 500);
-  expect(readCostModel(writeCostModel(model), 'model.json')).toEqual({ kind: 'ok', value: model });
-});
+test(
+  'the calibration programs exercise every term, and the fit recovers known costs',
+  soak,
+  async () => {
+    const all = await observed();
+    const samples = all.flatMap((each) => each.samples);
+    expect(workTerms.filter((term) => samples.every(({ work }) => work[term] === 0))).toEqual([]);
+    const { model } = fitModel(all, 'test', 1);
+    expect(model.batching).toEqual({ messages: 500, tick: 80, flush: 200 });
+    expect(model.latency).toMatchObject({ hopMs: 0.05, syncMs: 2 });
+    expect(model.tolerance).toBeLessThan(0.01);
+    expect(unitCosts(model).receive).toBeCloseTo(0.3 + 80 / 500);
+    expect(readCostModel(writeCostModel(model), 'model.json')).toEqual({
+      kind: 'ok',
+      value: model,
+    });
+  },
+);
 
 test('the profile tells which facts leave the fast path, and which accumulate', async () => {
   const samples = (await observed()).flatMap((each) => each.samples);

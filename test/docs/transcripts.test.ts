@@ -34,7 +34,7 @@ async function follow(path: string): Promise<readonly string[]> {
   return commands;
 }
 
-test('the tutorial works as written', async () => {
+test('the tutorial works as written', soak, async () => {
   expect(await follow('docs/tutorial.md')).toEqual(
     expect.arrayContaining(['check', 'sim', 'board.ir', 'trace', 'prove', 'verify', 'run']),
   );

@@ -31,6 +31,17 @@ test.each([
   expect(err).toContain('no/such');
 });
 
+test(
+  'a machine limit below the original is refused before anything is measured',
+  soak,
+  async () => {
+    freshFolder();
+    const { status, out, err } = await run('bench', 'voting.ir', '--machines', '2');
+    expect({ status, out }).toEqual({ status: 1, out: '' });
+    expect(err).toContain('no plan fits on 2 machines');
+  },
+);
+
 const brief = ['--repeats', '2', '--duration', '1', '--warmup', '0', '--folder', 'out'];
 
 /** Returns the processes that have a file of the run's folder open, as every node has its log. */

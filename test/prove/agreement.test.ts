@@ -30,7 +30,7 @@ async function unproved(text: string, by = solver): Promise<readonly string[]> {
     .map(({ name }) => name);
 }
 
-test('all invariants of the synod are proved, including agreement', async () => {
+test('all invariants of the synod are proved, including agreement', soak, async () => {
   expect(await unproved(synod, limited)).toEqual([]);
 });
 

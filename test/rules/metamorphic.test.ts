@@ -11,37 +11,33 @@ import { Prng } from '../../src/base/prng.ts';
 import { printProgram } from '../../src/ir/print/program.ts';
 import { findAnswerDifference } from '../../src/sim/compare-answers.ts';
 import { shipped, shippedNames } from '../support/protocols.ts';
-import { soakUnless } from '../support/tiers.ts';
+import { soak } from '../support/tiers.ts';
 import { load } from '../verify/support.ts';
 import { editNames, respell } from './support/respell.ts';
 
 const seed = 1;
 
 for (const name of shippedNames()) {
-  test(
-    `${name} keeps its gain under random edits (seed ${seed})`,
-    soakUnless(name === 'kvs'),
-    async () => {
-      const original = shipped(name);
-      const prng = Prng.fromSeed(seed);
-      const applied: string[] = [];
-      let edited = original;
-      for (const edit of editNames) {
-        const found = respell(edited, edit, prng);
-        if (found === null) continue;
-        edited = load(printProgram(found.program));
-        applied.push(found.text);
-      }
-      const edits = applied.join('\n');
-      expect(applied.length).toBeGreaterThanOrEqual(6);
-      expect(findAnswerDifference(original, edited, { seed, functions: {} }), edits).toBeNull();
+  test(`${name} keeps its gain under random edits (seed ${seed})`, soak, async () => {
+    const original = shipped(name);
+    const prng = Prng.fromSeed(seed);
+    const applied: string[] = [];
+    let edited = original;
+    for (const edit of editNames) {
+      const found = respell(edited, edit, prng);
+      if (found === null) continue;
+      edited = load(printProgram(found.program));
+      applied.push(found.text);
+    }
+    const edits = applied.join('\n');
+    expect(applied.length).toBeGreaterThanOrEqual(6);
+    expect(findAnswerDifference(original, edited, { seed, functions: {} }), edits).toBeNull();
 
-      const planOf = async (program: typeof original) =>
-        (await optimizeText({ name, machines: 20 }, printProgram(program))).document;
-      const [before, after] = [await planOf(original), await planOf(edited)];
-      expect(after.certificate.verdict, edits).toBe('certified');
-      const ratio = after.plan.predicted.throughput / before.plan.predicted.throughput;
-      expect(Math.abs(ratio - 1), edits).toBeLessThan(0.05);
-    },
-  );
+    const planOf = async (program: typeof original) =>
+      (await optimizeText({ name, machines: 20 }, printProgram(program))).document;
+    const [before, after] = [await planOf(original), await planOf(edited)];
+    expect(after.certificate.verdict, edits).toBe('certified');
+    const ratio = after.plan.predicted.throughput / before.plan.predicted.throughput;
+    expect(Math.abs(ratio - 1), edits).toBeLessThan(0.05);
+  });
 }

@@ -49,7 +49,7 @@ test.each([
     [[/durable (relation askStored)(.*)stable (askStored)/s, '$1$2$3']],
     false,
   ],
-] as const)('the checker on a plan with %s', async (_, changes, isRight) => {
+] as const)('the checker on a plan with %s', soak, async (_, changes, isRight) => {
   const example = load(at(decoupleJournal.examples.fires, 0).program);
   const step = at(await stepsOf(decoupleJournal, example, solver), 0);
   const { status } = await certify(step, solver, applyChanges(printProgram(step.after), changes));

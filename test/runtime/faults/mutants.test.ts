@@ -24,7 +24,7 @@ beforeAll(() => {
 });
 afterAll(() => copy.remove());
 
-test('every mutant applies to the sources and names an existing test', async () => {
+test('every mutant applies to the sources and names an existing test', soak, async () => {
   expect(new Set(mutants.map(({ name }) => name)).size).toBe(mutants.length);
   expect(mutants.length).toBeGreaterThanOrEqual(15);
   for (const mutant of mutants) {
