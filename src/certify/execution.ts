@@ -244,3 +244,13 @@ export function precedes([first, ...rest]: Fact, [other, ...others]: Fact): Form
   const isLess = first.sort.kind === 'int' ? smt.less(first, other) : less(first, other);
   return smt.or([isLess, smt.and([smt.equal(first, other), precedes(rest, others)])]);
 }
+
+/** Relates the counts that a relation has in two ticks, if it is defined by one `count`. */
+export function countLemmas(one: Execution, other: Execution, name: string): readonly Formula[] {
+  const [only, ...others] = one.tick.derivations('now', name);
+  if (only?.kind !== 'aggregate' || others.length > 0 || operatorOf(only.clause) !== 'count')
+    return [];
+  const groups = only.aggregation.groupColumns.map((column) => at(one.tick.sorts(name), column));
+  const [first, second] = [one.counted(name), other.counted(name)];
+  return [subsetLemma(groups, first, second), subsetLemma(groups, second, first)];
+}

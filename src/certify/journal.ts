@@ -185,6 +185,16 @@ function settlesWithoutEntry(step: Step, names: JournalNames, staying: Role, fro
         smt.atMost(at(pair, 0), at(pair, 1)),
       ),
     );
+  // Without this, a position that advances could have settled on an infinite set.
+  const finite = carried
+    .filter(({ columns }) => columns.map(({ type }) => printType(type)).join() === 'int')
+    .map(({ name }): Premise => {
+      const least = smt.variable(`the least ${name}`, intSort);
+      const formula = all([intSort], (fact) =>
+        implies(kept(name)(fact), and([kept(name)([least]), smt.atMost(least, at(fact, 0))])),
+      );
+      return { text: `\`${name}\` has a least fact, if any`, standing: 'known', formula };
+    });
   const settled = carried.map(({ name, columns }): Premise => {
     // `Execution` leaves lattices arbitrary, but a position in a log is often a maximum.
     const isMaximum = columns.map(({ type }) => printType(type)).join() === 'max<int>';
@@ -199,6 +209,7 @@ function settlesWithoutEntry(step: Step, names: JournalNames, staying: Role, fro
     goal: not(run.facts(names.writes)([])),
     premises: () => [
       ...settled,
+      ...finite,
       ...run.tick.premises([names.writes]).filter(({ standing }) => standing === 'assumed'),
     ],
     isSufficient: true,

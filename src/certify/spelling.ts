@@ -3,14 +3,12 @@
  * (docs/certificates.md#spellings).
  */
 
-import { at } from '../base/assert.ts';
 import { reachable } from '../base/graph.ts';
 import { isSilent, withoutDeadCode } from '../ir/dead-code.ts';
 import type { Role } from '../ir/program.ts';
 import { and, falsity, iff, not, or } from '../smt/build.ts';
-import type { Formula } from '../smt/formula.ts';
 import { messageSorts } from './clause.ts';
-import { Execution, nothing, operatorOf, type Situation, subsetLemma } from './execution.ts';
+import { countLemmas, Execution, nothing, type Situation } from './execution.ts';
 import { all, arbitrary, type FactSet } from './logic.ts';
 import { equivalent, relatedTicks, sameOutputs, sameState } from './product.ts';
 import { covered, demand } from './proof.ts';
@@ -124,14 +122,4 @@ function sent(channel: string, earlier: Tick | null, later: Tick): FactSet {
         return and([union([each])(message), not(union(remembered)(message))]);
       }),
     );
-}
-
-/** Relates the counts that a relation has in two ticks, if it is defined by one `count`. */
-function countLemmas(one: Execution, other: Execution, name: string): readonly Formula[] {
-  const [only, ...others] = one.tick.derivations('now', name);
-  if (only?.kind !== 'aggregate' || others.length > 0 || operatorOf(only.clause) !== 'count')
-    return [];
-  const groups = only.aggregation.groupColumns.map((column) => at(one.tick.sorts(name), column));
-  const [first, second] = [one.counted(name), other.counted(name)];
-  return [subsetLemma(groups, first, second), subsetLemma(groups, second, first)];
 }

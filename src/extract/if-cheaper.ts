@@ -43,7 +43,7 @@ export async function onlyIfCheaper<Outcome extends SearchOutcome>(
     const without = await search(others);
     if (without.kind === 'err') continue;
     const isKept =
-      rule.taken === 'if-needed'
+      rule.taken === 'if-needed' || changesNothing(best)
         ? isBetter(best, without.value, request)
         : !isBetter(without.value, best, request);
     if (isKept) continue;
@@ -52,6 +52,12 @@ export async function onlyIfCheaper<Outcome extends SearchOutcome>(
   }
   const declined = [...best.document.declined, ...rejected];
   return { ...best, document: { ...best.document, declined } };
+}
+
+/** Checks whether a plan has only passes, and the original's throughput within half a percent. */
+function changesNothing({ document, saturated }: SearchOutcome): boolean {
+  const gain = document.plan.predicted.throughput / document.original.predicted.throughput;
+  return document.trace.length === saturated.normalized.steps.length && Math.abs(gain - 1) < 0.005;
 }
 
 /** Returns true if `one` is better than `other` for the request. Ties go to fewer machines. */

@@ -288,7 +288,7 @@ const forgeries: readonly Forgery[] = [
     what: 'the absence of a sum before all shares have arrived',
     rule: sealing,
     original: gathering,
-    text: [[/(!weightTotal\(j, _\).*?),\s+serverEnds\(\)/s, '$1']],
+    text: [[/(level@c\(0\) :~.*?),\s+serverEnds\(\)/s, '$1']],
   },
   {
     what: 'a witness with a name that the plan lacks',

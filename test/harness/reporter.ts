@@ -62,7 +62,9 @@ export function tierReporter(tier: Tier | null): Reporter {
         const errors = suite.errors();
         if (errors.length > 0) failures.push({ title: `${pathOf(file)} (set-up)`, errors });
       }
-      if (failures.length > failedBefore) vitest.logger.log(`FAIL ${timedPath(file)}`);
+      // The titles are printed at once, because a long run may never reach its summary.
+      const titles = failures.slice(failedBefore).map(({ title }) => `       ${title}`);
+      if (titles.length > 0) vitest.logger.log([`FAIL ${timedPath(file)}`, ...titles].join('\n'));
       else if (passed > passedBefore) vitest.logger.log(`ok   ${timedPath(file)}`);
     },
     onTestRunEnd(files, unhandled) {

@@ -20,10 +20,18 @@ const mostlyFast: PassCondition<SlowPathChange> = {
   name: 'mostly-fast',
   holds: ({ before, change: { witness, columns }, facts }) => {
     const { role, channel, shared } = witness;
-    const isBusy = roleNamed(before, role)?.clauses.some(
-      (each) => readsOf(each).includes(channel) && (facts.rate(role, each.id) ?? 1) >= RATE_MIN,
+    const clauses = roleNamed(before, role)?.clauses ?? [];
+    const readers = clauses.filter((each) => readsOf(each).includes(channel));
+    // A rare message that writes to the state of busy ones must be partitioned with them.
+    const written = readers.flatMap(({ kind, head }) =>
+      kind === 'send' || head.relation === shared ? [] : head.relation,
     );
-    if (isBusy !== true) return no(`\`${channel}\` carries too few messages to be partitioned`);
+    const isBusy = clauses.some(
+      (each) =>
+        (readers.includes(each) || written.includes(each.head.relation)) &&
+        (facts.rate(role, each.id) ?? 1) >= RATE_MIN,
+    );
+    if (!isBusy) return no(`\`${channel}\` carries too few messages to be partitioned`);
     const isSteady = columns.every(
       (column) => (facts.topValueShare(channel, column) ?? 1) >= STEADY_SHARE_MIN,
     );

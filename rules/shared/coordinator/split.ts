@@ -83,7 +83,10 @@ export function splitByKeyedChannels(
     partitionedNames.has(clause.head.relation);
   const own = component.clauses.filter((clause) => !isPartitioned(clause));
   const rest = component.clauses.filter(isPartitioned);
-  const sums = withSums ? sumsOf(component, rest, partitionedNames) : [];
+  const aggregates = withSums ? sumsOf(component, rest, partitionedNames) : [];
+  // Next to a sum that a round triggers, an aggregate without a trigger is one within each key.
+  const triggered = aggregates.filter(({ trigger }) => trigger !== null);
+  const sums = triggered.length > 0 ? triggered : aggregates;
   const sumNames = new Set(sums.map(({ relation }) => relation.name));
   const readsSum = (clause: Clause): boolean => readOf(clause).some((name) => sumNames.has(name));
   const sumSends = rest.filter(readsSum);

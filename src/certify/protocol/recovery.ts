@@ -11,7 +11,7 @@ import { and, boolean, iff, implies, not, or } from '../../smt/build.ts';
 import type { Formula } from '../../smt/formula.ts';
 import { headSorts, messageSorts } from '../clause.ts';
 import { hidesRepeats } from '../delivery.ts';
-import { Execution, nothing } from '../execution.ts';
+import { countLemmas, Execution, nothing } from '../execution.ts';
 import { all, arbitrary, type FactSet, some } from '../logic.ts';
 import { mayDerive } from '../product.ts';
 import { oldChannel } from '../rewrite.ts';
@@ -56,9 +56,23 @@ function isEmpty(run: Execution, name: string): Formula {
   return not(some(run.tick.sorts(name), run.facts(name)));
 }
 
-function claimsOf({ step }: Layout): (title: string, goal: Formula) => void {
+function claimsOf({
+  step,
+}: Layout): (title: string, goal: Formula, lemmas?: () => readonly Formula[]) => void {
   // The counterexample may start in a state that no run reaches.
-  return (title, goal) => step.proof.claim({ lemma: 'crash', title, goal, isSufficient: true });
+  return (title, goal, lemmas = () => []) =>
+    step.proof.claim({
+      lemma: 'crash',
+      title,
+      goal,
+      isSufficient: true,
+      premises: () =>
+        lemmas().map((formula) => ({
+          text: 'a subset has no larger count',
+          formula,
+          standing: 'known',
+        })),
+    });
 }
 
 /** Shows that the member restarts as the original does, whichever partitions missed the last round. */
@@ -121,6 +135,11 @@ function catchesUp(layout: Layout, barrier: BarrierNames, round: Execution): voi
   const wholes = isLonger ? [whole, second(whole, 'after a restart')] : [whole];
   const torns = isLonger ? [torn, second(torn, 'after a torn restart')] : [torn];
   const [wholeLast, tornLast] = [at(wholes, wholes.length - 1), at(torns, torns.length - 1)];
+  // A partition that makes up for a round counts the same facts as the round did.
+  const sameCounts = (): readonly Formula[] =>
+    role.relations.flatMap(({ name }) =>
+      layout.isMoved(name) ? [round, whole].flatMap((run) => countLemmas(torn, run, name)) : [],
+    );
   const missed = 'a partition that missed the last round';
   for (const { name } of role.relations.filter((each) => isCarried(each.name))) {
     const title = `after a restart, ${missed} keeps the same \`${name}\``;
@@ -139,7 +158,7 @@ function catchesUp(layout: Layout, barrier: BarrierNames, round: Execution): voi
     const title = `after a restart, ${missed} sends the same \`${name}\` messages, and otherwise only repeats`;
     const goals = sendsAlike(layout, barrier, name, { beforeCrash, wholes, torns });
     // The solver does not get through the longer comparison as a whole.
-    for (const goal of isLonger ? goals : [and(goals)]) claim(title, goal);
+    for (const goal of isLonger ? goals : [and(goals)]) claim(title, goal, sameCounts);
   }
   claim(
     `after a restart, ${missed} faults only where the original does`,

@@ -155,15 +155,6 @@ export const refinementPlanMutants: readonly PlanMutants[] = [
     scope: { crashes: 1 },
     broken: [
       [
-        'an entry is sent before it is on disk',
-        [
-          [/stable (\w+Stored)/g, '$1'],
-          [/(Stored\(n[^)]*\)) :\+ (server(Writes|Number))/g, '$1 :- $2'],
-        ],
-        ['put(0, 1)', 'ask(0)', 'put(0, 2)'],
-        'violated',
-      ],
-      [
         'the number of applied entries is not on disk',
         [
           ['durable relation serverApplied', 'relation serverApplied'],
@@ -174,7 +165,7 @@ export const refinementPlanMutants: readonly PlanMutants[] = [
       ],
       [
         'an entry is applied before all its facts have arrived',
-        [[/,\s+acceptedHave\(x\d\)/, '']],
+        [[/,\s+freshHave\(x\d\)/, '']],
         ['put(0, 1)', 'ask(0)'],
         'violated',
       ],

@@ -4,11 +4,11 @@ import { afterAll, expect, test } from 'vitest';
 import { shippedText } from '../../../bench/shipped.ts';
 import { publishedModel } from '../../../cost-models/index.ts';
 import { decoupleJournal } from '../../../rules/decouple/journal/rule.ts';
-import { at } from '../../../src/base/assert.ts';
+import { at, defined } from '../../../src/base/assert.ts';
 import { optimize, verify } from '../../../src/index.ts';
 import { printProgram } from '../../../src/ir/print/program.ts';
 import { createSolver } from '../../../src/smt/solver.ts';
-import { certify, stepsOf } from '../../certify/support/steps.ts';
+import { certify, ruleNamed, stepsOf } from '../../certify/support/steps.ts';
 import { soak } from '../../support/tiers.ts';
 import { load } from '../../verify/support.ts';
 import { applyChanges } from '../broken-plans/plan.ts';
@@ -16,9 +16,9 @@ import { applyChanges } from '../broken-plans/plan.ts';
 const solver = createSolver({ workersMax: 1 });
 afterAll(() => solver.dispose());
 
-/** Raft with a state machine that spends 50 µs on each write. */
+/** Raft with a state machine that spends 100 µs on each write. */
 const costlyRaft = applyChanges(shippedText('raft'), [
-  ['role client external', 'function execute(v: string): string extern cost 50\n$&'],
+  ['role client external', 'function execute(v: string): string extern cost 100\n$&'],
   ['store(k, v) :+ write(k, v)', 'store(k, execute(v)) :+ write(k, v)'],
 ]);
 
@@ -36,6 +36,20 @@ test('a costly state machine of Raft gets a process and a disk of its own', soak
   expect(plan.predicted.throughput / original.predicted.throughput).toBeGreaterThan(1.2);
   const checked = verify(document, { functions, scope: null, seeds: 3, comparedSeeds: 0 });
   expect(checked.kind === 'ok' && checked.value.verdict).toBe('no-violation-found');
+});
+
+test('a position in a log needs no declared key', soak, async () => {
+  const text = applyChanges(at(decoupleJournal.examples.fires, 0).program, [
+    [
+      'accepted(x) :- put(_, x), !seen(x)',
+      `durable relation due(x: int)  init due(1)  accepted(x) :- due(x), seen(x)
+      due(x + 1) :+ accepted(x)  due(x) :+ due(x), !accepted(_)`,
+    ],
+  ]);
+  const rule = ruleNamed(decoupleJournal.name, 'entries-end');
+  const steps = await stepsOf(rule, load(text), solver);
+  const step = steps.find(({ after }) => printProgram(after).includes('acceptedTaken'));
+  expect((await certify(defined(step, 'the total moves'), solver)).status).toBe('certified');
 });
 
 test.each([

@@ -103,7 +103,7 @@ export const partialPartitioningMutants: readonly ConditionMutant[] = [
     rule: 'partition/sealing',
     without: 'sums-add-up',
     program: ranks(
-      `${cells}  size(sum<x> default 0 over raise(c, _), c) :- raise(c, _), cell(_, x)  ${counted}  answer@c(k, x) :~ get(c, k), cell(k, x)`,
+      `${cells}  size(count<x> default 0 over raise(c, _), c) :- raise(c, _), cell(_, x)  ${counted}  answer@c(k, x) :~ get(c, k), cell(k, x)`,
     ),
     commands: ['write(0, 1, 5)', 'write(0, 2, 5)', 'up(0, 1)'],
     outcome: 'violated',

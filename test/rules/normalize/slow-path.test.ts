@@ -57,19 +57,41 @@ describe('a crash between the disks of the coordinator and a partition', soak, (
   });
 });
 
+const counting = 'cells(k, count<n>) :- cell(k, n)  listed@c(k, m) :~ put(c, k, _), cells(k, m)';
+const listing = 'keys(collect<k>) :- raise(_), cell(k, _)  all@c(ks) :~ keys(ks), client(c)';
 test.each([
-  [9, true],
-  [5, false],
-])('with %i machines, the pass is needed: %s', async (machinesMax, isNeeded) => {
-  const text = `${original.replace('role front', 'role front[4]')}
+  ['a count within each key', counting],
+  ['that count next to a list of all keys', `${counting}  ${listing}`],
+])('a role with %s is partitioned', soak, async (_, clauses) => {
+  const text = applyChanges(original, [
+    [/listed@c.*/, clauses],
+    ['channel stored', 'channel all(ks: list<int>): server -> client\n$&'],
+  ]);
+  expect(await rulesOf(text, 9)).toContain(slowPath.name);
+});
+
+test('a rare message that writes to the same cells gets a slow path too', soak, async () => {
+  const text = applyChanges(original, [
+    ['persist cell', '$&  terms(n) :- fix(_, n)  cell(k, n) :- fix(k, n), term(n)'],
+    ['channel stored', 'channel fix(k: int, n: int): front -> server\n$&'],
+  ]);
+  expect((await rulesOf(text, 9)).filter((rule) => rule === slowPath.name)).toHaveLength(2);
+});
+
+test('the pass is used only if the plan partitions the role', async () => {
+  expect(await rulesOf(original, 9)).toEqual(
+    expect.arrayContaining([slowPath.name, partition.name]),
+  );
+  expect(await rulesOf(original, 5)).not.toContain(slowPath.name);
+});
+
+/** Returns the rules of the best plan, which must be certified, when the server is the bottleneck. */
+async function rulesOf(program: string, machinesMax: number): Promise<readonly string[]> {
+  const text = `${program.replace('role front', 'role front[4]')}
     workload { issue write(me, id, 1) to any front until stored(id, _)  clients 8 }`;
   const result = await optimize({ name: 'terms.ir', text }, { model: publishedModel, machinesMax });
   if (result.kind === 'err') throw new Error(result.error[0]?.message);
   const { trace, certificate } = result.value.document;
-  const rules = trace.map(({ rule }) => rule);
-  expect([rules.includes(slowPath.name), rules.includes(partition.name)]).toEqual([
-    isNeeded,
-    isNeeded,
-  ]);
   expect(certificate.verdict).toBe('certified');
-});
+  return trace.map(({ rule }) => rule);
+}
