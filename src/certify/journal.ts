@@ -51,6 +51,12 @@ export function journal(step: Step, names: JournalNames): Accounted {
       taken.every((name) => relationNamed(cut.role, name) === undefined),
     `\`${machine.name}\` has an input besides the journal`,
   );
+  demand(new Set(taken).size === taken.length, 'two crossings have one copy');
+  for (const { of } of names.crossings) {
+    // Otherwise the original's view would be compared, and not the facts that the plan derives.
+    const isDerived = relationNamed(cut.role, of) === undefined || usesRelation(front, of);
+    demand(isDerived, `\`${front.name}\` does not derive \`${of}\``);
+  }
 
   const supplies = (name: string, original: Tick): FactSet | null => {
     const of = names.crossings.find((each) => each.taken === name)?.of;

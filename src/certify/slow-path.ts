@@ -246,6 +246,7 @@ function checkDeclarations(step: Step, witness: SlowPath, role: Role, image: Rol
     !isWatched({ ...step.before, invariants: perTick }, role, channel.name),
     `an invariant or a delay sees when \`${channel.name}\` arrives`,
   );
+  demand(order.free.length === 0, `the witness ignores a column of \`${shared}\``);
   if (order.ranked.length === 0) return;
   // The two programs then differ in facts of the shared relation that are below its maximum.
   covered(

@@ -30,8 +30,8 @@ function* inlineViews({ view }: Site): Iterable<Respelling> {
 }
 
 /**
- * Finds a relation that one `:-` clause derives and one atom reads. It hides something from the cuts
- * only if the reader sends a message, or keeps a relation through it.
+ * Finds a relation that one `:-` clause derives and one atom reads. Inlining it exposes a new cut
+ * only if the reader sends a message, or uses it to decide which facts persist.
  */
 function nextFusion(clauses: readonly Clause[], observed: readonly string[]) {
   for (const definition of clauses) {

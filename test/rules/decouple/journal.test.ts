@@ -57,6 +57,7 @@ test.each([
   ['an acknowledgement that deletes one entry too many', [['n < m', 'n <= m']], false],
   ['an acknowledgement of the next entry', [['serverAck@me(n)', 'serverAck@me(n + 1)']], false],
   ['a buffer that drops the entry that is due', [['m <= n', 'm < n']], false],
+  ['a crossing that lost its clause', [[/accepted\(x\) :- put.*/, '']], false],
   ['an input that causes no entry', [['serverWrites() :- ask(_)', '']], false],
   [
     'a journal in memory',
