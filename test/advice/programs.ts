@@ -77,9 +77,9 @@ role server {
 
   asks(c, index<c, work(id)>) :- ask(c, id)
   done@c(id) :~ ask(c, id), asks(c, _)
-  asked@c(n) :~ beat(), asks(c, n)
+  asked@c(n) :~ beat(), stable asks(c, n)
   notes(c, index<c, work(id)>) :- note(c, id)
-  noted@c(n) :~ beat(), notes(c, n)
+  noted@c(n) :~ beat(), stable notes(c, n)
 }
 
 channel write(c: client, id: int): client -> front

@@ -2,8 +2,10 @@
  * Tests that the search space of `--rules published` contains the experts' hand-written plans,
  * whether or not they are the cheapest in it.
  */
+
 import { expect, test } from 'vitest';
 import { optimizeText, shippedText } from '../../bench/shipped.ts';
+import { slowPath } from '../../rules/normalize/slow-path/rule.ts';
 import { defined } from '../../src/base/assert.ts';
 import { readRules } from '../../src/cli/options/optimizer.ts';
 import type { Saturated } from '../../src/rewrite/saturate.ts';
@@ -59,7 +61,7 @@ const published: readonly {
         { sends: ['p2a'], by: '(s)' },
         { sends: ['gone', 'out'], by: '(s)' },
       ],
-      acceptor: [{ sends: ['p1b'] }, { sends: ['p1bLog', 'p2b'], by: '(s)' }],
+      acceptor: [{ sends: ['p1b'] }, { sends: ['p1bLog', 'p2aRaises', 'p2b'], by: '(s)' }],
       replica: [
         {
           sends: [
@@ -88,7 +90,8 @@ const published: readonly {
 ];
 
 const read = readRules('published');
-const rules = read.kind === 'ok' ? read.value : [];
+// The published Paxos does not raise its ballot on `p2a`, so the papers needed no rule for that.
+const rules = read.kind === 'ok' ? [...read.value, slowPath] : [];
 
 for (const { name, machines, plan, never } of published) {
   test(

@@ -96,8 +96,8 @@ test(`random plans of ${programs} programs load and refine their programs`, {
     `${drawn} random plans of ${programs} programs; distinct ones verified, ${crashed} with a crash: ${list(verdicts)}; applied: ${list(applied)}\n`,
   );
   expect(verdicts.get('refines') ?? 0).toBeGreaterThan(programs);
-  // Passes run before the e-graph is built; fuzz.test.ts covers them.
-  for (const rule of rules) {
+  // Passes run before the e-graph is built, and these programs have no disk. fuzz.test.ts covers both.
+  for (const rule of rules.filter(({ name }) => name !== 'decouple/journal')) {
     const isInGraph = rule.kind !== 'equation' && rule.kind !== 'program';
     if (isInGraph) expect(applied.get(rule.name) ?? 0, rule.name).toBeGreaterThan(0);
   }

@@ -50,7 +50,11 @@ describe('the handed cases', () => {
   test('four groups are divided two and two', soak, async () => {
     const found = await planOf(caseText('four-groups'), 6);
     const byHand = await planOf(caseText('four-groups-by-hand'), 6);
-    expect(found.plan.predicted.throughput).toBeCloseTo(byHand.original.predicted.throughput, -3);
+    // The sampled workload is not quite even, so another pairing may be predicted higher.
+    expect(rulesOf(found)).toEqual(['decouple/mutually-independent']);
+    expect(found.plan.predicted.throughput).toBeGreaterThanOrEqual(
+      byHand.original.predicted.throughput,
+    );
   });
 
   test('a write-only relation does not prevent partitioning', soak, async () => {
