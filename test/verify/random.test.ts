@@ -41,7 +41,7 @@ const bugs: readonly (readonly [string, string, string, number, 'violated' | 'st
     11,
     'stalls',
   ],
-  ['counts a rejection as a vote', votesOf('i, n'), votesOf('_, _'), 4, 'violated'],
+  ['counts a rejection as a vote', votesOf('i, n'), votesOf('_, _'), 23, 'violated'],
   [
     'does not re-propose after an election',
     'propose(x, s, n) :- again(x, s), ballot(n)',
@@ -68,14 +68,14 @@ const bugs: readonly (readonly [string, string, string, number, 'violated' | 'st
     'leads with one promise',
     'reconciles() :- completed(k), k > f,',
     'reconciles() :- completed(k), k > 0,',
-    42,
+    5,
     'violated',
   ],
   [
     'accepts below its promise',
     'p2a(i, x, s, n), top(n, i), floor(w), s >= w',
     'p2a(i, x, s, n), top(_, _), floor(w), s >= w',
-    30,
+    293,
     'violated',
   ],
 ];
