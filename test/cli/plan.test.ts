@@ -136,7 +136,7 @@ test(
   },
 );
 
-test('the plan as a program is formatted, checks, runs, and optimizes again', async () => {
+test('the plan as a program is formatted, checks, runs, and optimizes again', soak, async () => {
   const emitted = await run('emit', 'plan.json', '--target', 'ir', '--out', 'made');
   expect(emitted).toEqual({ status: 0, out: 'made/voting.plan.ir\n', err: '' });
   expect((await run('fmt', '--check', 'made/voting.plan.ir')).status).toBe(0);

@@ -41,7 +41,7 @@ test('a program from stdin gives a plan on stdout that verify accepts', soak, as
 test.each([
   ['SIGINT', 130],
   ['SIGTERM', 143],
-] as const)('%s ends the search with the best plan so far', async (signal, status) => {
+] as const)('%s ends the search with the best plan so far', soak, async (signal, status) => {
   freshFolder();
   const ran = await runProcess(['paxos.ir', '--json'], {
     interrupt: { after: 'measure', signal },

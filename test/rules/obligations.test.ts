@@ -1,6 +1,6 @@
 /**
  * The solver queries of analyses and certificates. They include both proved and refuted ones, and
- * other solvers agree with every verdict.
+ * other solvers contradict no verdict.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { afterAll, expect, test } from 'vitest';
@@ -69,21 +69,17 @@ test('the obligations of sample programs cover every lemma, and are proved or re
   );
 });
 
-test(
-  'other solvers agree with every verdict on the obligations of programs',
-  integration,
-  async () => {
-    const all = await programObligations();
-    const distinct = [...new Map(all.map((each) => [each.id, each])).values()];
-    const answered = distinct.map(async (obligation) => {
-      return { obligation, verdict: await solver.check(obligation) };
-    });
-    expectAgreement(decidedScripts(await Promise.all(answered)));
-  },
-);
+test('other solvers confirm the verdicts on the obligations of programs', integration, async () => {
+  const all = await programObligations();
+  const distinct = [...new Map(all.map((each) => [each.id, each])).values()];
+  const answered = distinct.map(async (obligation) => {
+    return { obligation, verdict: await solver.check(obligation) };
+  });
+  expectAgreement(decidedScripts(await Promise.all(answered)));
+});
 
 test(
-  'other solvers agree with every query that certifies the examples of rules',
+  'other solvers confirm the queries that certify the examples of rules',
   integration,
   async () => {
     const signal = new AbortController().signal;

@@ -202,6 +202,7 @@ const reasons: Readonly<Record<string, Readonly<Record<string, string>>>> = {
 
 /** Model checking the examples of these passes takes up to a minute each. */
 const slowToCheck = [
+  'normalize/slow-path',
   'normalize/broadcast-tree',
   'normalize/ask-quorum',
   'normalize/quorum-first',

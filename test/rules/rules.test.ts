@@ -198,6 +198,7 @@ const expectedReasons: Readonly<Record<string, Readonly<Record<string, string>>>
 
 /** The default tier applies these rules in their tests under decouple/ and partition/ instead. */
 const slowToCheck = [
+  'decouple/journal',
   'decouple/state-machine',
   'decouple/asymmetric',
   'decouple/asymmetric-partitioned',

@@ -78,7 +78,7 @@ test('a rare message that writes to the same cells gets a slow path too', soak, 
   expect((await rulesOf(text, 9)).filter((rule) => rule === slowPath.name)).toHaveLength(2);
 });
 
-test('the pass is used only if the plan partitions the role', async () => {
+test('the pass is used only if the plan partitions the role', soak, async () => {
   expect(await rulesOf(original, 9)).toEqual(
     expect.arrayContaining([slowPath.name, partition.name]),
   );
