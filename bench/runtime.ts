@@ -16,10 +16,10 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { planHash } from '../src/runtime/plan-hash.ts';
 import { defaultDeploymentOptions } from '../src/runtime/supervisor/deployment-options.ts';
 import { Supervisor } from '../src/runtime/supervisor/supervisor.ts';
 import { loadProgram } from '../src/syntax/load.ts';
+import { planHash } from '../src/wire/plan-hash.ts';
 import { type DriveResult, drive, type Shape, type Traffic } from './runtime/drive.ts';
 import { type ServerKind, type ServerReport, serve } from './runtime/serve.ts';
 
@@ -40,7 +40,7 @@ const loaded = loadProgram({ name: 'echo.ir', text });
 if (loaded.kind === 'err') throw new Error('the benchmark program has errors');
 const { program } = loaded.value;
 const clients = 4;
-const plan = planHash(program, clients);
+const plan = planHash(program);
 
 type Kind = ServerKind | 'engine';
 

@@ -78,10 +78,13 @@ const packageOwners: Readonly<Record<string, readonly string[]>> = {
     'src/runtime/supervisor/deployment-folder.ts',
     'src/runtime/log/disk.ts',
     'src/runtime/make-folder.ts',
+    'src/runtime/folder-lock.ts',
+    'src/wire/identity.ts',
     'src/runtime/supervisor/supervisor.ts',
   ],
   'node:fs/promises': ['src/cli/', 'src/smt/reply-cache.ts', 'src/smt/z3-worker.mjs'],
-  'node:net': ['src/runtime/transport/sockets.ts'],
+  'node:tls': ['src/wire/sockets.ts'],
+  'node:net': ['src/wire/sockets.ts'],
   'node:os': ['src/cli/', 'src/smt/solver.ts', 'src/runtime/supervisor/deployment-folder.ts'],
   'node:worker_threads': ['src/smt/z3-', 'src/cli/'],
 };
@@ -91,7 +94,7 @@ const packageOwners: Readonly<Record<string, readonly string[]>> = {
  */
 const runtimeEdge = [
   'src/runtime/node-process.ts',
-  'src/runtime/transport/sockets.ts',
+  'src/wire/sockets.ts',
   'src/measure/load-process.ts',
 ];
 

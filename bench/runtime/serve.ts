@@ -2,15 +2,16 @@
  * The baselines for a node process: a bare socket server, and a server with the real handshake,
  * frames and codecs.
  */
+
 import { createServer, type Socket } from 'node:net';
 import { topologyOf } from '../../src/exec/topology.ts';
 import type { Program } from '../../src/ir/program.ts';
 import { defaultRuntimeLimits } from '../../src/runtime/limits.ts';
 import { newCounters } from '../../src/runtime/status.ts';
 import { InboundConnections } from '../../src/runtime/transport/inbound.ts';
-import { listenAt, systemClock } from '../../src/runtime/transport/sockets.ts';
 import { ByteWriter } from '../../src/wire/byte-writer.ts';
 import { programCodecs } from '../../src/wire/program-codecs.ts';
+import { insecure, listenAt, systemClock } from '../../src/wire/sockets.ts';
 
 export type ServerKind = 'socket' | 'frames';
 
@@ -109,7 +110,7 @@ async function serveFrames(program: Program, plan: string): Promise<void> {
     logLine: () => undefined,
   });
   const at = { kind: 'tcp', host: '127.0.0.1', port: 0 } as const;
-  const listener = await listenAt(at, (stream) => inbound.accept(stream));
+  const listener = await listenAt(at, insecure, (stream) => inbound.accept(stream));
   if (listener.kind === 'err') throw new Error(listener.error);
   const { address } = listener.value;
   reportOnRequest(() => (address.kind === 'tcp' ? address.port : 0));

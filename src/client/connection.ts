@@ -191,16 +191,20 @@ class NodeConnection {
       return;
     }
     const frames = new FrameReader(this.#options.limits.frameBytesMax);
-    this.#stream = dial(address, {
-      onOpen: () => this.#sendHello(),
-      onBytes: (chunk) => this.#read(chunk, frames),
-      onClosed: () => {
-        this.#stream = null;
-        this.isOpen = false;
-        this.#out.reset();
-        this.#redialLater();
+    this.#stream = dial(
+      address,
+      {
+        onOpen: () => this.#sendHello(),
+        onBytes: (chunk) => this.#read(chunk, frames),
+        onClosed: () => {
+          this.#stream = null;
+          this.isOpen = false;
+          this.#out.reset();
+          this.#redialLater();
+        },
       },
-    });
+      this.#node.name,
+    );
   }
 
   send(codec: ChannelCodec, fact: Fact): boolean {

@@ -2,7 +2,9 @@
  * The limits on values that can be sent or stored. The wire format needs them, and the simulator
  * and the model checker apply them too, so that a program has the same faults everywhere.
  */
+
 import type { Channel, Program } from '../ir/program.ts';
+import { roleNamed } from '../ir/schema.ts';
 import { latticeType, type Type } from '../ir/type.ts';
 import { elementOf } from '../ir/typing.ts';
 import type { RuntimeFault } from './fault.ts';
@@ -10,7 +12,13 @@ import { entriesOf, itemsOf } from './lattice.ts';
 import { type Fact, isTuple, type Value } from './value.ts';
 
 /** The maximum size of an encoded message, including its tag and the address of a client. */
-export const messageBytesMax: number = 4 << 20;
+export const messageBytesMax: number = 64 << 20;
+
+/**
+ * The maximum size of a message from a client. It is far lower, so that nodes can still send what
+ * they derive from a request that they have accepted.
+ */
+export const requestBytesMax: number = 1 << 20;
 
 /** The maximum nesting of an opaque value. The program fixes the depth of all other types. */
 export const opaqueDepthMax = 32;
@@ -28,8 +36,10 @@ export function oversizeFault(
   for (const [at, { type }] of channel.columns.entries()) {
     bytes += encodedBytes(fact[at] as Value, type, program);
   }
-  if (bytes <= messageBytesMax) return null;
-  const message = `cannot send \`${channel.name}\`: ${oversizeText(bytes, messageBytesMax)}`;
+  if (bytes <= requestBytesMax) return null;
+  const bytesMax = roleNamed(program, channel.from)?.external ? requestBytesMax : messageBytesMax;
+  if (bytes <= bytesMax) return null;
+  const message = `cannot send \`${channel.name}\`: ${oversizeText(bytes, bytesMax)}`;
   return { kind: 'message-too-large', message, clause: null, node: null };
 }
 

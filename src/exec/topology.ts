@@ -8,10 +8,12 @@
  *
  * Clients import this module, so it must not depend on the code generator.
  */
-import { defined } from '../base/assert.ts';
+
+import { at, defined } from '../base/assert.ts';
+import type { Head } from '../ir/clause.ts';
 import { constantIn } from '../ir/constant.ts';
 import type { Channel, Program, Role } from '../ir/program.ts';
-import { baseRole, outboundChannels, roleNamed } from '../ir/schema.ts';
+import { baseRole, channelNamed, outboundChannels, roleNamed } from '../ir/schema.ts';
 import { compileExpression } from './closures/expression.ts';
 import { variableTable } from './closures/join.ts';
 import { EMPTY } from './fact-set.ts';
@@ -150,10 +152,45 @@ export function memberCount(program: Program, role: string, clients: number): nu
   return external ? clients : 1;
 }
 
-/** Returns the other nodes that `node` may send to. */
-export function peersOf(topology: Topology, node: TopologyNode): readonly TopologyNode[] {
-  const to = new Set(channelsSentBy(topology, node).map(({ channel }) => channel.to));
-  return topology.nodes.filter((each) => to.has(each.role) && each.index !== node.index);
+/**
+ * Builds the topology of a real deployment. Any 32-bit number is then an id of an external role
+ * without a declared size, so that messages and stored facts do not depend on the number of clients.
+ */
+export function wireTopology(program: Program, functions: ExternalFunctions): Topology {
+  return topologyOf(program, { clients: 2 ** 32 - 1, functions });
+}
+
+/** Returns the heads of the clauses by which one node may send to another. */
+export function sendsBetween(
+  { program }: Topology,
+  from: TopologyNode,
+  to: TopologyNode,
+): readonly Head[] {
+  return declaredRole(program, from.role).clauses.flatMap(({ kind, head }) => {
+    if (kind !== 'send' || channelNamed(program, head.relation)?.to !== to.role) return [];
+    return head.destination?.kind === 'me' && from.member !== to.member ? [] : [head];
+  });
+}
+
+/**
+ * Returns the index of the node that leads its siblings through restarts and pauses (ADR 31). A node
+ * with state is preferred, since a restart of the hub always restarts the whole member.
+ */
+export function hubOf({ program, domains, nodes }: Topology, node: TopologyNode): number {
+  const siblings = domains[node.domain]?.nodes ?? [];
+  const hasState = (index: number): boolean =>
+    declaredRole(program, at(nodes, index).role).clauses.some(({ kind }) => kind === 'next');
+  return siblings.find(hasState) ?? at(siblings, 0);
+}
+
+/** Returns the nodes that `node` opens a link to: those that it sends messages or pings to. */
+export function linkedNodes(topology: Topology, node: TopologyNode): readonly TopologyNode[] {
+  const isHub = hubOf(topology, node) === node.index;
+  return topology.nodes.filter(
+    (each) =>
+      each.index !== node.index &&
+      ((isHub && each.domain === node.domain) || sendsBetween(topology, node, each).length > 0),
+  );
 }
 
 /** Returns the nodes that a client connects to: those that receive from or send to clients. */
@@ -245,13 +282,13 @@ function compilePartitionKey(
   functions: ExternalFunctions,
 ): (fact: Fact) => Fact | null {
   const [only, ...others] = channel.route;
-  const at = channel.columns.findIndex(
+  const column = channel.columns.findIndex(
     ({ name }) => only?.kind === 'variable' && name === only.name,
   );
   // Most keys are one column. V8 can then inline the whole router and allocate nothing.
-  if (at !== -1 && others.length === 0) return (fact) => [fact[at] as Value];
+  if (column !== -1 && others.length === 0) return (fact) => [fact[column] as Value];
   const table = variableTable();
-  for (const column of channel.columns) table.at(column.name);
+  for (const { name } of channel.columns) table.at(name);
   const scope = scopeOf(program, table.at, functionTable(program, functions));
   const evaluators = channel.route.map((expression) => compileExpression(expression, scope));
   return (fact) => {

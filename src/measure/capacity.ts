@@ -11,7 +11,7 @@ import { at } from '../base/assert.ts';
 import type { Program } from '../ir/program.ts';
 import type { DeploymentOptions } from '../runtime/supervisor/deployment-options.ts';
 import type { ThrottleSetting } from '../runtime/throttle.ts';
-import { systemClock } from '../runtime/transport/sockets.ts';
+import { systemClock } from '../wire/sockets.ts';
 import { targetLeader } from './leader-search.ts';
 import type { HistoryVerdict, RetryPolicy } from './load-protocol.ts';
 import { type SystemUnderTest, startSystem, stopSystem } from './system-under-test.ts';

@@ -10,7 +10,7 @@ import { ClientConnection } from '../client/connection.ts';
 import { topologyOf } from '../exec/topology.ts';
 import { importFunctions } from '../runtime/functions-file.ts';
 import { defaultRuntimeLimits } from '../runtime/limits.ts';
-import { dialAddress, systemClock } from '../runtime/transport/sockets.ts';
+import { dialer, systemClock } from '../wire/sockets.ts';
 import type { Address } from '../wire/stream.ts';
 import { checkHistory } from './history-check.ts';
 import { LoadGenerator } from './load-generator.ts';
@@ -71,7 +71,7 @@ async function start(settings: StartLoad): Promise<void> {
     token,
     onAnswer: (client, channel, fact, node) => generator.receive(client, channel, fact, node),
     limits: defaultRuntimeLimits,
-    dial: dialAddress,
+    dial: dialer(null),
     clock: systemClock,
     prng: prng.split(),
     defer: settings.single ? null : setImmediate,

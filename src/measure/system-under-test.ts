@@ -3,7 +3,7 @@ import type { Program } from '../ir/program.ts';
 import type { DeploymentOptions } from '../runtime/supervisor/deployment-options.ts';
 import type { NodeView } from '../runtime/supervisor/state.ts';
 import { Supervisor } from '../runtime/supervisor/supervisor.ts';
-import { systemClock } from '../runtime/transport/sockets.ts';
+import { systemClock } from '../wire/sockets.ts';
 import { LoadChild } from './load-child.ts';
 import type { RetryPolicy } from './load-protocol.ts';
 

@@ -2,6 +2,7 @@
  * The entry point of a node process. It connects a `Node` to real sockets, the disk and the clock,
  * follows the supervisor's control messages, and exits when the supervisor does.
  */
+
 import { fileURLToPath } from 'node:url';
 import { setFlagsFromString } from 'node:v8';
 import { defined } from '../base/assert.ts';
@@ -11,6 +12,7 @@ import type { NodeCode } from '../exec/node-code.ts';
 import { type Topology, type TopologyNode, topologyOf } from '../exec/topology.ts';
 import type { Program } from '../ir/program.ts';
 import { factCodec } from '../wire/fact-codec.ts';
+import { dialer, insecure, listenAt, systemClock } from '../wire/sockets.ts';
 import { printAddress } from '../wire/stream.ts';
 import type { FailureKind, FromNode, StartNode, ToNode } from './control.ts';
 import { importFunctions } from './functions-file.ts';
@@ -19,7 +21,6 @@ import { DurableLog, type OpenLog } from './log/durable-log.ts';
 import type { EvaluatorFactory } from './node/evaluator.ts';
 import { Node } from './node/node.ts';
 import { Throttle } from './throttle.ts';
-import { dialAddress, listenAt, systemClock } from './transport/sockets.ts';
 
 /** Rate limit of the diagnostic log, so that hostile peers cannot fill the disk. */
 const linesPerSecond = 20;
@@ -107,14 +108,14 @@ async function start(config: StartNode): Promise<void> {
     makeEvaluator,
     log: opened,
     clock: throttle.clock,
-    dial: dialAddress,
+    dial: dialer(null),
     prng: Prng.fromSeed(config.seed),
     defer: (call) => setImmediate(runThrottled, call),
     onFatal: fail,
     onConnected: () => sendToSupervisor({ kind: 'connected' }),
     logLine,
   });
-  const listener = await listenAt(config.address, (stream) => created.accept(stream));
+  const listener = await listenAt(config.address, insecure, (stream) => created.accept(stream));
   if (listener.kind === 'err') {
     fail('port', `${printAddress(config.address)}: ${listener.error}`);
     return;

@@ -4,10 +4,10 @@
  */
 import { defined } from '../base/assert.ts';
 import type { Prng } from '../base/prng.ts';
+import { restartsAlone } from '../exec/restarts-alone.ts';
 import type { FaultDomain } from '../exec/topology.ts';
 import type { Deployment } from './deployment.ts';
-import type { FaultFilter } from './faults.ts';
-import { type FaultName, type FaultRates, restartsAlone } from './faults.ts';
+import type { FaultFilter, FaultName, FaultRates } from './faults.ts';
 
 /** The effects of one fault, which the simulator applies. */
 export interface InjectedFault {

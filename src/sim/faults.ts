@@ -4,10 +4,6 @@
  */
 
 import { err, ok, type Result } from '../base/result.ts';
-import type { NodeCode } from '../exec/node-code.ts';
-import type { Program } from '../ir/program.ts';
-import { channelNamed, roleNamed } from '../ir/schema.ts';
-import { processesPerMember } from '../ir/size.ts';
 
 export const faultNames = [
   /** Messages on lossy channels are dropped. */
@@ -86,33 +82,6 @@ export const harshFaultRates: FaultRates = {
   lastsUs: 500_000,
   eachMax: 8,
 };
-
-/**
- * Returns true if a process may restart without the rest of its member (docs/theory.md#faults). It
- * must have no volatile state. If its member has other processes, it must have no disk either, and
- * whatever it loses must amount to a loss on a lossy channel.
- */
-export function restartsAlone(program: Program, code: NodeCode): boolean {
-  const durable = new Set(code.durable.map(({ slot }) => slot));
-  const isVolatile =
-    code.heldCount > 0 ||
-    code.sites.length > 0 ||
-    [...code.initial.map(({ slot }) => slot), ...code.carried].some((slot) => !durable.has(slot));
-  if (isVolatile) return false;
-  if (processesPerMember(program, code.role) === 1) return true;
-  return durable.size === 0 && losesOnlyLossy(program, code.role);
-}
-
-/** Checks that the role sends only on lossy channels, or relays lossy messages one for one. */
-function losesOnlyLossy(program: Program, role: string): boolean {
-  const isLossy = (name: string): boolean => channelNamed(program, name)?.flags.lossy === true;
-  const clauses = roleNamed(program, role)?.clauses ?? [];
-  if (clauses.every(({ kind, head }) => kind !== 'send' || isLossy(head.relation))) return true;
-  const inputs = clauses.flatMap(({ kind, body: [only, ...rest] }) =>
-    kind === 'send' && only?.kind === 'atom' && rest.length === 0 ? [only.atom.relation] : [],
-  );
-  return new Set(inputs).size === clauses.length && inputs.every(isLossy);
-}
 
 /**
  * Numbers the faults of a run and suppresses those that are not listed in `keptFaults`. A failing

@@ -2,12 +2,15 @@
  * A growable, reusable output buffer. All numbers are little-endian.
  *
  * A frame is `[u32 length][u16 tag][payload]`, where the length covers the tag and the payload.
+ * A payload that is too long for one frame is preceded by frames with the tag `FRAGMENT`, which hold
+ * its first pieces.
  */
-import { oversizeText } from '../exec/message-limits.ts';
+import { messageBytesMax, oversizeText } from '../exec/message-limits.ts';
 import { EncodeFault } from './wire-fault.ts';
 
 /** Size in bytes of the length prefix of a frame. */
 export const FRAME_HEADER = 4;
+export const FRAGMENT = 9;
 const initialBytes = 1 << 12;
 
 export class ByteWriter {
@@ -38,16 +41,25 @@ export class ByteWriter {
   }
 
   /**
-   * Fills in the frame's length. If it exceeds `bytesMax`, removes the frame and throws
-   * `EncodeFault`.
+   * Fills in the frame's length, or splits the frame if that exceeds `bytesMax`. If it even exceeds
+   * `messageBytesMax`, removes the frame and throws `EncodeFault`.
    */
   endFrame(start: number, bytesMax: number): void {
     const length = this.at - start - FRAME_HEADER;
-    if (length > bytesMax) {
-      this.at = start;
-      throw new EncodeFault(oversizeText(length, bytesMax));
+    if (length <= bytesMax) this.view.setUint32(start, length, true);
+    else this.#split(start, length, bytesMax);
+  }
+
+  #split(start: number, length: number, bytesMax: number): void {
+    this.at = start;
+    if (length > messageBytesMax) throw new EncodeFault(oversizeText(length, messageBytesMax));
+    const whole = Buffer.from(this.bytes.subarray(start + FRAME_HEADER).subarray(0, length));
+    for (let at = 2; at < length; at += bytesMax - 2) {
+      const end = at + bytesMax - 2;
+      const piece = this.beginFrame(end < length ? FRAGMENT : whole.readUInt16LE(0));
+      this.raw(whole.subarray(at, end));
+      this.endFrame(piece, bytesMax);
     }
-    this.view.setUint32(start, length, true);
   }
 
   u8(value: number): void {

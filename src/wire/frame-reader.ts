@@ -1,10 +1,12 @@
 /**
  * Splits a byte stream into frames. A frame within one chunk is decoded in place. A frame that
  * spans chunks is reassembled once, so the cost stays linear even if a peer sends one byte at a
- * time.
+ * time. Fragments are joined, so the caller sees one frame for each message.
  */
+
+import { messageBytesMax } from '../exec/message-limits.ts';
 import { ByteReader } from './byte-reader.ts';
-import { FRAME_HEADER } from './byte-writer.ts';
+import { ByteWriter, FRAGMENT, FRAME_HEADER } from './byte-writer.ts';
 import { WireFault } from './wire-fault.ts';
 
 const emptyBuffer = Buffer.alloc(0);
@@ -18,15 +20,20 @@ export class FrameReader {
   #needed = FRAME_HEADER;
   /** The number of frames read so far, which lets the caller detect a stuck frame. */
   frames = 0;
+  /** The pieces of an incomplete message, or null. */
+  #fragments: ByteWriter | null = null;
+  /** The size limits of one frame, and of the frames of one message together. */
   bytesMax: number;
+  joinedBytesMax: number;
 
-  constructor(bytesMax: number) {
+  constructor(bytesMax: number, joinedBytesMax: number = messageBytesMax) {
     this.bytesMax = bytesMax;
+    this.joinedBytesMax = joinedBytesMax;
   }
 
-  /** True if a frame has started but is incomplete. */
+  /** True if a frame or a message has started but is incomplete. */
   get hasPartialFrame(): boolean {
-    return this.#buffered > 0;
+    return this.#buffered > 0 || this.#fragments !== null;
   }
 
   /**
@@ -62,10 +69,25 @@ export class FrameReader {
       reader.at = start + FRAME_HEADER + 2;
       reader.end = end;
       this.frames += 1;
-      if (!onFrame(view.getUint16(start + FRAME_HEADER, true), reader)) return;
+      const tag = view.getUint16(start + FRAME_HEADER, true);
+      const payload = tag === FRAGMENT || this.#fragments !== null ? this.#join(tag) : reader;
+      if (payload !== null && !onFrame(tag, payload)) return;
       start = end;
     }
     if (start < bytes.length) this.#bufferRest(bytes, start, FRAME_HEADER);
+  }
+
+  /** Adds the current frame to the fragments. Returns the whole payload after the last piece. */
+  #join(tag: number): ByteReader | null {
+    const { bytes, at, end } = this.#reader;
+    const fragments = this.#fragments ?? new ByteWriter();
+    if (2 + fragments.at + end - at > this.joinedBytesMax) throw new WireFault('frame-length');
+    fragments.raw(bytes.subarray(at, end));
+    this.#fragments = tag === FRAGMENT ? fragments : null;
+    if (tag === FRAGMENT) return null;
+    const whole = new ByteReader();
+    whole.open(fragments.written());
+    return whole;
   }
 
   #bufferRest(bytes: Buffer, start: number, needed: number): void {

@@ -2,10 +2,9 @@
  * The limits that both ends of a connection need, and the reconnection backoff that they define.
  */
 import type { Prng } from '../base/prng.ts';
-import { messageBytesMax } from '../exec/message-limits.ts';
 
 export interface WireLimits {
-  /** Maximum size of a frame, including its tag. A longer frame closes the connection. */
+  /** Maximum size of a frame, including its tag. A longer message is split into fragments. */
   readonly frameBytesMax: number;
   /**
    * Maximum backlog of a client connection in either direction. Above it, a node closes the
@@ -19,7 +18,7 @@ export interface WireLimits {
 }
 
 export const defaultWireLimits: WireLimits = {
-  frameBytesMax: messageBytesMax,
+  frameBytesMax: 4 << 20,
   clientQueueBytes: 8 << 20,
   redialMs: 20,
   redialMaxMs: 1_000,

@@ -22,19 +22,26 @@ export interface Stream {
 
 export interface StreamEvents {
   readonly onBytes: (chunk: Buffer) => void;
-  /** Called exactly once, however the stream ended. */
-  readonly onClosed: () => void;
+  /** Called exactly once, however the stream ended. `problem` is the first error, if any. */
+  readonly onClosed: (problem?: string) => void;
 }
 
 export type Address =
   | { readonly kind: 'tcp'; readonly host: string; readonly port: number }
   | { readonly kind: 'unix'; readonly path: string };
 
-/** Starts to connect. Either `onOpen` or `onClosed` follows. */
+/** Starts to connect to the node named `node`. Either `onOpen` or `onClosed` follows. */
 export type Dial = (
   address: Address,
   events: StreamEvents & { readonly onOpen: () => void },
+  node: string,
 ) => Stream;
+
+/**
+ * Handles an inbound connection. `identities` are those that the peer has proved (`identity.ts`), or
+ * null if the deployment runs without authentication.
+ */
+export type Accept = (stream: Stream, identities: readonly string[] | null) => StreamEvents;
 
 export interface Clock {
   /** Returns monotonic time in milliseconds. */
@@ -44,5 +51,6 @@ export interface Clock {
 }
 
 export function printAddress(address: Address): string {
-  return address.kind === 'tcp' ? `${address.host}:${address.port}` : address.path;
+  if (address.kind === 'unix') return address.path;
+  return `${address.host.includes(':') ? `[${address.host}]` : address.host}:${address.port}`;
 }

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { afterEach, describe, expect, test } from 'vitest';
 import type { Fact } from '../../src/exec/value.ts';
 import type { DeploymentOptions } from '../../src/runtime/supervisor/deployment-options.ts';
-import { systemClock } from '../../src/runtime/transport/sockets.ts';
+import { systemClock } from '../../src/wire/sockets.ts';
 import { compiledPath } from '../support/compiled.ts';
 import { root } from '../support/files.ts';
 import { soak, soakUnless } from '../support/tiers.ts';

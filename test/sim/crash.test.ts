@@ -1,9 +1,10 @@
 /** Crashes, restarts, network partitions and fault domains in the simulator. */
 
 import { expect, test } from 'vitest';
+import { restartsAlone } from '../../src/exec/restarts-alone.ts';
 import type { Program } from '../../src/ir/program.ts';
 import { defaultDeployOptions, deploy } from '../../src/sim/deployment.ts';
-import { defaultFaultRates, type FaultName, restartsAlone } from '../../src/sim/faults.ts';
+import { defaultFaultRates, type FaultName } from '../../src/sim/faults.ts';
 import {
   defaultSimulationOptions,
   type SimulationResult,

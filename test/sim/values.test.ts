@@ -35,10 +35,11 @@ test('a sum out of range is a fault and is not sent', async () => {
   ]);
 });
 
-test('a message that the runtime cannot send is a fault', async () => {
-  const { fault, figures } = await run(textOf('state-transfer-too-large'), { commands: 8 });
-  expect(figures.answered).toBe(4);
-  expect(fault).toMatchObject({ kind: 'message-too-large', node: 'primary' });
+test('a state transfer may exceed a frame, but a request that nodes refuse is a fault', async () => {
+  const text = textOf('state-transfer-too-large');
+  expect(await run(text, { commands: 8 })).toMatchObject({ fault: null, figures: { answered: 8 } });
+  const { fault } = await run(text.replace('bytes(1000000)', 'bytes(1048576)'), { commands: 1 });
+  expect(fault).toMatchObject({ kind: 'message-too-large' });
 });
 
 test('half a character in a literal is refused, and a whole one is accepted', () => {

@@ -3,7 +3,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { defined } from '../../src/base/assert.ts';
-import { messageBytesMax, oversizeFault } from '../../src/exec/message-limits.ts';
+import { oversizeFault, requestBytesMax } from '../../src/exec/message-limits.ts';
 import type { Fact } from '../../src/exec/value.ts';
 import { ByteReader } from '../../src/wire/byte-reader.ts';
 import { ByteWriter } from '../../src/wire/byte-writer.ts';
@@ -49,8 +49,8 @@ test.each(['all', 'lattices'])('the simulator measures `%s` as the encoder does'
     program.channels.find((each) => each.name === name),
     'a channel',
   );
-  // With its 4-byte length and the 2-byte tag, the padding fills a message exactly.
-  const padding = 'x'.repeat(messageBytesMax - 6);
+  // With its 3-byte length and the 2-byte tag, the padding fills a request exactly.
+  const padding = 'x'.repeat(requestBytesMax - 5);
   const channel = {
     ...declared,
     columns: [...columns, { name: 'padding', type: { kind: 'string' } } as const],

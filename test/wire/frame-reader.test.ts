@@ -2,6 +2,7 @@
 
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { messageBytesMax } from '../../src/exec/message-limits.ts';
 import { ByteWriter } from '../../src/wire/byte-writer.ts';
 import { FrameReader } from '../../src/wire/frame-reader.ts';
 import { EncodeFault, WireFault } from '../../src/wire/wire-fault.ts';
@@ -70,10 +71,36 @@ test('an incomplete frame allocates memory only for the bytes received', () => {
   expect(process.memoryUsage().arrayBuffers - before).toBeLessThan(1 << 20);
 });
 
-test('an oversized message is not sent', () => {
+test('a message longer than a frame is split, and joined again', () => {
+  const payloads = fc.array(fc.uint8Array({ maxLength: 100, size: 'max' }), { maxLength: 5 });
+  const property = fc.property(payloads, fc.integer({ min: 3, max: 40 }), (sent, frameBytes) => {
+    const writer = new ByteWriter();
+    for (const payload of sent) {
+      const start = writer.beginFrame(20);
+      writer.raw(payload);
+      writer.endFrame(start, frameBytes);
+    }
+    const received: Uint8Array[] = [];
+    const reader = new FrameReader(frameBytes, 102);
+    reader.push(writer.written(), (tag, { bytes, at, end }) => {
+      received.push(Uint8Array.from(bytes.subarray(at, end)));
+      return tag === 20;
+    });
+    expect(received).toEqual(sent);
+    expect(reader.hasPartialFrame).toBe(false);
+  });
+  fc.assert(property, { seed: 4 });
+});
+
+test('an oversized message is neither sent nor received', () => {
   const writer = new ByteWriter();
-  const start = writer.beginFrame(3);
-  writer.raw(new Uint8Array(bytesMax));
-  expect(() => writer.endFrame(start, bytesMax)).toThrow(EncodeFault);
+  const write = (size: number): void => {
+    const start = writer.beginFrame(20);
+    writer.raw(new Uint8Array(size));
+    writer.endFrame(start, 10);
+  };
+  expect(() => write(messageBytesMax)).toThrow(EncodeFault);
   expect(writer.at).toBe(0);
+  write(99);
+  expect(() => new FrameReader(10, 100).push(writer.written(), () => true)).toThrow('frame-length');
 });

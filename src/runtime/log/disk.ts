@@ -44,9 +44,9 @@ export interface Disk {
   readonly syncFolder: () => void;
 }
 
-/** Returns the disk backed by `folder`, which is created if necessary. */
+/** Returns the disk backed by `folder`, which is created if necessary. Its files are private. */
 export function folderDisk(folder: string): Disk {
-  makeFolder(folder);
+  makeFolder(folder, 0o700);
   const syncFolder = (): void => {
     const handle = openSync(folder, 'r');
     try {
@@ -59,7 +59,7 @@ export function folderDisk(folder: string): Disk {
     name: folder,
     list: () => readdirSync(folder),
     read: (file) => readFileSync(join(folder, file)),
-    create: (file) => openedFile(openSync(join(folder, file), 'w')),
+    create: (file) => openedFile(openSync(join(folder, file), 'w', 0o600)),
     rename: (from, to) => {
       renameSync(join(folder, from), join(folder, to));
       syncFolder();

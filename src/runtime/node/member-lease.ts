@@ -5,11 +5,11 @@
  * They therefore stop evaluating until it is back, and other members see a paused member. A pause
  * is only a delay, so it is safe however wrong the suspicion is.
  *
- * The member's first process, the *hub*, pings the others. It pauses while one of them owes a pong,
+ * One process of the member, the *hub*, pings the others. It pauses while one of them owes a pong,
  * and says so in its pings. The others pause when told to, or when the pings cease. Paused processes
  * still ping and answer, so they never wait for each other.
  */
-import { peersOf, type Topology, type TopologyNode } from '../../exec/topology.ts';
+import { hubOf, type Topology, type TopologyNode } from '../../exec/topology.ts';
 import type { Ping } from '../../wire/signals.ts';
 import type { Clock } from '../../wire/stream.ts';
 import type { RuntimeLimits } from '../limits.ts';
@@ -26,18 +26,6 @@ export interface MemberLeaseOptions {
   readonly onRenewed: () => void;
 }
 
-/** Returns the nodes that `node` opens a link to: those that it sends messages or pings to. */
-export function linkedNodes(topology: Topology, node: TopologyNode): readonly TopologyNode[] {
-  const peers = peersOf(topology, node);
-  const pinged = pingedBy(topology, node);
-  return topology.nodes.filter((each) => peers.includes(each) || pinged.includes(each.index));
-}
-
-function pingedBy(topology: Topology, node: TopologyNode): readonly number[] {
-  const [hub, ...others] = topology.domains[node.domain]?.nodes ?? [];
-  return hub === node.index ? others : [];
-}
-
 export class MemberLease {
   readonly #options: MemberLeaseOptions;
   readonly #isHub: boolean;
@@ -51,8 +39,9 @@ export class MemberLease {
   constructor(options: MemberLeaseOptions) {
     const { topology, identity } = options;
     this.#options = options;
-    this.#isHub = topology.domains[identity.domain]?.nodes[0] === identity.index;
-    this.#pinged = pingedBy(topology, identity);
+    this.#isHub = hubOf(topology, identity) === identity.index;
+    const member = topology.domains[identity.domain]?.nodes ?? [];
+    this.#pinged = this.#isHub ? member.filter((node) => node !== identity.index) : [];
   }
 
   /** True if this process must not evaluate. Never true in a member with one process. */

@@ -9,7 +9,7 @@ import type { Prng } from '../../base/prng.ts';
 import { describeFault } from '../../exec/fault.ts';
 import type { NodeCode } from '../../exec/node-code.ts';
 import type { NodeInput, Outgoing } from '../../exec/node-state.ts';
-import type { Topology, TopologyNode } from '../../exec/topology.ts';
+import { linkedNodes, type Topology, type TopologyNode } from '../../exec/topology.ts';
 import type { Fact } from '../../exec/value.ts';
 import { programCodecs } from '../../wire/program-codecs.ts';
 import type { Ping, Probe, Reply } from '../../wire/signals.ts';
@@ -28,7 +28,7 @@ import {
   CompiledEvaluator,
   type EvaluatorFactory,
 } from './evaluator.ts';
-import { linkedNodes, MemberLease } from './member-lease.ts';
+import { MemberLease } from './member-lease.ts';
 import { Queue } from './queue.ts';
 import { Timers } from './timers.ts';
 import { type OnWaveDone, Waves } from './waves.ts';

@@ -9,11 +9,11 @@ import { roleSource } from '../../exec/compile.ts';
 import { type Topology, topologyOf } from '../../exec/topology.ts';
 import type { Program } from '../../ir/program.ts';
 import { roleNamed } from '../../ir/schema.ts';
+import { planHash } from '../../wire/plan-hash.ts';
+import { systemClock } from '../../wire/sockets.ts';
 import type { Address } from '../../wire/stream.ts';
 import type { FailureKind, FromNode } from '../control.ts';
-import { planHash } from '../plan-hash.ts';
 import type { ThrottleSetting } from '../throttle.ts';
-import { systemClock } from '../transport/sockets.ts';
 import { NodeChild } from './child.ts';
 import { DeploymentFolder } from './deployment-folder.ts';
 import type { DeploymentOptions } from './deployment-options.ts';
@@ -49,7 +49,7 @@ export class Supervisor {
   constructor(program: Program, options: DeploymentOptions) {
     this.#options = options;
     this.topology = topologyOf(program, options);
-    this.plan = planHash(program, options.clients);
+    this.plan = planHash(program);
     this.#folder = new DeploymentFolder(options.folder, this.topology, this.plan);
     const { kept } = this.#folder;
     this.#records = this.topology.nodes.map((identity) =>

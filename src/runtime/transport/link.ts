@@ -205,17 +205,21 @@ export class Link {
     const generation = this.#generation;
     const isCurrent = (): boolean => generation === this.#generation;
     const frames = new FrameReader(limits.handshakeBytesMax);
-    const stream = dial(this.#address, {
-      onOpen: () => {
-        if (isCurrent()) this.#sendHello();
+    const stream = dial(
+      this.#address,
+      {
+        onOpen: () => {
+          if (isCurrent()) this.#sendHello();
+        },
+        onBytes: (chunk) => {
+          if (isCurrent()) this.#read(chunk, frames);
+        },
+        onClosed: () => {
+          if (isCurrent()) this.#handleClose();
+        },
       },
-      onBytes: (chunk) => {
-        if (isCurrent()) this.#read(chunk, frames);
-      },
-      onClosed: () => {
-        if (isCurrent()) this.#handleClose();
-      },
-    });
+      this.#options.to,
+    );
     this.#stream = stream;
     this.#written = 0;
     this.#cancel = clock.after(limits.handshakeMs, () => {

@@ -5,7 +5,7 @@
  * Frames are numbered from 1. They carry no sequence number on the wire; both ends count from the
  * number in the `resume` frame.
  */
-import { ByteWriter, FRAME_HEADER } from '../../wire/byte-writer.ts';
+import { ByteWriter, FRAGMENT, FRAME_HEADER } from '../../wire/byte-writer.ts';
 
 /** The frames with sequence numbers `first` to `last`. */
 interface Segment {
@@ -80,9 +80,11 @@ export class RetransmitBuffer {
   }
 }
 
-/** Returns the bytes that follow the first `frames` frames. */
+/** Returns the bytes that follow the first `frames` frames. Fragments do not count. */
 function skipFrames(bytes: Buffer, frames: number): Buffer {
   let at = 0;
-  for (let count = 0; count < frames; count++) at += FRAME_HEADER + bytes.readUInt32LE(at);
+  for (let count = 0; count < frames; at += FRAME_HEADER + bytes.readUInt32LE(at)) {
+    if (bytes.readUInt16LE(at + FRAME_HEADER) !== FRAGMENT) count += 1;
+  }
   return bytes.subarray(at);
 }

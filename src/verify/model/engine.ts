@@ -7,6 +7,7 @@ import type { RuntimeFault } from '../../exec/fault.ts';
 import type { ExternalFunctions } from '../../exec/functions.ts';
 import { initialState, restart, step } from '../../exec/node.ts';
 import type { NodeInput, NodeState, Outgoing, StepResult } from '../../exec/node-state.ts';
+import { restartsAlone } from '../../exec/restarts-alone.ts';
 import { memberCount } from '../../exec/topology.ts';
 import type { Channel, Program } from '../../ir/program.ts';
 import {
@@ -15,7 +16,6 @@ import {
   deploy,
   type Process,
 } from '../../sim/deployment.ts';
-import { restartsAlone } from '../../sim/faults.ts';
 import { eagerChannels } from '../reduction/eager-channels.ts';
 import { StateStore } from './state-store.ts';
 

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { afterEach, expect, test } from 'vitest';
 import { defaultDeploymentOptions } from '../../../src/runtime/supervisor/deployment-options.ts';
 import { Supervisor } from '../../../src/runtime/supervisor/supervisor.ts';
-import { systemClock } from '../../../src/runtime/transport/sockets.ts';
+import { systemClock } from '../../../src/wire/sockets.ts';
 import { compiledPath } from '../../support/compiled.ts';
 import { root } from '../../support/files.ts';
 import { soak } from '../../support/tiers.ts';

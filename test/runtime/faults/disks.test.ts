@@ -16,7 +16,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeAll, expect, test } from 'vitest';
 import type { DeploymentOptions } from '../../../src/runtime/supervisor/deployment-options.ts';
-import { systemClock } from '../../../src/runtime/transport/sockets.ts';
+import { systemClock } from '../../../src/wire/sockets.ts';
 import { compiledPath } from '../../support/compiled.ts';
 import { root } from '../../support/files.ts';
 import { integration, soak } from '../../support/tiers.ts';

@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Prng } from '../../../src/base/prng.ts';
 import { compileRole, defaultCompileOptions } from '../../../src/exec/compile.ts';
+import { restartsAlone } from '../../../src/exec/restarts-alone.ts';
 import type { Program } from '../../../src/ir/program.ts';
 import {
   type DeploymentOptions,
@@ -14,9 +15,8 @@ import {
 } from '../../../src/runtime/supervisor/deployment-options.ts';
 import type { NodeView } from '../../../src/runtime/supervisor/state.ts';
 import { Supervisor } from '../../../src/runtime/supervisor/supervisor.ts';
-import { systemClock } from '../../../src/runtime/transport/sockets.ts';
-import { restartsAlone } from '../../../src/sim/faults.ts';
 import { checkLinearizable } from '../../../src/verify/history/linearizability.ts';
+import { systemClock } from '../../../src/wire/sockets.ts';
 import { CLIENTS, FaultNetwork } from './fault-network.ts';
 import { StoreAudit } from './store-audit.ts';
 

@@ -3,16 +3,17 @@
  * ordered pair of parties that communicate. It injects partitions, broken connections and delay, as
  * well as loss, duplication and reordering on the channels that allow them.
  */
+
 import type { Prng } from '../../../src/base/prng.ts';
-import { clientFacingNodes, type Topology } from '../../../src/exec/topology.ts';
-import { linkedNodes } from '../../../src/runtime/node/member-lease.ts';
+import { clientFacingNodes, linkedNodes, type Topology } from '../../../src/exec/topology.ts';
+import { CHANNEL_0 } from '../../../src/wire/handshake.ts';
 import {
-  dialAddress,
+  dialer,
+  insecure,
   type Listener,
   listenAt,
   systemClock,
-} from '../../../src/runtime/transport/sockets.ts';
-import { CHANNEL_0 } from '../../../src/wire/handshake.ts';
+} from '../../../src/wire/sockets.ts';
 import type { Address, Stream, StreamEvents } from '../../../src/wire/stream.ts';
 import { type AllowedFaults, type Condition, type NetworkCounts, RelayPipe } from './relay-pipe.ts';
 
@@ -73,7 +74,7 @@ export class FaultNetwork {
     const relays: Relay[] = [];
     for (const { from, to } of pairs) {
       const any: Address = { kind: 'tcp', host: '127.0.0.1', port: 0 };
-      const listener = await listenAt(any, (stream) => network.#relay(from, to, stream));
+      const listener = await listenAt(any, insecure, (stream) => network.#relay(from, to, stream));
       if (listener.kind === 'err') throw new Error(`no relay: ${listener.error}`);
       relays.push({ from, to, listener: listener.value });
     }
@@ -189,15 +190,19 @@ export class FaultNetwork {
       openEnds -= 1;
       if (openEnds === 0) this.#connections.delete(connection);
     };
-    const dialled = dialAddress(target, {
-      onOpen: () => forward.connect(dialled),
-      onBytes: (chunk) => backward.push(chunk),
-      onClosed: () => {
-        forward.stop();
-        backward.end();
-        closed();
+    const dialled = dialer(null)(
+      target,
+      {
+        onOpen: () => forward.connect(dialled),
+        onBytes: (chunk) => backward.push(chunk),
+        onClosed: () => {
+          forward.stop();
+          backward.end();
+          closed();
+        },
       },
-    });
+      '',
+    );
     backward.connect(stream);
     return {
       onBytes: (chunk) => forward.push(chunk),

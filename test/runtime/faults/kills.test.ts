@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, test } from 'vitest';
 import type { DeploymentOptions } from '../../../src/runtime/supervisor/deployment-options.ts';
-import { systemClock } from '../../../src/runtime/transport/sockets.ts';
+import { systemClock } from '../../../src/wire/sockets.ts';
 import { compiledPath } from '../../support/compiled.ts';
 import { root } from '../../support/files.ts';
 import { soak } from '../../support/tiers.ts';

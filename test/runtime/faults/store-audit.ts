@@ -8,12 +8,12 @@ import { Prng } from '../../../src/base/prng.ts';
 import { ClientConnection } from '../../../src/client/connection.ts';
 import type { Topology } from '../../../src/exec/topology.ts';
 import { defaultRuntimeLimits } from '../../../src/runtime/limits.ts';
-import { dialAddress, systemClock } from '../../../src/runtime/transport/sockets.ts';
 import {
   type ClientEvent,
   type ClientOperation,
   operationsOf,
 } from '../../../src/verify/history/client-history.ts';
+import { dialer, systemClock } from '../../../src/wire/sockets.ts';
 import type { Address } from '../../../src/wire/stream.ts';
 
 export interface AuditOptions {
@@ -106,7 +106,7 @@ export class StoreAudit {
       role: 'client',
       onAnswer: (client, _, fact) => this.#answered(client, Number(fact[0]), String(fact[1])),
       limits: defaultRuntimeLimits,
-      dial: dialAddress,
+      dial: dialer(null),
       clock: systemClock,
       prng: this.#prng.split(),
       defer: setImmediate,

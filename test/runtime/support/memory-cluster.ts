@@ -119,8 +119,12 @@ export class MemoryCluster {
   }
 
   #shared(seed: number) {
-    const dial: Dial = (address, events) =>
-      at(this.processes, address.kind === 'tcp' ? address.port : -1).network.dial(address, events);
+    const dial: Dial = (address, events, node) =>
+      at(this.processes, address.kind === 'tcp' ? address.port : -1).network.dial(
+        address,
+        events,
+        node,
+      );
     const { topology } = this;
     const prng = Prng.fromSeed(seed);
     return { topology, plan: 'plan', limits: this.#limits, clock: this.#clock, dial, prng };
@@ -148,7 +152,8 @@ export class MemoryCluster {
           };
         },
       },
-      dial: (address, events) => shared.dial(address, { ...events, ...process.queued(events) }),
+      dial: (address, events, node) =>
+        shared.dial(address, { ...events, ...process.queued(events) }, node),
       defer: (call) => void process.calls.push(call),
       onFatal: (_, message) => {
         throw new Error(message);

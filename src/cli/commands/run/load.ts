@@ -4,7 +4,7 @@
 
 import { LoadChild } from '../../../measure/load-child.ts';
 import type { Supervisor } from '../../../runtime/supervisor/supervisor.ts';
-import { systemClock } from '../../../runtime/transport/sockets.ts';
+import { systemClock } from '../../../wire/sockets.ts';
 
 export interface RunLoad {
   readonly answered: () => number;

@@ -1,0 +1,75 @@
+/**
+ * The identities of nodes and clients (ADR 34). An identity is a URI in the subject alternative
+ * names of a certificate from the deployment's own authority. Host names are not checked, so
+ * credentials stay valid when a node moves.
+ */
+import { X509Certificate } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+/** The PEM texts with which one node or client authenticates itself and its peers. */
+export interface Credentials {
+  /** The certificates of the trusted authorities. */
+  readonly ca: string;
+  readonly cert: string;
+  readonly key: string;
+}
+
+/** The file names in a folder of credentials. They are those of a Kubernetes TLS secret. */
+export const credentialFiles: Readonly<Record<keyof Credentials, string>> = {
+  ca: 'ca.crt',
+  cert: 'tls.crt',
+  key: 'tls.key',
+};
+
+/** The members `first` to `first + count - 1` of an external role. */
+export interface ClientRange {
+  readonly role: string;
+  readonly first: number;
+  readonly count: number;
+}
+
+/** Returns the identity of the node with this name, such as `acceptorLog:2/1`. */
+export function nodeIdentity(name: string): string {
+  return `urn:compart:node:${name}`;
+}
+
+export function clientIdentity({ role, first, count }: ClientRange): string {
+  return `urn:compart:client:${role}:${first}-${first + count - 1}`;
+}
+
+/** Returns the client ids that these identities may use. */
+export function rangesOf(identities: readonly string[]): readonly ClientRange[] {
+  return identities.flatMap((identity) => {
+    const [, role, first, last] = /^urn:compart:client:([^:]+):(\d+)-(\d+)$/.exec(identity) ?? [];
+    if (role === undefined) return [];
+    return [{ role, first: Number(first), count: Number(last) - Number(first) + 1 }];
+  });
+}
+
+/** Returns the client ids that these credentials may use. Throws if the certificate is malformed. */
+export function clientRanges({ cert }: Credentials): readonly ClientRange[] {
+  return rangesOf(identitiesOf(new X509Certificate(cert).subjectAltName));
+}
+
+/**
+ * Extracts the identities from subject alternative names as Node.js prints them. Node.js quotes a
+ * name with a comma and escapes the comma, so no name can pose as two.
+ */
+export function identitiesOf(subjectAltName: string | undefined): readonly string[] {
+  return (subjectAltName ?? '')
+    .split(', ')
+    .flatMap((name) => (name.startsWith('URI:') ? [name.slice('URI:'.length)] : []));
+}
+
+/** Reads `ca.crt`, `tls.crt` and `tls.key` from a folder. Throws the system error on failure. */
+export function readCredentials(folder: string): Credentials {
+  const read = (file: string): string => readFileSync(join(folder, file), 'utf8');
+  const { ca, cert, key } = credentialFiles;
+  return { ca: read(ca), cert: read(cert), key: read(key) };
+}
+
+/** Returns a node's name in a form that is valid in paths. */
+export function fileNameOf(node: string): string {
+  return node.replaceAll(/[:/]/g, '-');
+}
