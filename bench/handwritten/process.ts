@@ -39,7 +39,7 @@ class HandwrittenProcess implements BatchEvaluator {
       else if (input.kind === 'timer') role.onTimer(input.timer);
     }
     role.endBatch();
-    return { ticks: this.#effects.take(), fault: null };
+    return { ticks: this.#effects.take(), skipped: [], fault: null };
   }
 
   durableFacts(): readonly (readonly Fact[])[] {

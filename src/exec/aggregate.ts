@@ -8,7 +8,7 @@
 import { assertNever, defined } from '../base/assert.ts';
 import type { AggregateName } from '../ir/clause.ts';
 import { addToSum, exact, type Sum } from './arithmetic.ts';
-import { EvaluationAbort } from './fault.ts';
+import { EvaluationAbort, type FaultHandler } from './fault.ts';
 import { compareFacts, distinctSorted, type Fact, keyOfFact, type Value } from './value.ts';
 
 /** A head argument and its position in a raw row: `width` columns from column `at`. */
@@ -30,12 +30,14 @@ export interface DefaultGroup {
 
 /**
  * Groups the rows by their plain columns and returns one head fact per group. If `groups` is given,
- * the result has exactly those groups, with defaults for the ones without rows.
+ * the result has exactly those groups, with defaults for the ones without rows. A group that faults
+ * has no head fact.
  */
 export function aggregateRows(
   parts: readonly HeadPart[],
   rows: Iterable<Fact>,
   groups: readonly DefaultGroup[] | null,
+  onFault: FaultHandler,
 ): readonly Fact[] {
   const byGroup = new Map<string, Fact[]>();
   for (const row of rows) {
@@ -44,13 +46,20 @@ export function aggregateRows(
     if (group === undefined) byGroup.set(key, [row]);
     else group.push(row);
   }
-  if (groups === null) {
-    return Array.from(byGroup.values(), (group) => headOf(parts, group));
-  }
-  return groups.map(({ plain, values }) => {
+  const heads: Fact[] = [];
+  const add = (head: () => Fact): void => {
+    try {
+      heads.push(head());
+    } catch (thrown) {
+      onFault(thrown);
+    }
+  };
+  if (groups === null) for (const group of byGroup.values()) add(() => headOf(parts, group));
+  for (const { plain, values } of groups ?? []) {
     const group = byGroup.get(keyOfFact(plain));
-    return group === undefined ? defaultHead(parts, plain, values) : headOf(parts, group);
-  });
+    add(() => (group === undefined ? defaultHead(parts, plain, values) : headOf(parts, group)));
+  }
+  return heads;
 }
 
 function plainOf(parts: readonly HeadPart[], row: Fact): Fact {

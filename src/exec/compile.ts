@@ -3,6 +3,7 @@ import { defined, invariant } from '../base/assert.ts';
 import { constantIn } from '../ir/constant.ts';
 import type { Expression } from '../ir/expression.ts';
 import type { Program, Role } from '../ir/program.ts';
+import { roleNamed } from '../ir/schema.ts';
 import { compileExpression, type ExpressionScope, type Frame } from './closures/expression.ts';
 import { type VariableTable, variableTable } from './closures/join.ts';
 import { compileKernel, moduleOf, type RoleSource } from './codegen/compile-kernel.ts';
@@ -66,6 +67,11 @@ export function compileRole(program: Program, role: Role, options: CompileOption
     relationCount: layout.relationCount,
     merging,
     channels: layout.channels,
+    requests: new Set(
+      program.channels.flatMap(({ name, from }) =>
+        roleNamed(program, from)?.external ? [name] : [],
+      ),
+    ),
     timers: layout.timers,
     staticFacts: staticFacts(layout, options, scope),
     durable: durables(role, layout),

@@ -43,9 +43,19 @@ export class EvaluationAbort extends Error {
   }
 }
 
+/**
+ * Receives the error of a fault that a tick can go on without. It throws that error unless faults
+ * are skipped (ADR 32), and always throws an error that is not a fault of the program.
+ */
+export type FaultHandler = (thrown: unknown) => void;
+
 /** Returns the error of a failed operation, which stands for an undefined value. Rethrows others. */
 export function asUndefined(thrown: unknown): EvaluationAbort {
   if (thrown instanceof EvaluationAbort) return thrown;
+  // The size of a value depends only on the operands, but the room on the stack does not.
+  if (thrown instanceof RangeError && !thrown.message.includes('stack')) {
+    return new EvaluationAbort('expression', 'a value is too large');
+  }
   throw thrown;
 }
 

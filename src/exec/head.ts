@@ -6,6 +6,7 @@ import type { Atom, Head } from '../ir/clause.ts';
 import type { Expression } from '../ir/expression.ts';
 import { aggregateRows, type DefaultGroup, type HeadPart } from './aggregate.ts';
 import type { FactSet } from './fact-set.ts';
+import type { FaultHandler } from './fault.ts';
 import { type Fact, keyOfFact, type Value } from './value.ts';
 
 export interface HeadPlan {
@@ -67,9 +68,10 @@ export function headFacts(
   plan: HeadPlan,
   rows: FactSet,
   fallbackRows: readonly FactSet[],
+  onFault: FaultHandler,
 ): readonly Fact[] {
-  if (fallbackRows.length === 0) return aggregateRows(plan.parts, rows.values(), null);
-  return aggregateRows(plan.parts, rows.values(), groupsOf(plan, fallbackRows));
+  const groups = fallbackRows.length === 0 ? null : groupsOf(plan, fallbackRows);
+  return aggregateRows(plan.parts, rows.values(), groups, onFault);
 }
 
 /** Returns the groups that occur in the `over` of every fallback, with their defaults. */

@@ -10,7 +10,7 @@ import { defined, invariant } from '../base/assert.ts';
 import type { Kernel } from './codegen/kernel.ts';
 import { Meter } from './codegen/runtime/meter.ts';
 import { EMPTY, FactSet } from './fact-set.ts';
-import { EvaluationAbort, type RuntimeFault } from './fault.ts';
+import { asUndefined, EvaluationAbort, type RuntimeFault } from './fault.ts';
 import type { NodeCode } from './node-code.ts';
 import type { DiskChange, NodeInput, NodeState, Outgoing, TickStats } from './node-state.ts';
 import { compareFacts, type Fact } from './value.ts';
@@ -22,6 +22,8 @@ export type MachineResult =
       readonly outbox: readonly Outgoing[];
       /** Null unless the code was compiled to measure. */
       readonly stats: TickStats | null;
+      /** The first few faults that the tick skipped. Empty if `onFault` is `stop`. */
+      readonly skipped: readonly RuntimeFault[];
     }
   /** The machine keeps the state of its last successful tick. */
   | { readonly kind: 'fault'; readonly fault: RuntimeFault };
@@ -30,6 +32,11 @@ export interface ArmedTimer {
   readonly site: number;
   readonly fact: Fact;
 }
+
+/** The number of skipped faults that a tick or a batch reports. */
+export const skippedMax = 16;
+
+const noFaults: readonly RuntimeFault[] = [];
 
 /** Runs the compiled code of a role as member `me`. */
 export class Machine {
@@ -47,12 +54,13 @@ export class Machine {
   #generation = 0;
   /** Whether the last tick was the process's first. */
   #wasFresh = true;
+  #skipped = noFaults;
 
   constructor(code: NodeCode, me: number) {
     this.code = code;
     this.me = me;
     this.#meter = new Meter(code.isEventClause);
-    this.#kernel = code.kernel(me, this.#meter);
+    this.#kernel = code.kernel(me, this.#meter, (thrown) => this.#onFault(thrown));
     this.#known = freshState(code, me);
     this.#pending = this.#known;
   }
@@ -234,6 +242,7 @@ export class Machine {
   #attempt(inbox: readonly NodeInput[]): RuntimeFault | null {
     const kernel = this.#kernel;
     const pending = this.#pending;
+    this.#skipped = noFaults;
     try {
       if (pending !== null) kernel.wipe();
       kernel.begin();
@@ -244,7 +253,7 @@ export class Machine {
       }
       this.#pending = null;
       this.#deliver(inbox);
-      kernel.run();
+      kernel.run(this.#skipsRecursion(inbox));
       return null;
     } catch (thrown) {
       const fault = faultOf(thrown, this.code.clauseIds[kernel.at()] ?? null);
@@ -252,6 +261,26 @@ export class Machine {
       if (pending !== null) this.#pending = pending;
       return fault;
     }
+  }
+
+  #onFault(thrown: unknown): void {
+    if (this.code.limits.onFault === 'stop') throw thrown;
+    const { kind, message } = asUndefined(thrown);
+    if (this.#skipped.length >= skippedMax) return;
+    const clause = this.code.clauseIds[this.#kernel.at()] ?? null;
+    this.#skipped = [...this.#skipped, { kind, message, clause, node: null }];
+  }
+
+  /**
+   * Whether a runaway recursion is skipped, and does not fail the tick. A failed tick lets the caller
+   * separate its inputs, or discard a client's request. Any other input may be a replicated
+   * command, which must have the same effect in the tick of its arrival as in a later one.
+   */
+  #skipsRecursion(inbox: readonly NodeInput[]): boolean {
+    const [input] = inbox;
+    return (
+      inbox.length < 2 && !(input?.kind === 'message' && this.code.requests.has(input.channel))
+    );
   }
 
   #finish(inbox: readonly NodeInput[]): MachineResult {
@@ -265,7 +294,8 @@ export class Machine {
     const isDiskSteady = !this.#wasFresh || this.code.durable.length === 0;
     this.#settled = (kernel.idle() && isDiskSteady) || (same && (this.#settled || quiet));
     this.#phase = 'running';
-    return { kind: 'ticked', outbox, stats: this.code.measure ? this.#stats() : null };
+    const stats = this.code.measure ? this.#stats() : null;
+    return { kind: 'ticked', outbox, stats, skipped: this.#skipped };
   }
 
   #fill(state: NodeState): void {

@@ -3,6 +3,7 @@
 import type { Kernel } from './codegen/kernel.ts';
 import type { Meter } from './codegen/runtime/meter.ts';
 import type { FactSet, Merging } from './fact-set.ts';
+import type { FaultHandler } from './fault.ts';
 import type { ExpirySite } from './layout.ts';
 import type { Fact } from './value.ts';
 
@@ -22,6 +23,8 @@ export interface NodeCode {
   readonly relationCount: number;
   readonly merging: readonly (Merging | null)[];
   readonly channels: ReadonlyMap<string, number>;
+  /** The channels that come from an external role. */
+  readonly requests: ReadonlySet<string>;
   /** The periodic timers, by name. */
   readonly timers: ReadonlyMap<string, { readonly slot: number; readonly periodMs: number }>;
   /** Returns the static tables and member lists of a member. */
@@ -53,7 +56,7 @@ export interface NodeCode {
   readonly measure: boolean;
   readonly limits: ExecLimits;
   /** Creates the kernel of one member. */
-  readonly kernel: (me: number, meter: Meter) => Kernel;
+  readonly kernel: (me: number, meter: Meter, onFault: FaultHandler) => Kernel;
   /** The generated JavaScript. */
   readonly text: string;
   /** The plain `persist r` clauses: the slot of `r` and the clause's index. */
@@ -78,6 +81,11 @@ export interface ExecLimits {
   readonly joinStepsMax: number;
   /** The number of ticks within which a process must settle. */
   readonly settleTicksMax: number;
+  /**
+   * With `stop`, a fault fails its tick. With `skip`, what faults derives nothing, the tick goes on,
+   * and the fault is only reported (ADR 32).
+   */
+  readonly onFault: 'skip' | 'stop';
 }
 
 export const defaultExecLimits: ExecLimits = {
@@ -85,4 +93,5 @@ export const defaultExecLimits: ExecLimits = {
   factsHeldMax: 1_000_000,
   joinStepsMax: 20_000_000,
   settleTicksMax: 1_000_000,
+  onFault: 'stop',
 };

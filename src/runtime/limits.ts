@@ -74,7 +74,7 @@ export interface RuntimeLimits extends WireLimits {
 
 export const defaultRuntimeLimits: RuntimeLimits = {
   ...defaultWireLimits,
-  exec: defaultExecLimits,
+  exec: { ...defaultExecLimits, onFault: 'skip' },
   handshakeBytesMax: 4096,
   handshakeMs: 5_000,
   frameMs: 10_000,

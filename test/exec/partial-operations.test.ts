@@ -1,4 +1,4 @@
-/** Operations that can fail: when a tick faults, and that the join order plays no part (ADR 20). */
+/** Operations that can fail: when a tick faults, and that the join order plays no part (ADR 20, 32). */
 import { expect, test } from 'vitest';
 import { Prng } from '../../src/base/prng.ts';
 import { Machine } from '../../src/exec/machine.ts';
@@ -6,7 +6,12 @@ import { parameterValues } from '../../src/ir/constant.ts';
 import { soak } from '../support/tiers.ts';
 import { codeOf, message, programOf, roleOf, runnerOf } from './role-runner.ts';
 import { compareFastPath } from './support/compare-fast-path.ts';
-import { messages, outcomesLikeReference, parseInputs } from './support/compare-reference.ts';
+import {
+  type ChannelInput,
+  messages,
+  outcomesLikeReference,
+  parseInputs,
+} from './support/compare-reference.ts';
 import { partialRole, randomClause, randomInputs } from './support/partial-role.ts';
 
 const max = Number.MAX_SAFE_INTEGER;
@@ -16,7 +21,15 @@ function outcomeOf(statements: string, inputs: string): string | undefined {
   const text = partialRole(statements);
   const ticks = inputs.split('; ').map(parseInputs);
   compareFastPath(codeOf(programOf(text), 'n'), 0, messages(ticks.flat()));
+  compareSkipping(text, ticks);
   return outcomesLikeReference(text, ticks).at(-1);
+}
+
+/** Checks that full ticks and the fast path derive all that does not fault, if faults are skipped. */
+function compareSkipping(text: string, ticks: readonly (readonly ChannelInput[])[]): void {
+  outcomesLikeReference(text, ticks, 'skip');
+  const code = codeOf(programOf(text), 'n', { limits: { onFault: 'skip' } });
+  compareFastPath(code, 0, messages(ticks.flat()));
 }
 
 test.each([
@@ -124,7 +137,10 @@ function compareRandomClauses(from: number, to: number): number {
     const outcomes = outcomesLikeReference(written, ticks);
     expect(outcomesLikeReference(permuted, ticks), permuted).toEqual(outcomes);
     compareFastPath(codeOf(programOf(permuted), 'n'), 0, messages(randomInputs(prng, 10)));
-    if (outcomes.includes('fault')) faults += 1;
+    if (!outcomes.includes('fault')) continue;
+    faults += 1;
+    const later = Array.from({ length: 8 }, () => randomInputs(prng, prng.below(3)));
+    compareSkipping(permuted, [...ticks, ...later]);
   }
   return faults;
 }

@@ -2,9 +2,11 @@
 import type { Expression } from '../../ir/expression.ts';
 import type { Program, Role } from '../../ir/program.ts';
 import type { Merging } from '../fact-set.ts';
+import type { FaultHandler } from '../fault.ts';
 import { type ExternalFunctions, functionTable } from '../functions.ts';
 import type { Layout } from '../layout.ts';
 import type { ExecLimits } from '../node-code.ts';
+import { compareFacts } from '../value.ts';
 import { hasGroupRecords, isIncrementalAggregate } from './aggregate/group-kind.ts';
 import { emitModule } from './emit-module.ts';
 import { instantiate, type Kernel } from './kernel.ts';
@@ -42,7 +44,7 @@ export interface CompiledKernel {
   /** The generated JavaScript. */
   readonly text: string;
   /** Creates the kernel of member `me`. */
-  readonly make: (me: number, meter: Meter) => Kernel;
+  readonly make: (me: number, meter: Meter, onFault: FaultHandler) => Kernel;
 }
 
 /** Compiles a role to a factory of kernels, one per machine. */
@@ -56,9 +58,6 @@ export function compileKernel(
   const call = functionTable(program, options.functions);
   const shared = {
     CALL: calledFunctions.map(call),
-    MERGE: Object.fromEntries(
-      options.merging.flatMap((merging, slot) => (merging === null ? [] : [[slot, merging.merge]])),
-    ),
     HEADS: Object.fromEntries(plan.clauses.map(({ head, index }) => [index, head])),
     CLAUSES: plan.clauses.map(({ clause }) => clause.id),
   };
@@ -68,10 +67,32 @@ export function compileKernel(
   return {
     plan,
     text,
-    make: (me, meter) => {
-      const groups = grouped.map(({ index, head }) => [index, new GroupTable(head.parts)] as const);
-      return build()({ ...shared, ME: me, GROUPS: Object.fromEntries(groups), METER: meter });
+    make: (me, meter, onFault) => {
+      const groups = grouped.map(({ index, head }) => [index, new GroupTable(head.parts, onFault)]);
+      const merges = options.merging.flatMap((merging, slot) =>
+        merging === null ? [] : [[slot, totalMerge(merging, onFault)]],
+      );
+      return build()({
+        ...shared,
+        ME: me,
+        MERGE: Object.fromEntries(merges),
+        GROUPS: Object.fromEntries(groups),
+        METER: meter,
+        FAULT: onFault,
+      });
     },
+  };
+}
+
+/** Returns a merge that keeps the greater fact if it faults, whichever of the two came first. */
+function totalMerge({ merge }: Merging, onFault: FaultHandler): Merging['merge'] {
+  return (a, b) => {
+    try {
+      return merge(a, b);
+    } catch (thrown) {
+      onFault(thrown);
+      return compareFacts(a, b) >= 0 ? a : b;
+    }
   };
 }
 
@@ -100,9 +121,10 @@ export function moduleOf(
   const known = modules.get(role) ?? [];
   modules.set(role, known);
   const { parameters, functions, lattices, roles, channels, invariants } = program;
-  const { factsPerTickMax, factsHeldMax, joinStepsMax, settleTicksMax } = limits;
+  const { factsPerTickMax, factsHeldMax, joinStepsMax, settleTicksMax, onFault } = limits;
+  const bounds = [factsPerTickMax, factsHeldMax, joinStepsMax, settleTicksMax];
   const parts = [parameters, functions, lattices, roles, channels, invariants];
-  const inputs = [...parts, measure, factsPerTickMax, factsHeldMax, joinStepsMax, settleTicksMax];
+  const inputs = [...parts, measure, ...bounds, onFault];
   const found = known.find((each) => each.inputs.every((input, at) => input === inputs[at]));
   if (found !== undefined) return found.compiled;
   const plan = planRole(program, role, layout, constant, measure);

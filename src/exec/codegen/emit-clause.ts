@@ -226,7 +226,7 @@ function emitFullAggregate(
     'const rows = [];',
     ...writer.text([`rows.push(${row});`]),
     ...fallbacks.flat(),
-    ...block(`for (const f of heads(HEADS[${plan.index}], rows, ${domainRows}))`, [
+    ...block(`for (const f of heads(HEADS[${plan.index}], rows, ${domainRows}, FAULT))`, [
       ...emitDerivation(context, plan, valuesOf('f', headWidth(context, plan)), counting),
     ]),
   ]);

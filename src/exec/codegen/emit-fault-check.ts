@@ -24,22 +24,36 @@ import type { ClausePlan } from './plan/clause-plan.ts';
 import { equation, isPartial, type ThreeValuedBody, threeValued } from './plan/partial.ts';
 
 /**
- * Emits `failed(thrown)`, which joins call, and `checkSuspects()`, which throws the first fault.
- * Call it after all other readers, so that it can use their indexes.
+ * If faults are skipped, a search only decides what is reported, and must not scan the whole state.
+ * It may examine this many facts, and more for each operation that failed.
+ */
+const searchSteps = { base: 4096, perFailure: 64 };
+
+/**
+ * Emits `failed(thrown)`, which joins call, and `checkSuspects()`, which passes the first fault of
+ * each clause to `FAULT`. Call it after all other readers, so that it can use their indexes.
  */
 export function emitFaultChecks(context: ModuleContext): Lines {
   const { clauses, isTotal } = context.plan;
   const partial = clauses.filter((plan) => isPartial(plan, isTotal));
   return [
-    'let SUSPECTS = null;',
-    'function failed(thrown) { asUndefined(thrown); (SUSPECTS ??= new Set()).add(AT); }',
+    'let SUSPECTS = null, FAILURE = null, FAILURES = 0, SEARCH = 0;',
+    'function failed(thrown) { (SUSPECTS ??= new Map()).set(AT, asUndefined(thrown)); FAILURES += 1; }',
     ...partial.flatMap((plan) => block(`function check_${plan.index}()`, emitCheck(context, plan))),
     ...block('function checkSuspects()', [
-      'const suspects = SUSPECTS; SUSPECTS = null;',
-      ...block(
-        'for (AT of suspects) switch (AT)',
-        partial.map(({ index }) => `case ${index}: check_${index}(); break;`),
-      ),
+      `const suspects = SUSPECTS, steps = ${searchSteps.base} + ${searchSteps.perFailure} * FAILURES;`,
+      'SUSPECTS = null; FAILURES = 0;',
+      ...block('for ([AT, FAILURE] of suspects)', [
+        'SEARCH = steps;',
+        ...block(
+          'try',
+          block(
+            'switch (AT)',
+            partial.map(({ index }) => `case ${index}: check_${index}(); break;`),
+          ),
+        ),
+        'catch (thrown) { FAULT(thrown); }',
+      ]),
     ]),
   ];
 }
@@ -61,7 +75,7 @@ function emitCheck(context: ModuleContext, plan: ClausePlan): Lines {
   ];
   const isRecursive = strata.some((each) => each.recursive && each.clauses.includes(plan));
   if (plan.strategy !== 'delta' || isRecursive) return full;
-  // The previous tick had no fault. Unless a negation changed, a faulty valuation has a new fact.
+  // Unless a negation changed, a faulty valuation that the previous tick lacked has a new fact.
   const negations = plan.goals.flatMap((goal) =>
     goal.kind === 'absent' ? [context.join.tableOf(goal.slot).isChanged] : [],
   );
@@ -73,8 +87,8 @@ function emitCheck(context: ModuleContext, plan: ClausePlan): Lines {
     return writer.emit([...body.goals.filter((other) => other !== goal), ...tests], plan.head.row);
   });
   return [
+    ...block('if (!FIRST)', fromNewFacts),
     ...block(`if (${['FIRST', ...negations].join(' || ')})`, full),
-    ...block('else', fromNewFacts),
   ];
 }
 
@@ -175,10 +189,14 @@ class FaultSearch {
       record,
       known.map((each, at) => each ?? outcomes[at] ?? null),
     );
-    if (tests.length === 0) writer.open(narrow);
-    else {
+    const isBounded = this.#context.limits.onFault === 'skip';
+    const step = isBounded ? ['if (--SEARCH < 0) throw unconfirmed(FAILURE);'] : [];
+    if (tests.length === 0) {
+      writer.open(narrow);
+      for (const line of step) writer.line(line);
+    } else {
       const records = writer.fresh('records');
-      const push = `${records}.push(${record});`;
+      const push = `{ ${[...step, `${records}.push(${record});`].join(' ')} }`;
       writer.line(`const ${records} = [];`);
       writer.line(`if (${tests.join(' && ')}) ${narrow} ${push}`);
       writer.line(`else ${table.candidates(record, known)} ${push}`);

@@ -33,7 +33,7 @@ import type { Table } from './storage/table.ts';
 const tickVariables: Lines = [
   'let T = 0, AT = -1, FIRST = true, CHANGED = false, FLUSHED = false, OUT = [];',
   // The messages of this tick start at `OUT[SINCE]`.
-  'let SINCE = 0, RAN = true, TICK_OPEN = false, COMMITTED = false;',
+  'let SINCE = 0, RAN = true, TICK_OPEN = false, COMMITTED = false, SKIPS_RECURSION = false;',
   // The messages of the previous tick (sliced lazily), and those that a second clause derived too.
   'const NOTHING = []; let BEFORE = 0, LAST_SENT = NOTHING, DUPLICATES = [];',
   // The disk changes of this tick and of the previous one, by durable relation.
@@ -103,7 +103,8 @@ export function emitModule(context: ModuleContext): string {
     ...emitBegin(tables),
     ...deliver,
     ...fastPaths.dispatcher(withTimers),
-    ...block('function run()', [
+    ...block('function run(skipsRecursion)', [
+      'SKIPS_RECURSION = skipsRecursion;',
       ...tables.flatMap(({ tail }) => (tail === null ? [] : [`${tail.unpack()};`])),
       ...phases.run,
       'if (SUSPECTS !== null) checkSuspects();',
@@ -289,7 +290,11 @@ function emitNextClauses(context: ModuleContext): readonly CodeSections[] {
   return [...clauses, ...lattices, ...logs, emitCarryLimit(context)];
 }
 
-/** Emits the check of `factsHeldMax`. It runs while the tick can still fail. */
+/**
+ * Emits the check of `factsHeldMax`. It runs while the tick can still fail. If faults are skipped,
+ * only a tick that adds that many facts fails: the fast path has no such check, so a relation may
+ * already be too large, and every later tick would fail.
+ */
 function emitCarryLimit(context: ModuleContext): CodeSections {
   const { factsHeldMax } = context.limits;
   if (!Number.isFinite(factsHeldMax)) return { declared: [], run: [], wipe: [] };
@@ -301,11 +306,16 @@ function emitCarryLimit(context: ModuleContext): CodeSections {
     const at =
       (writers.findLast(({ clause }) => !isPersist(clause)) ?? writers.at(-1))?.index ?? -1;
     const carried = emitWillBeCarried(derived, 'r.n === 1');
+    const error = `tooManyHeld(${literal(context.plan.layout.names[slot] ?? '')}, ${factsHeldMax})`;
+    const fail =
+      context.limits.onFault === 'stop'
+        ? `throw ${error};`
+        : `if (held - Q_${derived.id} > ${factsHeldMax}) throw ${error}; if (held > Q_${derived.id}) FAULT(${error});`;
     return [
       `if (N_${derived.id} > ${factsHeldMax}) {`,
       `  let held = Q_${derived.id};`,
       `  ${derived.eachTouched('r')} held += (${carried} ? 1 : 0) - r.q;`,
-      `  if (held > ${factsHeldMax}) { AT = ${at}; tooManyHeld(${literal(context.plan.layout.names[slot] ?? '')}, ${factsHeldMax}); }`,
+      `  if (held > ${factsHeldMax}) { AT = ${at}; ${fail} }`,
       '}',
     ];
   });
@@ -421,7 +431,7 @@ function emitEnd(context: ModuleContext, tables: readonly Table[], sites: Lines)
 
 function emitWipe(tables: readonly Table[], clauses: Lines, sites: Lines): Lines {
   return block('function wipe()', [
-    'FIRST = true; AT = -1; TICK_OPEN = false;',
+    'FIRST = true; AT = -1; TICK_OPEN = false; SUSPECTS = null;',
     ...tables.map((table) => `if (${table.size} !== 0 || ${table.isTouched}) wipe_${table.id}();`),
     ...clauses,
     ...sites,

@@ -35,14 +35,14 @@ export function emitRecursiveStratum(
   const redo = `REDO_${number}`;
   return {
     declared: [
-      `let ${redo} = true, DERIVED_${number} = 0;`,
+      `let ${redo} = true, DERIVED_${number} = 0, SKIPPED_${number} = false;`,
       ...stratum.slots.flatMap((slot) => emitInsert(context, slot, number)),
       ...clauses,
       ...emitStratumFunction(context, stratum, number),
       '',
     ],
     run: [`if (${[redo, ...own, ...changes, ...events].join(' || ')}) stratum_${number}();`],
-    wipe: [`${redo} = true;`],
+    wipe: [`${redo} = true; SKIPPED_${number} = false;`],
   };
 }
 
@@ -160,7 +160,7 @@ function emitStratumFunction(context: ModuleContext, stratum: Stratum, number: n
   const redo = `REDO_${number}`;
   const { slots } = stratum;
   return block(`function stratum_${number}()`, [
-    `let recompute = ${redo}; ${redo} = false; DERIVED_${number} = 0;`,
+    `let recompute = ${redo} || SKIPPED_${number}; ${redo} = false; DERIVED_${number} = 0;`,
     ...slots.map((slot) => `W_${slot}.length = 0;`),
     ...stratum.clauses.flatMap((plan) =>
       plan.strategy === 'event'
@@ -180,16 +180,37 @@ function emitStratumFunction(context: ModuleContext, stratum: Stratum, number: n
         ? [`if (${table.isChanged}) recompute = true;`]
         : [`if (!recompute) ${table.eachChange('e')} if (e.n === 0) recompute = true;`],
     ),
-    ...block('if (recompute)', rebuild(context, stratum)),
-    ...block('else', grow(context, stratum)),
-    ...iterate(context, stratum),
+    ...emitFixpoint(context, stratum, number),
     ...slots.flatMap((slot) => differences(context, slot)),
   ]);
 }
 
-/** Emits the recomputation: resets the stratum to its base facts and evaluates every clause. */
-function rebuild(context: ModuleContext, stratum: Stratum): Lines {
-  const start = stratum.slots.flatMap((slot) => {
+/**
+ * Emits the evaluation to a fixpoint. A stratum that is skipped (ADR 32) keeps only its base facts,
+ * and is not tried again until its inputs change. If it then still fails, the inputs of that tick
+ * are not to blame, so it is skipped again.
+ */
+function emitFixpoint(context: ModuleContext, stratum: Stratum, number: number): Lines {
+  const evaluate = [
+    ...block('if (recompute)', rebuild(context, stratum)),
+    ...block('else', grow(context, stratum)),
+    ...iterate(context, stratum),
+  ];
+  if (context.limits.onFault === 'stop') return evaluate;
+  const skipped = `SKIPPED_${number}`;
+  return [
+    ...block('try', [...evaluate, `${skipped} = false;`]),
+    ...block('catch (thrown)', [
+      `if (!SKIPS_RECURSION && !${skipped}) throw thrown;`,
+      `FAULT(thrown); ${skipped} = true; recompute = true; DERIVED_${number} = 0;`,
+      ...resetToBase(context, stratum),
+    ]),
+  ];
+}
+
+/** Emits code that leaves only the base facts of the stratum, and puts them on the worklists. */
+function resetToBase(context: ModuleContext, stratum: Stratum): Lines {
+  return stratum.slots.flatMap((slot) => {
     const { holds, derived } = tablesOf(context, slot);
     const { head } = holds.probe('r', [], []);
     if (!isLattice(context, slot)) {
@@ -203,12 +224,16 @@ function rebuild(context: ModuleContext, stratum: Stratum): Lines {
       ...block(raw.head, [`if (r.n === 1) insert_${slot}(${values});`]),
     ];
   });
+}
+
+/** Emits the recomputation: resets the stratum to its base facts and evaluates every clause. */
+function rebuild(context: ModuleContext, stratum: Stratum): Lines {
   const meters = context.measure ? stratum.clauses.map(({ index }) => `METER.redo(${index});`) : [];
   const all = stratum.clauses.map(
     (plan) =>
       `if (${emitCanFire(context, plan)}) { AT = ${plan.index}; ${functionName(plan, 'all')}(); }`,
   );
-  return [...start, ...meters, ...all];
+  return [...resetToBase(context, stratum), ...meters, ...all];
 }
 
 /** Emits the incremental case: seeds the worklists from new base facts and new input facts. */

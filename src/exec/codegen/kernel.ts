@@ -2,6 +2,7 @@
  * The interface of generated code. A kernel holds the tables of one process and runs its ticks;
  * `Machine` wraps it. Generated code refers to all fields in this file by name.
  */
+import type { FaultHandler } from '../fault.ts';
 import type { HeadPlan } from '../head.ts';
 import type { DiskChange, NodeInput, Outgoing } from '../node-state.ts';
 import type { Fact, Value } from '../value.ts';
@@ -24,6 +25,7 @@ export interface KernelEnvironment {
   /** The id of each clause. */
   readonly CLAUSES: readonly string[];
   readonly METER: Meter;
+  readonly FAULT: FaultHandler;
 }
 
 /** Loads and reads the table of one slot. */
@@ -52,8 +54,9 @@ export interface Kernel {
   readonly deliver: (inbox: readonly NodeInput[]) => void;
   /**
    * Evaluates the clauses. It may throw `EvaluationAbort`, which leaves the carried facts intact.
+   * With `skipsRecursion`, a recursion that exceeds a limit derives nothing instead.
    */
-  readonly run: () => void;
+  readonly run: (skipsRecursion: boolean) => void;
   readonly end: () => void;
   readonly wipe: () => void;
   /**
@@ -115,6 +118,7 @@ export const environmentNames: readonly (keyof KernelEnvironment)[] = [
   'GROUPS',
   'CLAUSES',
   'METER',
+  'FAULT',
 ];
 
 /** Evaluates the code from `emitModule` and returns its kernel factory. */

@@ -8,7 +8,7 @@
  */
 import { FactSet } from '../../exec/fact-set.ts';
 import type { RuntimeFault } from '../../exec/fault.ts';
-import { Machine } from '../../exec/machine.ts';
+import { Machine, skippedMax } from '../../exec/machine.ts';
 import { initialState, restart } from '../../exec/node.ts';
 import type { NodeCode } from '../../exec/node-code.ts';
 import type { DiskChange, NodeInput, NodeState, Outgoing } from '../../exec/node-state.ts';
@@ -23,8 +23,20 @@ export interface TickOutcome {
 
 export interface BatchOutcome {
   readonly ticks: readonly TickOutcome[];
-  /** The fault that ended the batch, or null. `ticks` holds the ticks before it. */
+  /** The first few faults that the process survived (ADR 32). */
+  readonly skipped: readonly RuntimeFault[];
+  /**
+   * The fault that ended the batch, or null. The evaluator must not be used after it, not even for a
+   * snapshot. `ticks` holds the ticks before the fault. If faults are skipped, it ends before the
+   * input that led to the fault, so that a restart does not find the cause on disk.
+   */
   readonly fault: RuntimeFault | null;
+}
+
+/** The outcome of a batch so far. */
+interface Progress {
+  readonly ticks: TickOutcome[];
+  readonly skipped: RuntimeFault[];
 }
 
 /** A fact whose timeout has started. `site` indexes `NodeCode.sites`. */
@@ -94,12 +106,15 @@ export class CompiledEvaluator implements BatchEvaluator {
   evaluate(inputs: readonly NodeInput[]): BatchOutcome {
     this.#specialize(inputs.length);
     const machine = this.#machine;
-    const ticks: TickOutcome[] = [];
-    let fault = inputs.length === 0 ? this.#settle([], ticks) : null;
+    const progress: Progress = { ticks: [], skipped: [] };
+    const { ticks, skipped } = progress;
+    let fault = inputs.length === 0 ? this.#settle([], progress) : null;
+    let safeTicks = 0;
     for (let at = 0; at < inputs.length && fault === null; ) {
+      safeTicks = ticks.length;
       const taken = machine.runFastPath(inputs, at);
       if (taken === 0) {
-        fault = this.#settle(inputs.slice(at, at + this.#fullTickSize), ticks);
+        fault = this.#settle(inputs.slice(at, at + this.#fullTickSize), progress);
         at += this.#fullTickSize;
         this.#fullTickSize = Math.min(this.#fullTickSize * fullTickCost, inputs.length);
         continue;
@@ -107,13 +122,16 @@ export class CompiledEvaluator implements BatchEvaluator {
       at += taken;
       if (taken >= fullTickCost) this.#fullTickSize = 1;
       this.#recordFastPathRun(ticks);
-      if (!machine.settled) fault = this.#settle([], ticks);
+      if (!machine.settled) fault = this.#settle([], progress);
+    }
+    if (fault !== null && this.code.limits.onFault === 'skip') {
+      return { ticks: ticks.slice(0, safeTicks), skipped, fault };
     }
     if (!this.#hasLoggedTick && ticks.every(({ changes }) => changes === null)) {
       ticks.push({ outbox: [], changes: [] });
     }
     this.#hasLoggedTick = true;
-    return { ticks, fault };
+    return { ticks, skipped, fault };
   }
 
   /** Moves the state to the code without latch guards, once they hold and the process is busy. */
@@ -144,21 +162,51 @@ export class CompiledEvaluator implements BatchEvaluator {
   }
 
   /** Runs a full tick with `inputs`, then empty ticks until the node is settled. */
-  #settle(inputs: readonly NodeInput[], ticks: TickOutcome[]): RuntimeFault | null {
+  #settle(inputs: readonly NodeInput[], progress: Progress): RuntimeFault | null {
     const machine = this.#machine;
     const watch = new SettlingWatch(machine);
     let input = inputs;
     for (let count = 1; ; count++) {
       const result = machine.tick(input);
-      if (result.kind === 'fault') return result.fault;
+      if (result.kind === 'fault') return this.#isolate(result.fault, input, progress);
+      if (result.skipped.length > 0) report(result.skipped, progress);
       const changes = machine.diskChanges();
-      ticks.push({ outbox: result.outbox, changes: changes.length === 0 ? null : changes });
+      progress.ticks.push({
+        outbox: result.outbox,
+        changes: changes.length === 0 ? null : changes,
+      });
       if (this.code.sites.length > 0) this.#armed.push(...machine.newlyArmed());
       if (machine.settled) return null;
       const fault = watch.faultAfter(count);
       if (fault !== null) return fault;
       input = [];
     }
+  }
+
+  /**
+   * Repeats a failed tick with one input at a time, and discards each input that fails alone.
+   * Bisection would need fewer ticks, but more of them would fail, and those are the slow ones.
+   */
+  #isolate(
+    fault: RuntimeFault,
+    inputs: readonly NodeInput[],
+    progress: Progress,
+  ): RuntimeFault | null {
+    const [first, second] = inputs;
+    if (first === undefined || this.code.limits.onFault === 'stop') return fault;
+    if (second === undefined) {
+      report(
+        [{ ...fault, message: `${fault.message}, so ${describeInput(first)} was discarded` }],
+        progress,
+      );
+      // This reloads the state, and fails if the input was not the cause.
+      return this.#settle([], progress);
+    }
+    for (const input of inputs) {
+      const fatal = this.#settle([input], progress);
+      if (fatal !== null) return fatal;
+    }
+    return null;
   }
 
   durableFacts(): readonly (readonly Fact[])[] {
@@ -179,6 +227,15 @@ export class CompiledEvaluator implements BatchEvaluator {
   records(): number {
     return this.#machine.records();
   }
+}
+
+function report(faults: readonly RuntimeFault[], { skipped }: Progress): void {
+  skipped.push(...faults.slice(0, skippedMax - skipped.length));
+}
+
+function describeInput(input: NodeInput): string {
+  if (input.kind === 'message') return `a message on \`${input.channel}\``;
+  return input.kind === 'timer' ? `the timer \`${input.timer}\`` : 'an expired timeout';
 }
 
 /** Returns the state of a process that restarts with these facts on disk. */

@@ -3,6 +3,7 @@
  */
 import { expect } from 'vitest';
 import { Machine } from '../../../src/exec/machine.ts';
+import type { ExecLimits } from '../../../src/exec/node-code.ts';
 import type { NodeInput, NodeState } from '../../../src/exec/node-state.ts';
 import { memberCount } from '../../../src/exec/topology.ts';
 import { compareFacts, keyOfFact } from '../../../src/exec/value.ts';
@@ -30,27 +31,35 @@ export function messages(inputs: readonly ChannelInput[]): readonly NodeInput[] 
 /**
  * Runs role `n` with one list of inputs per tick. Checks its facts and messages against the
  * reference, and that a machine loaded from the previous state reaches the same state. Both must
- * fault in the same tick, which ends the run. Returns the messages of each tick, or `fault`.
+ * fault in the same tick, which ends the run unless faults are skipped. Returns the messages of
+ * each tick, or `fault`.
  */
 export function outcomesLikeReference(
   text: string,
   runs: readonly (readonly ChannelInput[])[],
+  onFault: ExecLimits['onFault'] = 'stop',
 ): readonly string[] {
   const program = programOf(text);
   const role = program.roles.find((each) => each.name === 'n');
   if (role === undefined) throw new Error('the role is declared');
-  const code = codeOf(program, 'n');
+  const code = codeOf(program, 'n', { limits: { onFault } });
   const naive = new NaiveNode(program, role, 0, (name) => memberCount(program, name, 2));
   const machine = new Machine(code, 0);
   const outcomes: string[] = [];
+  let wasFaulty = false;
   for (const inputs of runs) {
     const inbox = messages(inputs);
     const isQuiet = machine.settled && inbox.length === 0;
     const before: NodeState = machine.save();
     const result = machine.tick(inbox);
     const expected = naive.tick(inputs.map(([name, ...fact]) => ({ name, fact })));
-    expect(result.kind === 'fault', text).toBe(expected.isFaulty);
+    expect(result.kind === 'fault', text).toBe(expected.isFaulty && onFault === 'stop');
     if (result.kind === 'fault') return [...outcomes, 'fault'];
+    // A fault that lasts need not be reported again.
+    if (!wasFaulty || !expected.isFaulty) {
+      expect(result.skipped.length > 0, text).toBe(expected.isFaulty);
+    }
+    wasFaulty = expected.isFaulty;
     const sent = result.outbox.map((m) => `${m.channel}@${m.destination} ${keyOfFact(m.fact)}`);
     expect(sent.sort()).toEqual(expected.sent);
     outcomes.push(sent.join('; '));

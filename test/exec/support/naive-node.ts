@@ -85,7 +85,7 @@ export interface NaiveTick {
   readonly sent: readonly string[];
   /** By clause: the keys of its head facts. */
   readonly heads: readonly ReadonlySet<string>[];
-  /** Whether the tick faults. The other fields, and the node, are then meaningless. */
+  /** Whether the tick faults. The other fields, and the node, then lack what faulted (ADR 32). */
   readonly isFaulty: boolean;
 }
 
@@ -291,6 +291,10 @@ export class NaiveNode {
   }
 
   #heads(clause: Clause, facts: Facts): readonly Fact[] {
+    return this.#headsWithFaults(clause, facts).filter((fact) => !fact.includes(Number.NaN));
+  }
+
+  #headsWithFaults(clause: Clause, facts: Facts): readonly Fact[] {
     const { args, destination } = clause.head;
     const fallback = args.flatMap((arg) =>
       arg.kind === 'aggregate' && arg.fallback !== null ? [arg.fallback] : [],
@@ -440,10 +444,10 @@ export class NaiveNode {
     return this.#attempt(expression, binding) ?? this.#fault();
   }
 
-  /** Records a fault, and returns a value with which the tick can end. */
+  /** Records a fault, and returns the value that marks a head fact as faulty. */
   #fault(): Value {
     this.#isFaulty = true;
-    return 0;
+    return Number.NaN;
   }
 
   #sites(): readonly { name: string; relation: string }[] {

@@ -11,6 +11,7 @@ import type { Program } from '../../../src/ir/program.ts';
 import { roleNamed } from '../../../src/ir/schema.ts';
 import { LoadGenerator } from '../../../src/measure/load-generator.ts';
 import { defaultRuntimeLimits, type RuntimeLimits } from '../../../src/runtime/limits.ts';
+import type { EvaluatorFactory } from '../../../src/runtime/node/evaluator.ts';
 import { Node } from '../../../src/runtime/node/node.ts';
 import type { Address, Dial, StreamEvents } from '../../../src/wire/stream.ts';
 import { MemoryNetwork, TestClock } from './memory-network.ts';
@@ -20,6 +21,7 @@ export interface MemoryClusterOptions {
   /** The processor time that a node spends on each message that it sends or is sent by a node. */
   readonly messageMs: number;
   readonly limits?: Partial<RuntimeLimits>;
+  readonly makeEvaluator?: EvaluatorFactory;
 }
 
 const stepMs = 2;
@@ -64,8 +66,13 @@ export class MemoryCluster {
   readonly load: LoadGenerator;
   readonly #clock = new TestClock();
   readonly #limits: RuntimeLimits;
+  readonly #makeEvaluator: EvaluatorFactory | undefined;
 
-  constructor(program: Program, { clients, messageMs, limits }: MemoryClusterOptions) {
+  constructor(
+    program: Program,
+    { clients, messageMs, limits, makeEvaluator }: MemoryClusterOptions,
+  ) {
+    this.#makeEvaluator = makeEvaluator;
     this.topology = topologyOf(program, { clients, functions: {} });
     this.#limits = { ...defaultRuntimeLimits, ...limits };
     const { nodes, members } = this.topology;
@@ -137,7 +144,12 @@ export class MemoryCluster {
     return new Node({
       ...shared,
       identity,
-      code: compileRole(program, role, { ...defaultCompileOptions, members }),
+      makeEvaluator: this.#makeEvaluator,
+      code: compileRole(program, role, {
+        ...defaultCompileOptions,
+        members,
+        limits: this.#limits.exec,
+      }),
       incarnation: 0,
       life: 1,
       batching: 'tick',

@@ -9,6 +9,7 @@ import { assertNever, defined } from '../../../base/assert.ts';
 import type { AggregateName } from '../../../ir/clause.ts';
 import { addend, type HeadPart, tupleToValue } from '../../aggregate.ts';
 import { addToSum, exact, type Sum } from '../../arithmetic.ts';
+import type { FaultHandler } from '../../fault.ts';
 import { compareFacts, distinctSorted, type Fact, keyOfValue, type Value } from '../../value.ts';
 import type { Counted } from './tuple-heap.ts';
 import { keyOfColumn, keyOfTuple, TupleHeap, type TupleKey } from './tuple-heap.ts';
@@ -38,11 +39,13 @@ export class GroupTable {
   readonly #parts: readonly HeadPart[];
   readonly #aggregates: readonly AggregatePart[];
   readonly #plain: readonly number[];
+  readonly #onFault: FaultHandler;
   readonly #groups = new Map<TupleKey, Group>();
   #dirty: Group[] = [];
 
-  constructor(parts: readonly HeadPart[]) {
+  constructor(parts: readonly HeadPart[], onFault: FaultHandler) {
     this.#parts = parts;
+    this.#onFault = onFault;
     this.#aggregates = parts.filter((part) => part.kind === 'aggregate');
     this.#plain = parts.flatMap((part) => (part.kind === 'plain' ? [part.at] : []));
   }
@@ -112,12 +115,18 @@ export class GroupTable {
     return { plain: row, columns, rows: 0, head: null, isDirty: false };
   }
 
-  #headOf(group: Group): Fact {
+  /** Returns the head fact of a group, or null if its fault is skipped. */
+  #headOf(group: Group): Fact | null {
     const head: Value[] = [];
     let next = 0;
-    for (const part of this.#parts) {
-      if (part.kind !== 'aggregate') head.push(group.plain[part.at] as Value);
-      else head.push(...valuesOf(defined(group.columns[next++], 'a column'), part.aggregate));
+    try {
+      for (const part of this.#parts) {
+        if (part.kind !== 'aggregate') head.push(group.plain[part.at] as Value);
+        else head.push(...valuesOf(defined(group.columns[next++], 'a column'), part.aggregate));
+      }
+    } catch (thrown) {
+      this.#onFault(thrown);
+      return null;
     }
     return head;
   }

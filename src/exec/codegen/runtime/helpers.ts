@@ -2,7 +2,7 @@
 import { defined, invariant } from '../../../base/assert.ts';
 import { divisor, exact, floorDivide, floorModulo, integer } from '../../arithmetic.ts';
 import { FactSet } from '../../fact-set.ts';
-import { asUndefined, EvaluationAbort } from '../../fault.ts';
+import { asUndefined, EvaluationAbort, type FaultHandler } from '../../fault.ts';
 import { type HeadPlan, headFacts } from '../../head.ts';
 import type { Outgoing } from '../../node-state.ts';
 import {
@@ -100,6 +100,7 @@ export interface Runtime {
     plan: HeadPlan,
     rows: readonly Fact[],
     overs: readonly (readonly Fact[])[],
+    onFault: FaultHandler,
   ) => readonly Fact[];
   /** Lists the facts of the records in a hash table that pass the test. */
   readonly gather: (
@@ -107,6 +108,8 @@ export interface Runtime {
     test: (record: Chained) => boolean,
     fact: (record: Chained) => Fact,
   ) => readonly Fact[];
+  /** Visits the records of a hash table lazily, so that a search can give up early. */
+  readonly eachRecord: (chains: readonly (Chained | null)[]) => Iterable<Chained>;
   /** Counts the records in a hash table that pass the test. */
   readonly tally: (
     chains: readonly (Chained | null)[],
@@ -136,7 +139,10 @@ export interface Runtime {
   readonly newTail: (width: number) => Tail;
   readonly tooManySteps: () => never;
   readonly tooManyFacts: (limit: number) => never;
-  readonly tooManyHeld: (relation: string, limit: number) => never;
+  /** Returns the error of a relation that carries too many facts. */
+  readonly tooManyHeld: (relation: string, limit: number) => EvaluationAbort;
+  /** Returns the error to report for a failed operation if its search was given up. */
+  readonly unconfirmed: (failure: EvaluationAbort) => EvaluationAbort;
   readonly noAddress: () => never;
   readonly unknownInput: () => void;
 }
@@ -180,11 +186,12 @@ export const runtime: Runtime = {
     typeof value === 'object' && isTuple(value) && value.length === length,
   makeSet,
   makeMap,
-  heads: (plan, rows, overs) =>
+  heads: (plan, rows, overs, onFault) =>
     headFacts(
       plan,
       FactSet.of(rows),
       overs.map((over) => FactSet.of(over)),
+      onFault,
     ),
   gather: (chains, test, fact) => {
     const facts: Fact[] = [];
@@ -194,6 +201,11 @@ export const runtime: Runtime = {
       }
     }
     return facts;
+  },
+  *eachRecord(chains) {
+    for (const chain of chains) {
+      for (let record = chain; record !== null; record = record.x) yield record;
+    }
   },
   tally: (chains, test) => {
     let count = 0;
@@ -238,9 +250,10 @@ export const runtime: Runtime = {
   tooManyFacts: (limit) => {
     throw new EvaluationAbort('tick-diverges', `one tick derives more than ${limit} facts`);
   },
-  tooManyHeld: (relation, limit) => {
-    throw new EvaluationAbort('tick-diverges', `\`${relation}\` holds more than ${limit} facts`);
-  },
+  tooManyHeld: (relation, limit) =>
+    new EvaluationAbort('tick-diverges', `\`${relation}\` holds more than ${limit} facts`),
+  unconfirmed: ({ kind, message }) =>
+    new EvaluationAbort(kind, `${message}, unless another literal protects the operation`),
   noAddress: () => {
     throw new EvaluationAbort('no-such-address', 'a destination is not a logical id');
   },

@@ -251,7 +251,7 @@ export class Table {
         best.map((at) => `(${values[at]})`),
       ).head;
     if (this.options.isEvent) return this.eachTouched(record);
-    return `for (const ${record} of gather(H_${this.id}, () => true, (r) => r))`;
+    return `for (const ${record} of eachRecord(H_${this.id}))`;
   }
 
   /** Like `probe`, but ignores the rows of the tail. */
