@@ -4,8 +4,9 @@
 
 import { mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { delimiter, join } from 'node:path';
 import { compiledVariable, compileSources } from '../support/compiled.ts';
+import { toolsFolder } from '../support/tools.ts';
 
 const prefix = 'compart-tests-';
 
@@ -15,7 +16,11 @@ export function setup(): () => void {
   // would exceed the length limit of Unix socket paths.
   const isNested = tmpdir().includes(prefix);
   const temporary = isNested ? tmpdir() : realpathSync(mkdtempSync(join(tmpdir(), prefix)));
-  Object.assign(process.env, { TMPDIR: temporary });
+  const { PATH } = process.env;
+  Object.assign(process.env, {
+    TMPDIR: temporary,
+    PATH: [PATH, join(toolsFolder, 'bin')].join(delimiter),
+  });
   const compiled = compileSources();
   process.env[compiledVariable] = compiled;
   // A process that was killed may still be writing, hence the retries.
