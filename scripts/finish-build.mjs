@@ -7,7 +7,7 @@
  */
 
 import { existsSync } from 'node:fs';
-import { chmod, cp, mkdir, readdir, rm, symlink } from 'node:fs/promises';
+import { chmod, cp, mkdir, readdir, rm, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { build } from 'esbuild';
 
@@ -15,7 +15,7 @@ import { build } from 'esbuild';
 // own location, so those paths stay valid.
 const shared = 'src/shared';
 await rm(join('dist', shared), { recursive: true, force: true });
-await build({
+const options = {
   entryPoints: [
     'src/index.ts',
     'src/egraph/index.ts',
@@ -35,7 +35,24 @@ await build({
   format: 'esm',
   target: 'node20',
   logLevel: 'warning',
+};
+await build(options);
+
+// `emit` copies this bundle into container images, which then need no package registry. It leaves
+// out the large packages that only the optimizer and the diagrams load.
+const image = 'dist/image';
+await rm(image, { recursive: true, force: true });
+await build({
+  ...options,
+  entryPoints: ['src/cli/main.ts', 'src/measure/load-process.ts'],
+  outdir: image,
+  packages: 'bundle',
+  external: ['z3-solver', 'highs', '@hpcc-js/wasm-graphviz'],
+  // CommonJS packages call `require` for the modules of Node.js.
+  banner: { js: "const require = process.getBuiltinModule('module').createRequire(import.meta.url);" },
 });
+await writeFile(join(image, 'package.json'), '{ "type": "module" }\n');
+await cp('LICENSE', join(image, 'LICENSE'));
 
 const copied = [
   { folder: 'src', extensions: ['.mjs'] },

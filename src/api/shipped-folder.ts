@@ -13,3 +13,8 @@ export const shippedFolder: string = fileURLToPath(new URL('../../protocols', im
 export const calibrationFolder: string = fileURLToPath(
   new URL('../../cost-models/calibration/node', import.meta.url),
 );
+
+/** Where the build puts the code for container images, as seen from `dist` and from the sources. */
+export const imageBundleFolders: readonly string[] = ['../../image', '../../dist/image'].map(
+  (path) => fileURLToPath(new URL(path, import.meta.url)),
+);

@@ -36,6 +36,10 @@ type CommandMessages = {
   readonly CF0021: { readonly flag: string };
   readonly CF0022: { readonly flag: string };
   readonly CF0023: Readonly<Record<never, never>>;
+  readonly CF0040: { readonly target: string };
+  readonly CF0041: { readonly flag: string; readonly target: string };
+  readonly CF0042: { readonly file: string };
+  readonly CF0043: Readonly<Record<never, never>>;
   readonly CF0015: { readonly folder: string };
   readonly CF0014: { readonly kind: string; readonly target: string };
 };
@@ -153,6 +157,34 @@ export const commandMessages: Messages<CommandMessages> = defineMessages<Command
     render: ({ file, command }) => ({
       message: `\`${command}\` takes a program, and ${file} is JSON`,
       help: ['`optimize emit PLAN --target ir` converts a plan to a program'],
+    }),
+  },
+  CF0040: {
+    title: 'a target of several files without a folder',
+    render: ({ target }) => ({
+      message: `the target \`${target}\` writes several files`,
+      help: ['name a folder, as in `--out deploy`'],
+    }),
+  },
+  CF0041: {
+    title: 'a flag of another target',
+    render: ({ flag, target }) => ({
+      message: `\`${flag}\` does not apply to the target \`${target}\``,
+      help: ['`optimize help emit` lists the options of each target'],
+    }),
+  },
+  CF0042: {
+    title: 'an output folder with files of another origin',
+    render: ({ file }) => ({
+      message: `${file} exists, and \`emit\` did not write it`,
+      help: ['name a new folder with `--out`'],
+    }),
+  },
+  CF0043: {
+    title: 'a deployment from sources that were not built',
+    render: () => ({
+      message: 'the code for the container image has not been built',
+      help: ['run `npm run build`'],
     }),
   },
   CF0021: {

@@ -8,6 +8,8 @@ import { at, defined } from '../base/assert.ts';
 import { groupBy } from '../base/collections.ts';
 import { unusedName } from '../base/unused-name.ts';
 import { clientFacingNodes, linkedNodes, type Topology } from '../exec/topology.ts';
+import { awaitedCounts } from '../ir/awaited-counts.ts';
+import { parameterValues } from '../ir/constant.ts';
 import type { PlanDocument } from '../plan/document.ts';
 import { fileNameOf } from '../wire/identity.ts';
 import { printPeers } from '../wire/peers.ts';
@@ -104,6 +106,16 @@ export function describeDeployment(
     };
   });
   return { ...options, topology, groups, gateway: clientFacing.size > 0 ? gateway : null };
+}
+
+/** Returns the base roles that have one member, or all of whose members some clause waits for. */
+export function rolesWithoutSpare({ program, domains, members }: Topology): readonly string[] {
+  const awaited = program.roles.flatMap((role) => awaitedCounts(role, parameterValues(program)));
+  return [...new Set(domains.map(({ role }) => role))].filter(
+    (role) =>
+      members(role) === 1 ||
+      awaited.some(({ roles, count }) => roles.has(role) && count >= members(role)),
+  );
 }
 
 /** One node with the container that runs it. */

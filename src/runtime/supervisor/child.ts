@@ -23,7 +23,7 @@ export interface ChildOptions {
 }
 
 /** Settings of V8's garbage collector. Sizes are in MiB. */
-const collectorFlags = [
+export const collectorFlags: readonly string[] = [
   // By default the young generation shrinks whenever the process is idle, and regrows only as fast
   // as objects survive. A leader then collects seven times as often, and objects that wait for a
   // watermark are copied twice.

@@ -1,0 +1,211 @@
+/** `optimize emit PLAN --target kubernetes|compose`: writes a folder that builds and deploys a plan. */
+
+import { chmodSync, cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, extname, join } from 'node:path';
+import { missingFunctions } from '../../api/external-functions.ts';
+import type { LoadedPlan } from '../../api/load.ts';
+import { imageBundleFolders } from '../../api/shipped-folder.ts';
+import { counted } from '../../base/counted.ts';
+import { sha256 } from '../../base/digest.ts';
+import { err, ok, type Result } from '../../base/result.ts';
+import { composeFiles } from '../../emit/compose.ts';
+import {
+  type Deployment,
+  describeDeployment,
+  dnsLabel,
+  type Files,
+  imageFiles,
+  rolesWithoutSpare,
+  USER_ID,
+} from '../../emit/deployment.ts';
+import { kubernetesFiles } from '../../emit/kubernetes.ts';
+import { wireTopology } from '../../exec/topology.ts';
+import { writePlan } from '../../plan/codec.ts';
+import { makeFolder } from '../../runtime/make-folder.ts';
+import { collectorFlags } from '../../runtime/supervisor/child.ts';
+import { EXIT } from '../exit-status.ts';
+import { type Failure, inputError } from '../failure.ts';
+import { checkWritableFolder, exists, isDirectory, writeFailure } from '../input/files.ts';
+import { commandMessages } from '../messages.ts';
+import { badValue, optional, type Parsed, readFunctionsFlag, readRate } from '../options/values.ts';
+import { field, nameList, reportStream, textOf, verdictLines } from '../report/common.ts';
+import { rate as rateText } from '../terminal/figures.ts';
+import type { Stream } from '../terminal/terminal.ts';
+
+export type DeploymentTarget = 'kubernetes' | 'compose';
+
+export interface DeploymentFlags {
+  readonly out?: string;
+  readonly image?: string;
+  readonly functions?: string;
+  readonly namespace?: string;
+  readonly rate?: string;
+  readonly storage?: string;
+}
+
+/** The flags that each target takes besides `--out`. */
+export const deploymentFlags: Readonly<
+  Record<DeploymentTarget, readonly (keyof DeploymentFlags)[]>
+> = {
+  kubernetes: ['image', 'functions', 'namespace', 'rate', 'storage'],
+  compose: ['image', 'functions'],
+};
+
+/** Its presence shows that the files of a folder may be overwritten. */
+const PLAN_FILE = 'app/plan.json';
+
+/** Writes the folder, and returns the report. */
+export async function emitDeployment(
+  target: DeploymentTarget,
+  plan: LoadedPlan,
+  flags: DeploymentFlags,
+  stream: Stream,
+): Promise<Result<string, Failure>> {
+  const { document, program } = plan;
+  const { out } = flags;
+  if (out === undefined) {
+    return err(inputError(commandMessages.report('CF0040', undefined, { target })));
+  }
+  const settings = await readSettings(flags, plan);
+  if (settings.kind === 'err') return err(inputError(...settings.error));
+  const { functions, ...sizes } = settings.value;
+  const bundle = imageBundleFolders.find(exists);
+  if (bundle === undefined) {
+    const unbuilt = inputError(commandMessages.report('CF0043', undefined, {}));
+    return err({ ...unbuilt, status: EXIT.environment });
+  }
+  const functionsFile = flags.functions === undefined ? null : `functions${extname(flags.functions)}`;
+  const app: Files = {
+    [PLAN_FILE]: writePlan(document),
+    ...(flags.functions === undefined
+      ? {}
+      : { [`app/${functionsFile}`]: readFileSync(flags.functions, 'utf8') }),
+  };
+  const name = dnsLabel(document.program.name);
+  // The names of the bundle's chunks contain their hashes, so a new image gets a new tag.
+  const contents = [target, app, readdirSync(bundle, { recursive: true }).sort()];
+  const deployment = describeDeployment(document, wireTopology(program, functions), {
+    name,
+    image: flags.image ?? `${name}:${sha256(JSON.stringify(contents)).slice(0, 12)}`,
+    functions: functionsFile,
+  });
+  const user = `${process.getuid?.() ?? USER_ID}:${process.getgid?.() ?? USER_ID}`;
+  const written = writeFolder(out, bundle, {
+    ...app,
+    ...imageFiles(collectorFlags),
+    ...(target === 'compose' ? composeFiles(deployment, user) : kubernetesFiles(deployment, sizes)),
+  });
+  if (written.kind === 'err') return written;
+  const sizedFor = target === 'compose' ? null : sizes.rate;
+  return ok(report(deployment, { out, plan: plan.file, sizedFor }, reportStream(stream)));
+}
+
+async function readSettings(flags: DeploymentFlags, { document, program }: LoadedPlan) {
+  const matching = (flag: string, text: string | undefined, pattern: RegExp, expected: string) =>
+    optional(text, (given) => (pattern.test(given) ? ok(given) : badValue(flag, given, expected)));
+  const { throughput } = document.plan.predicted;
+  const readReachable = (text: string): Parsed<number> => {
+    const read = readRate('--rate', text);
+    if (read.kind === 'err' || read.value <= throughput) return read;
+    return badValue('--rate', text, `at most the predicted throughput of ${rateText(throughput)}`);
+  };
+  const image = matching(
+    '--image',
+    flags.image,
+    /^[a-z\d][a-z\d._:/-]*(:\w[\w.-]*)?(@sha256:[\da-f]{64})?$/,
+    'an image name, such as `registry.example.com/paxos:1`',
+  );
+  const namespace = matching(
+    '--namespace',
+    flags.namespace,
+    /^[a-z\d]([a-z\d-]{0,61}[a-z\d])?$/,
+    'at most 63 lower-case letters, digits and inner hyphens',
+  );
+  const storage = matching('--storage', flags.storage, /^[1-9]\d*[MGT]i?$/, 'a size, such as `10Gi`');
+  const rate = optional(flags.rate, readReachable);
+  const functions = await readFunctionsFlag(flags.functions);
+  if (
+    image.kind === 'err' ||
+    namespace.kind === 'err' ||
+    storage.kind === 'err' ||
+    rate.kind === 'err' ||
+    functions.kind === 'err'
+  ) {
+    const read = [image, namespace, storage, rate, functions];
+    return err(read.flatMap((each) => (each.kind === 'err' ? each.error : [])));
+  }
+  const missing = missingFunctions(program, functions.value);
+  if (missing !== null) return err([missing]);
+  return ok({
+    functions: functions.value,
+    namespace: namespace.value,
+    storage: storage.value ?? '1Gi',
+    // The default fits a development cluster.
+    rate: rate.value ?? Math.min(2000, throughput / 20),
+  });
+}
+
+/** Writes the files and the bundle. Other files in the folder, such as credentials, are kept. */
+function writeFolder(out: string, bundle: string, files: Files): Result<void, Failure> {
+  const writable = checkWritableFolder(out);
+  if (writable.kind === 'err') return writable;
+  const app = join(out, 'app');
+  const foreign = [app, ...Object.keys(files).map((path) => join(out, path))].find(exists);
+  if (foreign !== undefined && !exists(join(out, PLAN_FILE))) {
+    return err(inputError(commandMessages.report('CF0042', undefined, { file: foreign })));
+  }
+  try {
+    for (const [path, text] of Object.entries(files)) {
+      makeFolder(dirname(join(out, path)));
+      writeFileSync(join(out, path), text, { mode: path.endsWith('.sh') ? 0o777 : 0o666 });
+    }
+    rmSync(join(app, 'compart'), { recursive: true, force: true });
+    cpSync(bundle, join(app, 'compart'), { recursive: true });
+    // The image keeps these modes, and its user does not own the files.
+    for (const path of ['.', ...readdirSync(app, { recursive: true, encoding: 'utf8' })]) {
+      chmodSync(join(app, path), isDirectory(join(app, path)) ? 0o755 : 0o644);
+    }
+    return ok(undefined);
+  } catch (thrown) {
+    return err(writeFailure(out, thrown));
+  }
+}
+
+interface Summary {
+  readonly out: string;
+  readonly plan: string;
+  /** The commands per second that the CPU requests are sized for. Null for Compose. */
+  readonly sizedFor: number | null;
+}
+
+function report(deployment: Deployment, { out, plan, sizedFor }: Summary, stream: Stream): string {
+  const { topology, gateway, image } = deployment;
+  const { columns } = stream;
+  const nodes = counted(topology.nodes.length, 'node');
+  const verdict = `${out} deploys ${nodes}${gateway === null ? '' : ' and 2 gateways'}`;
+  const essential = rolesWithoutSpare(topology);
+  const next = [
+    `optimize credentials ${plan} --out ${join(out, 'credentials')}`,
+    ...(gateway === null ? [] : [`openssl rand -hex 32 > ${join(out, 'credentials/token')}`]),
+    `docker build --tag ${image} ${out}`,
+    ...(sizedFor === null
+      ? [`docker compose --project-directory ${out} up --wait`]
+      : [`push or load the image into the cluster, then kubectl apply -k ${out}`]),
+  ];
+  return textOf([
+    ...verdictLines('ok', 'good', `${verdict} on ${sizedFor === null ? 'Docker Compose' : 'Kubernetes'}.`, stream),
+    ...field(
+      'Requests',
+      sizedFor === null ? [] : [`predicted CPU time at ${rateText(sizedFor)}; see --rate`],
+      columns,
+    ),
+    ...field(
+      'No spare',
+      essential.length === 0
+        ? []
+        : [`${nameList(essential, 5)}: commands may wait while any member restarts`],
+      columns,
+    ),
+    ...field('Next', next, Number.POSITIVE_INFINITY),
+  ]);
+}
