@@ -49,7 +49,9 @@ await build({
   packages: 'bundle',
   external: ['z3-solver', 'highs', '@hpcc-js/wasm-graphviz'],
   // CommonJS packages call `require` for the modules of Node.js.
-  banner: { js: "const require = process.getBuiltinModule('module').createRequire(import.meta.url);" },
+  banner: {
+    js: "const require = process.getBuiltinModule('module').createRequire(import.meta.url);",
+  },
 });
 await writeFile(join(image, 'package.json'), '{ "type": "module" }\n');
 await cp('LICENSE', join(image, 'LICENSE'));

@@ -20,7 +20,7 @@ const libraryLayers: Readonly<Record<string, readonly string[]>> = {
   'src/plan': inSrc('base ir analysis'),
   'src/extract': inSrc('base ir egraph prove certify rewrite plan'),
   'cost-models': inSrc('base ir extract'),
-  'src/emit': inSrc('base ir plan'),
+  'src/emit': inSrc('base ir plan exec wire'),
   'src/exec': inSrc('base ir plan'),
   'src/sim': inSrc('base ir plan exec'),
   'src/verify': inSrc('base ir plan exec sim'),
@@ -306,7 +306,9 @@ test('every file in rules/shared serves at least two rules', () => {
 
 test('packages are declared where they are used, and used where they are declared', () => {
   const runtime = dependencies('dependencies');
-  expect([...packagesOf(sources)].filter((name) => !runtime.includes(name))).toEqual([]);
+  // This package has only type declarations, so the published code does not need it.
+  const available = [...runtime, 'kubernetes-types'];
+  expect([...packagesOf(sources)].filter((name) => !available.includes(name))).toEqual([]);
   expect(runtime.filter((name) => !packagesOf(sources).has(name))).toEqual([]);
   const declared = [...runtime, ...dependencies('devDependencies')];
   expect([...packagesOf(testsAndBenchmarks)].filter((name) => !declared.includes(name))).toEqual(

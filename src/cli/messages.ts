@@ -121,7 +121,7 @@ export const commandMessages: Messages<CommandMessages> = defineMessages<Command
     title: 'an output format that this version does not have',
     render: ({ kind, target }) => ({
       message: `${kind} \`${target}\` is not part of this version`,
-      help: ['targets are ir, json, dot, mermaid and svg'],
+      help: ['`optimize help emit` lists the targets'],
     }),
   },
   CF0015: {

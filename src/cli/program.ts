@@ -179,17 +179,25 @@ predicted effect.
 function defineEmit(program: Command, context: Context, record: RecordStatus): void {
   program
     .command('emit')
-    .summary('write a plan as a program, JSON or a diagram')
+    .summary('write a plan as a program, a diagram or a deployment')
     .description(
-      `Writes a plan as a program, as JSON or as a diagram.
+      `Writes a plan as a program, as JSON, as a diagram, or as a folder that deploys it.
 
   optimize emit plan.json --target ir > paxos.plan.ir
   optimize emit plan.json --target svg --out diagrams
-  optimize emit latest --target mermaid`,
+  optimize emit latest --target mermaid
+  optimize emit plan.json --target kubernetes --out deploy`,
     )
     .argument('<plan>', 'a plan, or latest')
-    .requiredOption('-t, --target <target>', 'ir, json, dot, mermaid or svg')
-    .option('-o, --out <folder>', 'write a file in this folder instead of to stdout')
+    .requiredOption('-t, --target <target>', 'ir, json, dot, mermaid, svg, kubernetes or compose')
+    .option('-o, --out <folder>', 'write into this folder instead of to stdout')
+    .optionsGroup('For kubernetes and compose:')
+    .option('--image <name>', "the image's name (default: the program's, with a hash as the tag)")
+    .addOption(functionsOption())
+    .optionsGroup('For kubernetes:')
+    .option('--namespace <name>', 'the namespace (default: that of kubectl)')
+    .option('--rate <rate>', 'commands per second to request CPU for (default: at most 2k)')
+    .option('--storage <size>', "the size of each node's volume (default: 1Gi)")
     .action(async (file, flags) => {
       const { emitCommand } = await import('./commands/emit.ts');
       await record(emitCommand(context, file, flags));

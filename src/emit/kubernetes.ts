@@ -368,7 +368,10 @@ function policy(
   linked: readonly string[],
 ): NetworkPolicy {
   const dns = { ports: ['UDP', 'TCP'].map((protocol) => ({ protocol, port: 53 })) };
-  const nodes = { to: [{ podSelector: ofGroups(settings, linked) }], ports: [{ port: ports.node }] };
+  const nodes = {
+    to: [{ podSelector: ofGroups(settings, linked) }],
+    ports: [{ port: ports.node }],
+  };
   return {
     apiVersion: 'networking.k8s.io/v1',
     kind: 'NetworkPolicy',

@@ -3,7 +3,7 @@
  * still finds its protocols, its solver and its child processes.
  */
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync } from 'node:fs';
+import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { transformSync } from 'esbuild';
@@ -33,6 +33,17 @@ test('the built command finds the shipped protocols and the solver', () => {
 
 test('the built command verifies a plan in worker processes', soak, () => {
   expect(built('verify', 'latest', '--seeds', '4')).toContain('refines');
+});
+
+test('the built command emits a deployment whose bundle needs no packages', () => {
+  const emit = ['emit', 'latest', '--target', 'kubernetes', '--out'];
+  expect(built(...emit, 'deploy')).toMatch(/^\[ok\] deploy deploys \d nodes and 2 gateways/);
+  const argv = ['compart/src/cli/main.js', 'run', 'plan.json', '--help'];
+  const cwd = join(folder, 'deploy/app');
+  expect(execFileSync(process.execPath, argv, { cwd, encoding: 'utf8' })).toContain('--folder');
+  expect(() => built(...emit, 'deploy', '--rate', '900M')).toThrow('at most');
+  writeFileSync(join(folder, 'Dockerfile'), '');
+  expect(() => built(...emit, '.')).toThrow('Dockerfile exists');
 });
 
 test('the built command runs a plan', () => {

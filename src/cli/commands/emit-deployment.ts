@@ -74,7 +74,8 @@ export async function emitDeployment(
     const unbuilt = inputError(commandMessages.report('CF0043', undefined, {}));
     return err({ ...unbuilt, status: EXIT.environment });
   }
-  const functionsFile = flags.functions === undefined ? null : `functions${extname(flags.functions)}`;
+  const functionsFile =
+    flags.functions === undefined ? null : `functions${extname(flags.functions)}`;
   const app: Files = {
     [PLAN_FILE]: writePlan(document),
     ...(flags.functions === undefined
@@ -121,7 +122,12 @@ async function readSettings(flags: DeploymentFlags, { document, program }: Loade
     /^[a-z\d]([a-z\d-]{0,61}[a-z\d])?$/,
     'at most 63 lower-case letters, digits and inner hyphens',
   );
-  const storage = matching('--storage', flags.storage, /^[1-9]\d*[MGT]i?$/, 'a size, such as `10Gi`');
+  const storage = matching(
+    '--storage',
+    flags.storage,
+    /^[1-9]\d*[MGT]i?$/,
+    'a size, such as `10Gi`',
+  );
   const rate = optional(flags.rate, readReachable);
   const functions = await readFunctionsFlag(flags.functions);
   if (
@@ -193,7 +199,12 @@ function report(deployment: Deployment, { out, plan, sizedFor }: Summary, stream
       : [`push or load the image into the cluster, then kubectl apply -k ${out}`]),
   ];
   return textOf([
-    ...verdictLines('ok', 'good', `${verdict} on ${sizedFor === null ? 'Docker Compose' : 'Kubernetes'}.`, stream),
+    ...verdictLines(
+      'ok',
+      'good',
+      `${verdict} on ${sizedFor === null ? 'Docker Compose' : 'Kubernetes'}.`,
+      stream,
+    ),
     ...field(
       'Requests',
       sizedFor === null ? [] : [`predicted CPU time at ${rateText(sizedFor)}; see --rate`],

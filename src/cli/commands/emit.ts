@@ -1,4 +1,4 @@
-/** `optimize emit PLAN --target T`: writes a plan as a program, as JSON or as a diagram. */
+/** `optimize emit PLAN --target T`: writes a plan as a program, a diagram or a deployment. */
 
 import { join } from 'node:path';
 import { match } from 'ts-pattern';
@@ -16,17 +16,18 @@ import { writeAtomically, writeFailure } from '../input/files.ts';
 import { readPlanOnly } from '../input/read-plan.ts';
 import { commandMessages } from '../messages.ts';
 import { unknownName } from '../options/values.ts';
+import { type DeploymentFlags, deploymentFlags, emitDeployment } from './emit-deployment.ts';
 
-export interface EmitFlags {
+export interface EmitFlags extends DeploymentFlags {
   readonly target: string;
-  readonly out?: string;
 }
 
 const targets = ['ir', 'json', 'dot', 'mermaid', 'svg'] as const;
 type Target = (typeof targets)[number];
+const allTargets = [...targets, 'kubernetes', 'compose'] as const;
 
 /** Targets whose names are reserved but which are not implemented yet. */
-const plannedTargets = ['kubernetes', 'compose', 'dfir', 'hydroscope'];
+const plannedTargets = ['dfir', 'hydroscope'];
 
 const extensions: Readonly<Record<Target, string>> = {
   ir: 'plan.ir',
@@ -41,11 +42,23 @@ export async function emitCommand(
   file: string,
   flags: EmitFlags,
 ): Promise<ExitStatus> {
-  const target = targets.find((each) => each === flags.target);
+  const target = allTargets.find((each) => each === flags.target);
   if (target === undefined)
     return reportFailure(terminal, inputError(...unknownTarget(flags.target)), false);
+  const isDeployment = target === 'kubernetes' || target === 'compose';
+  const stray = deploymentFlags.kubernetes
+    .filter((flag) => flags[flag] !== undefined)
+    .filter((flag) => !(isDeployment && deploymentFlags[target].includes(flag)))
+    .map((flag) => commandMessages.report('CF0041', undefined, { flag: `--${flag}`, target }));
+  if (stray.length > 0) return reportFailure(terminal, inputError(...stray), false);
   const plan = await readPlanOnly(file, 'emit');
   if (plan.kind === 'err') return reportFailure(terminal, plan.error, false);
+  if (isDeployment) {
+    const report = await emitDeployment(target, plan.value, flags, terminal.out);
+    if (report.kind === 'err') return reportFailure(terminal, report.error, false);
+    terminal.out.write(report.value);
+    return EXIT.yes;
+  }
   const text = await render(target, plan.value);
   if (flags.out === undefined) {
     terminal.out.write(text);
@@ -81,6 +94,6 @@ function unknownTarget(name: string): readonly ReturnType<typeof commandMessages
   if (plannedTargets.includes(name)) {
     return [commandMessages.report('CF0014', undefined, { kind: 'the target', target: name })];
   }
-  const unknown = unknownName('target', name, targets);
+  const unknown = unknownName('target', name, allTargets);
   return unknown.kind === 'err' ? unknown.error : [];
 }
