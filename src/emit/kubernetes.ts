@@ -225,7 +225,7 @@ function statefulSet(
             fsGroupChangePolicy: 'OnRootMismatch',
             seccompProfile: { type: 'RuntimeDefault' },
           },
-          ...placement(ofBase(settings, base), matchLabels),
+          ...placement(settings, { name, base }),
           ...pod,
           containers: [secured],
         },
@@ -238,8 +238,8 @@ function statefulSet(
  * Keeps different members in different zones and on different hosts, and the pods of one member in
  * one zone. These are preferences, so that a small cluster still runs the plan.
  */
-function placement(base: Record<string, string>, group: Record<string, string>): Partial<PodSpec> {
-  const labelSelector = { matchLabels: base };
+function placement(settings: Settings, { name, base }: Names): Partial<PodSpec> {
+  const labelSelector = { matchLabels: ofBase(settings, base) };
   const apart = (topologyKey: string): WeightedPodAffinityTerm => ({
     weight: 100,
     podAffinityTerm: { topologyKey, labelSelector, mismatchLabelKeys: [labels.member] },
@@ -248,18 +248,23 @@ function placement(base: Record<string, string>, group: Record<string, string>):
     weight: 100,
     podAffinityTerm: { topologyKey: ZONE, labelSelector, matchLabelKeys: [labels.member] },
   };
+  // The plan predicts its throughput for one machine per node.
+  const all = { matchLabels: { [labels.deployment]: settings.name } };
+  const alone = { weight: 10, podAffinityTerm: { topologyKey: HOST, labelSelector: all } };
   return {
     topologySpreadConstraints: [
       {
         topologyKey: ZONE,
         maxSkew: 1,
         whenUnsatisfiable: 'ScheduleAnyway',
-        labelSelector: { matchLabels: group },
+        labelSelector: ofGroups(settings, [name]),
       },
     ],
     affinity: {
       podAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [together] },
-      podAntiAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [ZONE, HOST].map(apart) },
+      podAntiAffinity: {
+        preferredDuringSchedulingIgnoredDuringExecution: [apart(ZONE), apart(HOST), alone],
+      },
     },
   };
 }
