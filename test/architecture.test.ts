@@ -30,6 +30,7 @@ const libraryLayers: Readonly<Record<string, readonly string[]>> = {
   'src/wire': inSrc('base ir exec'),
   'src/client': inSrc('base ir exec wire'),
   'src/runtime': inSrc('base ir plan exec wire'),
+  'src/migrate': inSrc('base ir syntax plan certify exec wire runtime'),
   'src/measure': inSrc('base ir plan exec sim verify wire client runtime'),
 };
 
@@ -74,6 +75,8 @@ const packageOwners: Readonly<Record<string, readonly string[]>> = {
     'src/api/import-files.ts',
     'src/smt/reply-cache.ts',
     'src/measure/load-process.ts',
+    'src/migrate/source.ts',
+    'src/migrate/target.ts',
     'src/runtime/supervisor/child.ts',
     'src/runtime/supervisor/deployment-folder.ts',
     'src/runtime/log/disk.ts',

@@ -70,6 +70,7 @@ export function commandProgram(context: Context, outcome: Outcome): Command {
     const { benchCommand } = await import('./commands/bench/command.ts');
     await record(benchCommand(context, file, flags));
   });
+  defineMigrate(program, context, record);
   defineCalibrate(program, context, record);
   program.commandsGroup('Inspect and check:');
   defineProgramCommands(program, context, record);
@@ -201,6 +202,30 @@ function defineEmit(program: Command, context: Context, record: RecordStatus): v
     .action(async (file, flags) => {
       const { emitCommand } = await import('./commands/emit.ts');
       await record(emitCommand(context, file, flags));
+    });
+}
+
+function defineMigrate(program: Command, context: Context, record: RecordStatus): void {
+  program
+    .command('migrate')
+    .summary('carry the data of a stopped deployment to another plan')
+    .description(
+      `Carries the durable state of a stopped deployment to another plan of the same program, or to
+the program itself. It never changes the source. If it is interrupted, run it again.
+
+  optimize migrate --from old --to new plan.json
+  optimize migrate --from volumes --to back paxos.ir`,
+    )
+    .argument('<plan>', 'the target: a plan, its program, or latest')
+    .requiredOption('--from <folder>', 'a folder that contains the folders of all nodes')
+    .requiredOption('--to <folder>', 'a new folder, for `run --folder`')
+    .option('--clients <n>', 'the `--clients` that the source ran with', '4096')
+    .addOption(setOption())
+    .addOption(functionsOption())
+    .option('--json', 'print JSON', false)
+    .action(async (file, flags) => {
+      const { migrateCommand } = await import('./commands/migrate.ts');
+      await record(migrateCommand(context, file, flags));
     });
 }
 

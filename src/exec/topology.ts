@@ -276,9 +276,9 @@ function noSuchAddress(message: string): RuntimeFault {
 /**
  * Compiles the channel's `by` expressions. The compiled function returns null if evaluation fails.
  */
-function compilePartitionKey(
+export function compilePartitionKey(
   program: Program,
-  channel: Channel,
+  channel: Pick<Channel, 'columns' | 'route'>,
   functions: ExternalFunctions,
 ): (fact: Fact) => Fact | null {
   const [only, ...others] = channel.route;

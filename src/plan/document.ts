@@ -241,6 +241,9 @@ export interface UncheckedPlan extends Omit<PlanDocument, 'certificate' | 'trace
   readonly trace: readonly Omit<TraceStep, keyof StepResult>[];
 }
 
+/** What a node's folder keeps of a step. It tells `migrate` where the step has put stored facts. */
+export type StepRecord = Pick<TraceStep, 'rule' | 'summary' | 'witness'>;
+
 /** One rewrite on the way from the original to the plan. */
 export interface TraceStep extends StepResult {
   readonly rule: string;

@@ -4,7 +4,13 @@
  * what the log means.
  */
 import { randomUUID } from 'node:crypto';
+import { join } from 'node:path';
 import { err, ok, type Result } from '../base/result.ts';
+import type { Topology, TopologyNode } from '../exec/topology.ts';
+import { printProgram } from '../ir/print/program.ts';
+import type { Program } from '../ir/program.ts';
+import { baseRole } from '../ir/schema.ts';
+import type { StepRecord } from '../plan/document.ts';
 import type { Disk } from './log/disk.ts';
 
 export const VOLUME_FILE = 'node.json';
@@ -38,6 +44,29 @@ export interface ProgramRecord {
   readonly ir: string;
   /** The program that it is a plan of, or the same as `ir`. */
   readonly original: string;
+  /** The plan's `trace`. Empty for a program that is run as written. */
+  readonly steps: readonly StepRecord[];
+}
+
+/** A program that is deployed, and the steps that lead to it. An original has no steps. */
+export interface Lineage {
+  readonly original: Program;
+  readonly program: Program;
+  readonly steps: readonly StepRecord[];
+}
+
+/** Returns the contents of `program.json`. */
+export function programRecord({ program, original, steps }: Lineage): ProgramRecord {
+  return {
+    ir: printProgram(program),
+    original: printProgram(original),
+    steps: steps.map(({ rule, summary, witness }) => ({ rule, summary, witness })),
+  };
+}
+
+/** Returns the path of a node's folder within that of a deployment. Each member has a folder. */
+export function dataFolderOf({ program }: Topology, { role, member, part }: TopologyNode): string {
+  return join('data', `${baseRole(program, role)}-${member}`, `${role}-${part}`);
 }
 
 /** Returns the record of a folder in which no node has started yet. */
@@ -72,10 +101,15 @@ export function writeRecord(disk: Disk, record: VolumeRecord | ProgramRecord): v
   const name = 'schema' in record ? VOLUME_FILE : PROGRAM_FILE;
   const file = disk.create(`${name}.new`);
   try {
-    file.appendBlocking(Buffer.from(`${JSON.stringify(record, null, 2)}\n`));
+    file.appendBlocking(recordBytes(record));
     file.syncBlocking();
   } finally {
     file.close();
   }
   disk.rename(`${name}.new`, name);
+}
+
+/** Returns a record as its file holds it. */
+export function recordBytes(record: VolumeRecord | ProgramRecord): Buffer {
+  return Buffer.from(`${JSON.stringify(record, null, 2)}\n`);
 }

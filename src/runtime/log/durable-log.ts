@@ -309,8 +309,9 @@ export class DurableLog {
   }
 }
 
-function encodeSnapshot(
-  { owner, codecs }: LogOptions,
+/** Returns the contents of a snapshot file. */
+export function encodeSnapshot(
+  { owner, codecs }: Pick<LogOptions, 'owner' | 'codecs'>,
   image: readonly (readonly Fact[])[],
 ): Buffer {
   const to = new ByteWriter();

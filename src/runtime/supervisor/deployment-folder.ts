@@ -6,9 +6,9 @@ import { mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Topology, TopologyNode } from '../../exec/topology.ts';
-import { baseRole } from '../../ir/schema.ts';
 import type { Address } from '../../wire/stream.ts';
 import { makeFolder } from '../make-folder.ts';
+import { dataFolderOf } from '../volume.ts';
 
 /** The lock file, which holds the pid of the supervisor that uses the folder. */
 const LOCK = 'lock';
@@ -51,9 +51,8 @@ export class DeploymentFolder {
   }
 
   /** Returns the node's data folder, which lies inside the folder of its member. */
-  dataFolder({ role, member, part }: TopologyNode): string {
-    const base = baseRole(this.#topology.program, role);
-    return join(this.#folder, 'data', `${base}-${member}`, `${role}-${part}`);
+  dataFolder(node: TopologyNode): string {
+    return join(this.#folder, dataFolderOf(this.#topology, node));
   }
 
   /**
