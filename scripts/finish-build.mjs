@@ -18,6 +18,7 @@ await rm(join('dist', shared), { recursive: true, force: true });
 const options = {
   entryPoints: [
     'src/index.ts',
+    'src/client/index.ts',
     'src/egraph/index.ts',
     'src/cli/main.ts',
     // Child processes have their own entry points, so that they load only what they need.

@@ -20,7 +20,7 @@ const libraryLayers: Readonly<Record<string, readonly string[]>> = {
   'src/plan': inSrc('base ir analysis'),
   'src/extract': inSrc('base ir egraph prove certify rewrite plan'),
   'cost-models': inSrc('base ir extract'),
-  'src/emit': inSrc('base ir plan exec wire'),
+  'src/emit': inSrc('base ir plan exec wire client'),
   'src/exec': inSrc('base ir plan'),
   'src/sim': inSrc('base ir plan exec'),
   'src/verify': inSrc('base ir plan exec sim'),
@@ -29,6 +29,7 @@ const libraryLayers: Readonly<Record<string, readonly string[]>> = {
   ),
   'src/wire': inSrc('base ir exec'),
   'src/client': inSrc('base ir exec wire'),
+  'src/gateway': inSrc('base exec wire client'),
   'src/runtime': inSrc('base ir plan exec wire'),
   'src/migrate': inSrc('base ir syntax plan certify exec wire runtime'),
   'src/measure': inSrc('base ir plan exec sim verify wire client runtime'),
@@ -73,6 +74,7 @@ const packageOwners: Readonly<Record<string, readonly string[]>> = {
     'src/cli/',
     'cost-models/',
     'src/api/import-files.ts',
+    'src/client/connect.ts',
     'src/smt/reply-cache.ts',
     'src/measure/load-process.ts',
     'src/migrate/source.ts',
@@ -105,7 +107,7 @@ const runtimeEdge = [
 const banned: readonly { readonly use: string; readonly allowed: readonly string[] }[] = [
   { use: 'Math.random', allowed: [] },
   { use: '.localeCompare', allowed: [] },
-  { use: 'Date.now', allowed: ['src/cli/', 'bench/'] },
+  { use: 'Date.now', allowed: ['src/cli/', 'src/client/connect.ts', 'bench/'] },
   { use: 'new Date', allowed: ['src/cli/', 'bench/'] },
   { use: 'performance.now', allowed: ['src/cli/', 'bench/', ...runtimeEdge] },
   { use: 'setTimeout', allowed: ['src/cli/', 'src/smt/z3-thread.ts', 'bench/', ...runtimeEdge] },
@@ -132,7 +134,8 @@ const banned: readonly { readonly use: string; readonly allowed: readonly string
 const consoleUsers = ['src/cli/', 'bench/'];
 
 /** Entry points, which no other source file imports. */
-const entries = ['src/index.ts', 'src/egraph/index.ts', 'src/cli/main.ts'];
+const publicEntries = ['src/index.ts', 'src/client/index.ts', 'src/egraph/index.ts'];
+const entries = [...publicEntries, 'src/cli/main.ts'];
 
 const sources = ['src', 'rules', 'cost-models']
   .flatMap((folder) => filesUnder(folder, ['.ts', '.mjs']))
@@ -260,6 +263,14 @@ test('the certificate checker depends on no analysis, no rule and nothing of the
   expect(searchCode(['src/optimize.ts'])).toContain('src/analysis/component.ts');
 });
 
+test('the client library loads no part of the compiler or the runtime', () => {
+  const closure = importClosure(['src/client/index.ts']);
+  const outside = closure.filter((path) => !isUnder(path, inSrc('base/ ir/ exec/ wire/ client/')));
+  expect([...outside, ...closure.filter((path) => path.includes('/codegen/'))]).toEqual([]);
+  const files = sources.filter(({ path }) => closure.includes(path));
+  expect([...packagesOf(files)]).toEqual(['pure-rand']);
+});
+
 test('rules and the search know only the witnesses of the certificate checker', () => {
   const used = sources
     .filter(({ path }) => isUnder(path, ['rules/', 'src/rewrite/', 'src/extract/']))
@@ -284,7 +295,6 @@ test('every exported value is imported somewhere', () => {
 });
 
 test('only the public entry points re-export', () => {
-  const publicEntries = ['src/index.ts', 'src/egraph/index.ts'];
   const barrels = sources.filter((file) => file.reexports && !publicEntries.includes(file.path));
   expect(barrels.map((file) => file.path)).toEqual([]);
 });

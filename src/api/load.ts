@@ -6,6 +6,7 @@ import { err, ok, type Result } from '../base/result.ts';
 import type { Source } from '../base/source.ts';
 import type { Program } from '../ir/program.ts';
 import { machinesOf } from '../ir/size.ts';
+import type { SourceTypes } from '../ir/type.ts';
 import { checkDocument, type PlanUse } from '../plan/check-document.ts';
 import type { PlanDocument } from '../plan/document.ts';
 import { type Checked, loadProgram } from '../syntax/load.ts';
@@ -38,6 +39,8 @@ export interface LoadedPlan {
   readonly original: Program;
   /** The rewritten program. */
   readonly program: Program;
+  /** The records and enums of the original, which the rewritten text no longer names. */
+  readonly types: SourceTypes;
 }
 
 /**
@@ -54,10 +57,11 @@ export function loadPlan(
   if (original.kind === 'err') return original;
   const plan = loadField(file, 'ir', document.ir, document, {});
   if (plan.kind === 'err') return plan;
-  const programs = { original: original.value, plan: plan.value };
+  const programs = { original: original.value.program, plan: plan.value.program };
   const problems = checkDocument(document, programs, file, use);
   if (problems.length > 0) return err({ diagnostics: problems, source: null });
-  return ok({ document, file, original: original.value, program: plan.value });
+  const { types } = original.value;
+  return ok({ document, file, original: programs.original, program: programs.plan, types });
 }
 
 /** Loads a program embedded in a plan. Errors are located at `plan.json#ir:LINE:COLUMN`. */
@@ -67,9 +71,9 @@ function loadField(
   text: string,
   { program }: PlanDocument,
   set: Readonly<Record<string, number>>,
-): Result<Program, LoadError> {
+): Result<Checked, LoadError> {
   const loaded = loadBounded({ name: `${file}#${field}`, text }, set);
   if (loaded.kind === 'err') return loaded;
   const name = field === 'ir' ? `${program.name}.plan` : program.name;
-  return ok({ ...loaded.value.program, name });
+  return ok({ ...loaded.value, program: { ...loaded.value.program, name } });
 }

@@ -24,6 +24,7 @@ type CommandMessages = {
   readonly CF0011: { readonly word: string; readonly candidates: readonly string[] };
   readonly CF0012: { readonly steps: number; readonly step: string };
 
+  readonly CF0060: { readonly problem: string; readonly help: readonly string[] };
   readonly CF0016: { readonly flag: string };
 
   readonly CF0018: { readonly file: string; readonly what: string; readonly flag: string };
@@ -130,6 +131,10 @@ export const commandMessages: Messages<CommandMessages> = defineMessages<Command
       message: `\`latest\` needs a saved run, and there is none under ${folder} in the working directory`,
       help: ['save a run with `optimize PROGRAM`, or name a plan file'],
     }),
+  },
+  CF0060: {
+    title: 'a gateway that cannot start',
+    render: ({ problem, help }) => ({ message: `the gateway cannot start: ${problem}`, help }),
   },
   CF0016: {
     title: 'a flag that is given twice',

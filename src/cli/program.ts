@@ -8,6 +8,7 @@ import { setFlagsFromString } from 'node:v8';
 import { Command, type CommanderError, Option } from 'commander';
 import { VERSION } from '../plan/document.ts';
 import { defineBench } from './commands/bench/options.ts';
+import { defineGateway } from './commands/gateway/options.ts';
 import { defineRun } from './commands/run/options.ts';
 import type { Context } from './context.ts';
 import type { ExitStatus } from './exit-status.ts';
@@ -65,6 +66,10 @@ export function commandProgram(context: Context, outcome: Outcome): Command {
   defineRun(program).action(async (file, flags) => {
     const { runCommand } = await import('./commands/run/command.ts');
     await record(runCommand(context, file, flags));
+  });
+  defineGateway(program).action(async (file, flags) => {
+    const { gatewayCommand } = await import('./commands/gateway/command.ts');
+    await record(gatewayCommand(context, file, flags));
   });
   defineBench(program).action(async (file, flags) => {
     const { benchCommand } = await import('./commands/bench/command.ts');
@@ -187,10 +192,14 @@ function defineEmit(program: Command, context: Context, record: RecordStatus): v
   optimize emit plan.json --target ir > paxos.plan.ir
   optimize emit plan.json --target svg --out diagrams
   optimize emit latest --target mermaid
+  optimize emit plan.json --target client --out src
   optimize emit plan.json --target kubernetes --out deploy`,
     )
-    .argument('<plan>', 'a plan, or latest')
-    .requiredOption('-t, --target <target>', 'ir, json, dot, mermaid, svg, kubernetes or compose')
+    .argument('<plan>', 'a plan, or latest; for client and service, also a program')
+    .requiredOption(
+      '-t, --target <target>',
+      'ir, json, dot, mermaid, svg, client, service, kubernetes or compose',
+    )
     .option('-o, --out <folder>', 'write into this folder instead of to stdout')
     .optionsGroup('For kubernetes and compose:')
     .option('--image <name>', "the image's name (default: the program's, with a hash as the tag)")

@@ -9,10 +9,10 @@
  * ```
  *
  * Delivery is at most once. A request that cannot be sent is dropped, and messages in flight are
- * lost when a connection breaks. The caller must retry.
+ * lost when a connection breaks. `caller.ts` retries, and applications use `connect.ts`.
  */
 import type { Prng } from '../base/prng.ts';
-import { clientFacingNodes, type Topology, type TopologyNode } from '../exec/topology.ts';
+import { clientFacingNodes, type Topology } from '../exec/topology.ts';
 import type { Fact } from '../exec/value.ts';
 import type { ByteReader } from '../wire/byte-reader.ts';
 import { ByteWriter } from '../wire/byte-writer.ts';
@@ -27,12 +27,26 @@ import {
   writeJsonFrame,
 } from '../wire/handshake.ts';
 import { redialDelayMs, type WireLimits } from '../wire/limits.ts';
-import { type ChannelCodec, programCodecs, writeMessage } from '../wire/program-codecs.ts';
+import { type MessageCodec, programCodecs, writeMessage } from '../wire/program-codecs.ts';
 import type { Address, Clock, Dial, Stream } from '../wire/stream.ts';
 import { WireFault } from '../wire/wire-fault.ts';
 
-export interface ClientOptions {
-  readonly topology: Topology;
+/** The codec of a channel to or from clients. */
+export interface ClientCodec extends MessageCodec {
+  readonly name: string;
+  readonly info: { readonly index: number; readonly toClients: boolean };
+}
+
+/** A node to connect to. `index` is its position in `addresses`, and identifies it in callbacks. */
+interface Target {
+  readonly index: number;
+  readonly name: string;
+}
+
+export interface NodeConnectionsOptions {
+  readonly nodes: readonly Target[];
+  /** Must include the codecs of all channels to clients. */
+  readonly codecs: readonly ClientCodec[];
   /** The plan hash of the deployment. */
   readonly plan: string;
   /**
@@ -50,6 +64,8 @@ export interface ClientOptions {
   readonly token: string;
   /** Called for each reply. `node` is the index of the node that sent it. */
   readonly onAnswer: (client: number, channel: string, fact: Fact, node: number) => void;
+  /** Called with null when a connection opens, and whenever the reason why it is down changes. */
+  readonly onChange?: (node: number, problem: string | null) => void;
   readonly limits: WireLimits;
   readonly dial: Dial;
   readonly clock: Clock;
@@ -61,36 +77,39 @@ export interface ClientOptions {
   readonly defer: ((call: () => void) => void) | null;
 }
 
+export interface ClientOptions extends Omit<NodeConnectionsOptions, 'nodes' | 'codecs'> {
+  readonly topology: Topology;
+}
+
+/** Time allowed from dialing a node to its `welcome`. */
+const handshakeMs = 5000;
+
 /** Connects on construction, and reconnects with exponential backoff until `close`. */
-export class ClientConnection {
-  readonly #options: ClientOptions;
-  readonly #codecs: readonly ChannelCodec[];
-  readonly #byName: ReadonlyMap<string, ChannelCodec>;
-  /** Indexed by node; null for nodes that do not communicate with clients. */
-  readonly #connections: readonly (NodeConnection | null)[];
+export class NodeConnections {
+  readonly #options: NodeConnectionsOptions;
+  /** By channel index. */
+  readonly #replyCodecs: (ClientCodec | undefined)[] = [];
+  readonly #connections = new Map<number, NodeConnection>();
   #isFlushing = false;
   #onReady: (() => void) | null = null;
-  /** The handshake refusals so far, as `node: reason: detail`. */
+  /** The distinct refusals so far, as `node: reason: detail`. */
   readonly refusals: string[] = [];
-  /** The number of requests that `send` dropped. */
-  unsent = 0;
 
-  constructor(options: ClientOptions) {
+  constructor(options: NodeConnectionsOptions) {
     this.#options = options;
-    this.#codecs = programCodecs(options.topology);
-    this.#byName = new Map(this.#codecs.map((each) => [each.info.channel.name, each]));
-    const facing = new Set(clientFacingNodes(options.topology).map(({ index }) => index));
-    this.#connections = options.topology.nodes.map((node) =>
-      facing.has(node.index) ? this.#connectionTo(node) : null,
-    );
-    for (const connection of this.#connections) connection?.dial();
+    for (const codec of options.codecs) {
+      if (codec.info.toClients) this.#replyCodecs[codec.info.index] = codec;
+    }
+    for (const node of options.nodes) this.#connections.set(node.index, this.#connectionTo(node));
+    for (const connection of this.#connections.values()) connection.dial();
   }
 
   get isReady(): boolean {
-    return this.#connections.every((connection) => connection === null || connection.isOpen);
+    for (const { problem } of this.#connections.values()) if (problem !== null) return false;
+    return true;
   }
 
-  /** Resolves once all client-facing nodes are connected. */
+  /** Resolves once all nodes are connected. */
   async ready(): Promise<void> {
     while (!this.isReady) {
       await new Promise<void>((resolve) => {
@@ -99,19 +118,22 @@ export class ClientConnection {
     }
   }
 
+  isOpen(node: number): boolean {
+    return this.#connections.get(node)?.problem === null;
+  }
+
+  /** Returns why a node is not connected, or null if it is. A refusal reads `reason: detail`. */
+  problemOf(node: number): string | null {
+    return this.#connections.get(node)?.problem ?? null;
+  }
+
   /**
-   * Sends a request to a member of the channel's receiving role. Returns false if there is no such
-   * member, or if its node is disconnected or backlogged. Throws `EncodeFault` if the fact does not
-   * match the channel.
+   * Sends a request. Returns false if the node is disconnected or backlogged. Throws `EncodeFault` if
+   * the fact does not match the channel.
    */
-  send(channel: string, member: number, fact: Fact): boolean {
-    const to = this.#options.topology.router(channel)(member, fact);
-    const connection = typeof to === 'number' ? (this.#connections[to] ?? null) : null;
-    const codec = this.#byName.get(channel);
-    if (connection === null || codec === undefined || !connection.send(codec, fact)) {
-      this.unsent += 1;
-      return false;
-    }
+  sendTo(node: number, codec: MessageCodec, fact: Fact): boolean {
+    const connection = this.#connections.get(node);
+    if (connection === undefined || !connection.send(codec, fact)) return false;
     const { defer } = this.#options;
     if (defer === null) connection.flush();
     else if (!this.#isFlushing) {
@@ -121,58 +143,101 @@ export class ClientConnection {
     return true;
   }
 
+  /** Replaces the open connections by new ones. */
+  reconnect(): void {
+    for (const connection of this.#connections.values()) {
+      if (connection.problem === null) connection.abort('no node has replied for seconds');
+    }
+  }
+
+  /** Writes the requests that were accepted, and closes the connections. */
   close(): void {
-    for (const connection of this.#connections) connection?.close();
+    this.#flush();
+    for (const connection of this.#connections.values()) connection.close();
   }
 
   #flush(): void {
     this.#isFlushing = false;
-    for (const connection of this.#connections) connection?.flush();
+    for (const connection of this.#connections.values()) connection.flush();
   }
 
-  #connectionTo(node: TopologyNode): NodeConnection {
-    const { role, first, count, token } = this.#options;
+  #connectionTo({ index, name }: Target): NodeConnection {
+    const { role, first, count, token, onChange } = this.#options;
     const sender: ClientSender = { kind: 'client', role, first, count, token };
-    return new NodeConnection(this.#options, node, sender, {
-      onFrame: (tag, payload) => this.#handleReply(tag, payload, node.index),
-      onOpen: () => {
+    return new NodeConnection(this.#options, { index, name }, sender, {
+      onFrame: (tag, payload) => this.#handleReply(tag, payload, index),
+      onChange: (problem) => {
         if (this.isReady) this.#onReady?.();
+        onChange?.(index, problem);
       },
-      onRefused: (reason) => this.refusals.push(`${node.name}: ${reason}`),
+      onRefused: (reason) => {
+        const text = `${name}: ${reason}`;
+        if (!this.refusals.includes(text)) this.refusals.push(text);
+      },
     });
   }
 
   #handleReply(tag: number, payload: ByteReader, node: number): void {
-    const found = this.#codecs[tag - CHANNEL_0];
-    if (found === undefined || !found.info.toClients) throw new WireFault('unknown-tag');
+    const found = this.#replyCodecs[tag - CHANNEL_0];
+    if (found === undefined) throw new WireFault('unknown-tag');
     const client = payload.u32();
     const fact = found.codec.decode(payload);
     payload.finish();
-    this.#options.onAnswer(client, found.info.channel.name, fact, node);
+    this.#options.onAnswer(client, found.name, fact, node);
+  }
+}
+
+/** The connections to all client-facing nodes of a topology, for load generators and tests. */
+export class ClientConnection extends NodeConnections {
+  readonly #topology: Topology;
+  readonly #byName: ReadonlyMap<string, MessageCodec>;
+  /** The number of requests that `send` dropped. */
+  unsent = 0;
+
+  constructor(options: ClientOptions) {
+    const { topology } = options;
+    const codecs = programCodecs(topology);
+    super({ ...options, nodes: clientFacingNodes(topology), codecs });
+    this.#topology = topology;
+    this.#byName = new Map(codecs.map((each) => [each.name, each]));
+  }
+
+  /** Like `sendTo`, with the node of `member` that the channel's key selects. */
+  send(channel: string, member: number, fact: Fact): boolean {
+    const to = this.#topology.router(channel)(member, fact);
+    const codec = this.#byName.get(channel);
+    if (typeof to === 'number' && codec !== undefined && this.sendTo(to, codec, fact)) return true;
+    this.unsent += 1;
+    return false;
   }
 }
 
 interface NodeConnectionEvents {
   readonly onFrame: (tag: number, payload: ByteReader) => void;
-  readonly onOpen: () => void;
+  readonly onChange: (problem: string | null) => void;
   readonly onRefused: (reason: string) => void;
 }
 
 /** The connection to one node. */
 class NodeConnection {
-  readonly #options: ClientOptions;
-  readonly #node: TopologyNode;
+  readonly #options: NodeConnectionsOptions;
+  readonly #node: Target;
   readonly #sender: ClientSender;
   readonly #events: NodeConnectionEvents;
   readonly #out = new ByteWriter();
   #stream: Stream | null = null;
+  /** Why this side closed the current stream, or null if it has not. */
+  #abortedFor: string | null = null;
+  /** Cancels the handshake timeout or the next dial. */
+  #cancelTimer: () => void = () => undefined;
   #attempts = 0;
   #isClosed = false;
-  isOpen = false;
+  /** Why the connection is not open, or null if it is. */
+  problem: string | null = 'not connected yet';
 
   constructor(
-    options: ClientOptions,
-    node: TopologyNode,
+    options: NodeConnectionsOptions,
+    node: Target,
     sender: ClientSender,
     events: NodeConnectionEvents,
   ) {
@@ -183,33 +248,30 @@ class NodeConnection {
   }
 
   dial(): void {
-    const { addresses, dial } = this.#options;
-    if (this.#isClosed) return;
+    const { addresses, dial, clock, limits } = this.#options;
     const address = addresses()[this.#node.index];
     if (address === undefined || address === null) {
+      this.problem = 'its address is unknown';
       this.#redialLater();
       return;
     }
-    const frames = new FrameReader(this.#options.limits.frameBytesMax);
-    this.#stream = dial(
-      address,
-      {
-        onOpen: () => this.#sendHello(),
-        onBytes: (chunk) => this.#read(chunk, frames),
-        onClosed: () => {
-          this.#stream = null;
-          this.isOpen = false;
-          this.#out.reset();
-          this.#redialLater();
-        },
-      },
-      this.#node.name,
+    const frames = new FrameReader(limits.frameBytesMax);
+    this.#abortedFor = null;
+    this.#cancelTimer = clock.after(handshakeMs, () =>
+      this.abort(`no handshake within ${handshakeMs} ms`),
     );
+    const events = {
+      onOpen: () => this.#sendHello(),
+      onBytes: (chunk: Buffer) => this.#read(chunk, frames),
+      onClosed: (problem?: string) => this.#closed(problem),
+    };
+    this.#stream = dial(address, events, this.#node.name);
   }
 
-  send(codec: ChannelCodec, fact: Fact): boolean {
+  send(codec: MessageCodec, fact: Fact): boolean {
     const { limits } = this.#options;
-    if (!this.isOpen || this.#out.at + (this.#stream?.queued() ?? 0) > limits.clientQueueBytes) {
+    const backlog = this.#out.at + (this.#stream?.queued() ?? 0);
+    if (this.problem !== null || this.#abortedFor !== null || backlog > limits.clientQueueBytes) {
       return false;
     }
     writeMessage(this.#out, codec, fact, { client: null, bytesMax: limits.frameBytesMax });
@@ -222,9 +284,17 @@ class NodeConnection {
     else this.#out.detach();
   }
 
+  /** Drops the stream. A new one is dialed. */
+  abort(reason: string): void {
+    this.#abortedFor ??= reason;
+    this.#stream?.close();
+  }
+
   close(): void {
     this.#isClosed = true;
-    this.#stream?.end();
+    this.#cancelTimer();
+    if (this.problem === null) this.#stream?.end();
+    else this.#stream?.close();
   }
 
   #sendHello(): void {
@@ -238,27 +308,50 @@ class NodeConnection {
   #read(chunk: Buffer, frames: FrameReader): void {
     try {
       frames.push(chunk, (tag, payload) => {
-        if (this.isOpen) this.#events.onFrame(tag, payload);
+        if (tag === TAG.refused) {
+          const reason = readRefused(payload);
+          this.#events.onRefused(reason);
+          this.abort(reason);
+          return false;
+        }
+        if (this.problem === null) this.#events.onFrame(tag, payload);
         else if (tag === TAG.welcome) {
           readWelcome(payload);
-          this.isOpen = true;
+          this.#cancelTimer();
           this.#attempts = 0;
-          this.#events.onOpen();
-        } else if (tag === TAG.refused) this.#events.onRefused(readRefused(payload));
-        else throw new WireFault('out-of-turn');
+          this.#setProblem(null);
+        } else throw new WireFault('out-of-turn');
         return true;
       });
     } catch (thrown) {
       if (!(thrown instanceof WireFault)) throw thrown;
-      this.#stream?.close();
+      this.abort(`it sent malformed data (${thrown.problem}); check whether it expects TLS`);
     }
   }
 
+  #closed(error: string | undefined): void {
+    this.#cancelTimer();
+    this.#stream = null;
+    this.#out.reset();
+    if (!this.#isClosed) this.#redialLater();
+    const isUntrusted = /CERT|SIGNATURE|ISSUER|certificate/.test(error ?? '');
+    const silent =
+      this.problem === null
+        ? 'it closed the connection'
+        : 'it closed the connection in the handshake; check the credentials';
+    this.#setProblem(this.#abortedFor ?? (isUntrusted ? `untrusted: ${error}` : (error ?? silent)));
+  }
+
+  #setProblem(problem: string | null): void {
+    if (problem === this.problem) return;
+    this.problem = problem;
+    if (!this.#isClosed) this.#events.onChange(problem);
+  }
+
   #redialLater(): void {
-    if (this.#isClosed) return;
     const { clock, limits, prng } = this.#options;
     const delayMs = redialDelayMs(limits, this.#attempts, prng);
     this.#attempts += 1;
-    clock.after(delayMs, () => this.dial());
+    this.#cancelTimer = clock.after(delayMs, () => this.dial());
   }
 }

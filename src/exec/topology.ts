@@ -278,7 +278,7 @@ function noSuchAddress(message: string): RuntimeFault {
  */
 export function compilePartitionKey(
   program: Program,
-  channel: Pick<Channel, 'columns' | 'route'>,
+  channel: Pick<Channel, 'route'> & { readonly columns: readonly { readonly name: string }[] },
   functions: ExternalFunctions,
 ): (fact: Fact) => Fact | null {
   const [only, ...others] = channel.route;

@@ -38,6 +38,18 @@ export interface Column {
   readonly type: Type;
 }
 
+/**
+ * The types of a program as its source names them, before records and enums are erased (ADR 25).
+ * Here, a record or an enum is an opaque type.
+ */
+export interface SourceTypes {
+  readonly channels: ReadonlyMap<string, readonly Column[]>;
+  readonly records: ReadonlyMap<string, readonly Column[]>;
+  readonly enums: ReadonlyMap<string, readonly string[]>;
+  /** The element type of each declared lattice. */
+  readonly lattices: ReadonlyMap<string, Type>;
+}
+
 export const INT: Type = { kind: 'int' };
 export const BOOL: Type = { kind: 'bool' };
 export const STRING: Type = { kind: 'string' };

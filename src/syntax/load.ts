@@ -6,6 +6,7 @@ import { filesOf } from '../base/linked-source.ts';
 import { err, ok, type Result } from '../base/result.ts';
 import type { Source, Span } from '../base/source.ts';
 import type { Program } from '../ir/program.ts';
+import type { SourceTypes } from '../ir/type.ts';
 import { validateProgram } from '../ir/validate.ts';
 import { checkProgram } from './check/program.ts';
 import { type ImportReader, inLinkedText, parseWithImports } from './link.ts';
@@ -39,6 +40,7 @@ export interface Checked {
   /** The text that all spans refer to. It includes the imported files; see `locationOf`. */
   readonly source: Source;
   readonly spans: ProgramSpans;
+  readonly types: SourceTypes;
   readonly warnings: readonly Diagnostic[];
 }
 
@@ -69,7 +71,18 @@ export function loadProgram(
     if (span !== undefined) nodes.set(to, span);
   });
   validateProgram(expanded);
-  return ok({ program: expanded, source, spans, warnings: ordered });
+  const enums = [...scope.types].flatMap(([name, item]) =>
+    item.kind === 'type' && item.definition?.kind === 'enum'
+      ? [[name, item.definition.variants.map(({ text }) => text)] as const]
+      : [],
+  );
+  const types: SourceTypes = {
+    channels: new Map(written.channels.map(({ name, columns }) => [name, columns])),
+    records: lowering.types.records,
+    enums: new Map(enums),
+    lattices: new Map(written.lattices.map(({ name, element }) => [name, element])),
+  };
+  return ok({ program: expanded, source, spans, types, warnings: ordered });
 }
 
 const noImports: ImportReader = () => err({ reason: 'this text is loaded without other files' });

@@ -6,11 +6,16 @@ import type { ByteWriter } from './byte-writer.ts';
 import { type FactCodec, factCodec } from './fact-codec.ts';
 import { CHANNEL_0 } from './handshake.ts';
 
-export interface ChannelCodec {
+/** What it takes to write a message. */
+export interface MessageCodec {
+  readonly info: { readonly index: number };
+  readonly codec: FactCodec;
+}
+
+export interface ChannelCodec extends MessageCodec {
   readonly info: TopologyChannel;
   /** The channel name, interned so that it compares quickly with literals in generated code. */
   readonly name: string;
-  readonly codec: FactCodec;
 }
 
 /** Returns the codecs by channel index. */
@@ -37,7 +42,7 @@ function interned(name: string): string {
  */
 export function writeMessage(
   to: ByteWriter,
-  { info, codec }: ChannelCodec,
+  { info, codec }: MessageCodec,
   fact: Fact,
   options: { readonly client: number | null; readonly bytesMax: number },
 ): void {

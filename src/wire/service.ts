@@ -1,4 +1,5 @@
 /** What a program's client channels mean to a client. */
+import type { Expression } from '../ir/expression.ts';
 import type { Channel, Program } from '../ir/program.ts';
 import type { Type } from '../ir/type.ts';
 
@@ -9,8 +10,8 @@ import type { Type } from '../ir/type.ts';
  */
 export function senderPath(program: Program, channel: Channel): readonly number[] | null {
   const issued = program.workload?.commands.find(({ send }) => send.relation === channel.name);
-  const column = issued?.send.args.findIndex(({ kind }) => kind === 'me') ?? -1;
-  if (column !== -1) return [column];
+  const me = leavesOf(issued?.send.args ?? []).find(({ leaf }) => leaf.kind === 'me');
+  if (me !== undefined) return me.path;
   const search = (types: readonly Type[]): readonly number[] | null => {
     const direct = types.findIndex((type) => type.kind === 'id' && type.role === channel.from);
     if (direct !== -1) return [direct];
@@ -21,4 +22,15 @@ export function senderPath(program: Program, channel: Channel): readonly number[
     return null;
   };
   return search(channel.columns.map(({ type }) => type));
+}
+
+/** Returns the arguments and the items of nested tuples, each with its place. */
+export function leavesOf(
+  args: readonly Expression[],
+): readonly { leaf: Expression; path: number[] }[] {
+  return args.flatMap((arg, at) =>
+    arg.kind === 'tuple'
+      ? leavesOf(arg.items).map(({ leaf, path }) => ({ leaf, path: [at, ...path] }))
+      : [{ leaf: arg, path: [at] }],
+  );
 }

@@ -3,6 +3,8 @@
 import { join } from 'node:path';
 import { match } from 'ts-pattern';
 import type { LoadedPlan } from '../../api/load.ts';
+import { describeService } from '../../client/describe.ts';
+import { printClient, printService } from '../../emit/client.ts';
 import { diagramOf } from '../../emit/diagram.ts';
 import { printDot } from '../../emit/dot.ts';
 import { printMermaid } from '../../emit/mermaid.ts';
@@ -14,6 +16,7 @@ import { EXIT, type ExitStatus } from '../exit-status.ts';
 import { inputError, reportFailure } from '../failure.ts';
 import { writeAtomically, writeFailure } from '../input/files.ts';
 import { readPlanOnly } from '../input/read-plan.ts';
+import { readWithTypes } from '../input/read-program.ts';
 import { commandMessages } from '../messages.ts';
 import { unknownName } from '../options/values.ts';
 import { type DeploymentFlags, deploymentFlags, emitDeployment } from './emit-deployment.ts';
@@ -22,7 +25,7 @@ export interface EmitFlags extends DeploymentFlags {
   readonly target: string;
 }
 
-const targets = ['ir', 'json', 'dot', 'mermaid', 'svg'] as const;
+const targets = ['ir', 'json', 'dot', 'mermaid', 'svg', 'client', 'service'] as const;
 type Target = (typeof targets)[number];
 const allTargets = [...targets, 'kubernetes', 'compose'] as const;
 
@@ -35,13 +38,16 @@ const extensions: Readonly<Record<Target, string>> = {
   dot: 'plan.dot',
   mermaid: 'plan.mmd',
   svg: 'plan.svg',
+  client: 'client.ts',
+  service: 'service.json',
 };
 
 export async function emitCommand(
-  { terminal }: Context,
+  context: Context,
   file: string,
   flags: EmitFlags,
 ): Promise<ExitStatus> {
+  const { terminal } = context;
   const target = allTargets.find((each) => each === flags.target);
   if (target === undefined)
     return reportFailure(terminal, inputError(...unknownTarget(flags.target)), false);
@@ -51,6 +57,14 @@ export async function emitCommand(
     .filter((flag) => !(isDeployment && deploymentFlags[target].includes(flag)))
     .map((flag) => commandMessages.report('CF0041', undefined, { flag: `--${flag}`, target }));
   if (stray.length > 0) return reportFailure(terminal, inputError(...stray), false);
+  if (target === 'client' || target === 'service') {
+    // A program can be deployed as it is, so its clients need no plan.
+    const read = await readWithTypes(context, file, {});
+    if (read.kind === 'err') return reportFailure(terminal, read.error, false);
+    const service = describeService(read.value.program, read.value.types);
+    const text = target === 'client' ? printClient(service) : printService(service);
+    return deliver(context, flags, `${service.name}.${extensions[target]}`, text);
+  }
   const plan = await readPlanOnly(file, 'emit');
   if (plan.kind === 'err') return reportFailure(terminal, plan.error, false);
   if (isDeployment) {
@@ -59,7 +73,12 @@ export async function emitCommand(
     terminal.out.write(report.value);
     return EXIT.yes;
   }
-  const text = await render(target, plan.value);
+  const name = `${plan.value.document.program.name}.${extensions[target]}`;
+  return deliver(context, flags, name, await render(target, plan.value));
+}
+
+/** Writes the text to stdout, or to the file `name` in the folder of `--out`. */
+function deliver({ terminal }: Context, flags: EmitFlags, name: string, text: string): ExitStatus {
   if (flags.out === undefined) {
     terminal.out.write(text);
     return EXIT.yes;
@@ -69,7 +88,7 @@ export async function emitCommand(
   } catch (thrown) {
     return reportFailure(terminal, writeFailure(flags.out, thrown), false);
   }
-  const path = join(flags.out, `${plan.value.document.program.name}.${extensions[target]}`);
+  const path = join(flags.out, name);
   const written = writeAtomically(path, text);
   if (written.kind === 'err') return reportFailure(terminal, written.error, false);
   terminal.out.write(`${path}\n`);
@@ -77,7 +96,7 @@ export async function emitCommand(
 }
 
 async function render(
-  target: Target,
+  target: Exclude<Target, 'client' | 'service'>,
   { document, original, program }: LoadedPlan,
 ): Promise<string> {
   const diagram = diagramOf(document, original, program);

@@ -2,9 +2,10 @@
 
 import { missingFunctions } from '../../api/external-functions.ts';
 import { loadBounded } from '../../api/load.ts';
-import { err, ok, type Result } from '../../base/result.ts';
+import { err, map, ok, type Result } from '../../base/result.ts';
 import type { ExternalFunctions } from '../../exec/functions.ts';
 import type { Program } from '../../ir/program.ts';
+import type { SourceTypes } from '../../ir/type.ts';
 import type { Context } from '../context.ts';
 import { type Failure, inputError, loadFailure, showDiagnostics } from '../failure.ts';
 import { noteShipped } from './files.ts';
@@ -30,21 +31,30 @@ export async function readRunnable(
 
 /** Reads a program or a plan. Prints warnings, and the path of a shipped protocol, on stderr. */
 export async function readAsProgram(
-  { terminal }: Context,
+  context: Context,
   file: string,
   set: Readonly<Record<string, number>>,
 ): Promise<Result<Program, Failure>> {
+  return map(await readWithTypes(context, file, set), ({ program }) => program);
+}
+
+/** Like `readAsProgram`, and also returns the records and enums of the source. */
+export async function readWithTypes(
+  { terminal }: Context,
+  file: string,
+  set: Readonly<Record<string, number>>,
+): Promise<Result<{ readonly program: Program; readonly types: SourceTypes }, Failure>> {
   const read = await readPlanOrProgram(file);
   if (read.kind === 'err') return read;
   if (read.value.kind === 'plan') {
     const settings = Object.entries(set).map(([name, value]) => `${name}=${value}`);
     const fixed = rejectPlanFlags(file, settings);
-    return fixed === null ? ok(read.value.plan.program) : err(fixed);
+    return fixed === null ? ok(read.value.plan) : err(fixed);
   }
   const { source, isShipped } = read.value;
   if (isShipped) noteShipped(terminal, file);
   const loaded = loadBounded(source, set);
   if (loaded.kind === 'err') return err(loadFailure(loaded.error));
   showDiagnostics(terminal.err, loaded.value.warnings, source);
-  return ok(loaded.value.program);
+  return ok(loaded.value);
 }

@@ -1,0 +1,141 @@
+/** Creates clients that use the real network, clock and file system. */
+import { randomInt, randomUUID } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import {
+  type ClientRange,
+  type Credentials,
+  clientRanges,
+  readCredentials,
+} from '../wire/identity.ts';
+import { type Peers, parsePeers } from '../wire/peers.ts';
+import { dialer, systemClock } from '../wire/sockets.ts';
+import { Client, type ClientSettings } from './client.ts';
+import { ClientError } from './errors.ts';
+import { type Operations, SERVICE_SCHEMA, type Service } from './service.ts';
+
+export interface ConnectOptions extends ClientSettings {
+  /** The path of the peers file, or its entries. */
+  readonly peers: string | Peers;
+  /**
+   * The folder of one client identity, or its PEM texts. Null is for a deployment that runs with
+   * `--insecure`.
+   */
+  readonly credentials: string | Credentials | null;
+  /**
+   * Uses only these client ids. No two processes may use the same id at once. The default is all ids
+   * of the credentials, or the first 1024 without credentials.
+   */
+  readonly ids?: { readonly first: number; readonly last: number };
+  /** Replaces the clock as the source of request ids, which must increase across restarts. */
+  readonly nextId?: () => number;
+}
+
+const idMax = 2 ** 32 - 2;
+
+/** Returns a client once it can reach the service. Rejects with `ClientError`. */
+export async function connect<Typed extends Operations>(
+  service: Service<Typed>,
+  options: ConnectOptions,
+): Promise<Client<Typed>> {
+  const client = createClient(service, options);
+  try {
+    await client.ready();
+  } catch (thrown) {
+    client.close();
+    throw thrown;
+  }
+  return client;
+}
+
+/** Returns a client at once. Its calls wait for the connections. Throws `ClientError`. */
+export function createClient<Typed extends Operations>(
+  service: Service<Typed>,
+  options: ConnectOptions,
+): Client<Typed> {
+  if (service?.schema !== SERVICE_SCHEMA) {
+    const message = 'the service description must come from `optimize emit PLAN --target client`';
+    throw new ClientError('configuration', message);
+  }
+  const { peers: givenPeers, credentials: given } = options;
+  const peers = typeof givenPeers === 'string' ? readPeers(givenPeers, service) : givenPeers;
+  const place = typeof given === 'string' ? ` in ${given}` : '';
+  const { dial, allowed } = configured(`the credentials${place}`, () => {
+    if (given === undefined) throw new Error('none are given; null is for an insecure deployment');
+    const credentials = typeof given === 'string' ? readCredentials(given) : given;
+    return { dial: dialer(credentials), allowed: credentials && clientRanges(credentials) };
+  });
+  const environment = {
+    ranges: rangesFor(service, allowed, options.ids),
+    addressOf: (node: string) => peers.get(node)?.address ?? null,
+    dial,
+    clock: systemClock,
+    defer: setImmediate,
+    nextId: options.nextId ?? idsFromClock(Date.now),
+    token: randomUUID(),
+    seed: randomInt(2 ** 32),
+  };
+  return new Client(service, environment, options);
+}
+
+/**
+ * Returns a source of request ids: microseconds since 1970, which increase across restarts without
+ * any stored state. The last three digits count the calls, so that `by (id)` spreads them evenly.
+ */
+export function idsFromClock(nowMs: () => number): () => number {
+  let last = 0;
+  return () => {
+    last = Math.max(last + 1, nowMs() * 1000 + ((last + 1) % 1000));
+    return last;
+  };
+}
+
+function readPeers(file: string, { nodes }: Service): Peers {
+  return configured(`the peers file ${file}`, () => {
+    const names = nodes.map(({ name }) => name);
+    const peers = parsePeers(readFileSync(file, 'utf8'), names);
+    if (peers.kind === 'err') throw new Error(peers.error);
+    return peers.value;
+  });
+}
+
+/** Returns the ids to use for each role that sends requests. */
+function rangesFor(
+  { requests }: Service,
+  allowed: readonly ClientRange[] | null,
+  ids: ConnectOptions['ids'],
+): readonly ClientRange[] {
+  const roles = [...new Set(requests.map(({ role }) => role))];
+  if (roles.length === 0) {
+    throw new ClientError('configuration', 'the program has no channel from an external role');
+  }
+  const wanted = ids ?? { first: 0, last: allowed === null ? 1023 : idMax };
+  if (!(wanted.first >>> 0 === wanted.first && wanted.first <= wanted.last)) {
+    throw new ClientError('configuration', '`ids` must be a range of natural numbers');
+  }
+  const ranges = roles.flatMap((role) => {
+    const own = (allowed ?? [{ role, first: 0, count: idMax + 1 }]).find(
+      (each) => each.role === role,
+    );
+    if (own === undefined) return [];
+    const first = Math.max(own.first, wanted.first);
+    const count = Math.min(own.first + own.count, Math.floor(wanted.last) + 1) - first;
+    return count > 0 ? [{ role, first, count }] : [];
+  });
+  if (ranges.length > 0) return ranges;
+  const problem = `the credentials allow no id of ${roles.join(' or ')}`;
+  throw new ClientError(
+    'forbidden',
+    ids === undefined
+      ? `${problem}; use one of the folders in clients/ that \`optimize credentials\` wrote`
+      : `${problem} from ${ids.first} to ${ids.last}`,
+  );
+}
+
+function configured<T>(what: string, read: () => T): T {
+  try {
+    return read();
+  } catch (thrown) {
+    const reason = thrown instanceof Error ? thrown.message : String(thrown);
+    throw new ClientError('configuration', `${what} cannot be used: ${reason}`);
+  }
+}

@@ -1,0 +1,87 @@
+/** Writes the TypeScript module with which `compart/client` calls a program. */
+import type { RequestChannel, Service } from '../client/service.ts';
+import { inputShape, isVisible, outputShapes, REPLY_FIELD, type Shape } from '../client/shape.ts';
+
+export function printClient(service: Service): string {
+  const operations = service.requests.flatMap((request) => {
+    const outputs = [...outputShapes(service, request)];
+    const types = outputs.map(([channel, shape]) =>
+      typeOf(shape, outputs.length === 1 ? [] : [`readonly ${REPLY_FIELD}: '${channel}'`]),
+    );
+    return [
+      `  /** ${summaryOf(request)} */`,
+      `  readonly ${request.name}: {`,
+      `    readonly input: ${typeOf(inputShape(request))};`,
+      `    readonly output: ${types.join(' | ') || 'undefined'};`,
+      '  };',
+    ];
+  });
+  return `// Written by \`optimize emit --target client\`. Write it again when the plan changes.
+//
+//   import { connect } from 'compart/client';
+//   const client = await connect(service, { peers: 'peers.json', credentials: 'clients/client' });
+import type * as compart from 'compart/client';
+
+export type Operations = {
+${operations.join('\n')}
+};
+
+export const service: compart.Service<Operations> = ${printService(service).trimEnd()};
+`;
+}
+
+/** Prints a service description as JSON. Whatever fits on a line is put on one. */
+export function printService(service: Service): string {
+  const print = (value: unknown, indent: string): string => {
+    const flat = JSON.stringify(value);
+    if (typeof value !== 'object' || value === null || indent.length + flat.length <= 84)
+      return flat;
+    const inner = `${indent}  `;
+    const isArray = Array.isArray(value);
+    const lines = Object.entries(value).map(
+      ([key, part]) => `${inner}${isArray ? '' : `"${key}": `}${print(part, inner)}`,
+    );
+    return `${isArray ? '[' : '{'}\n${lines.join(',\n')}\n${indent}${isArray ? ']' : '}'}`;
+  };
+  return `${print(JSON.parse(JSON.stringify(service)), '')}\n`;
+}
+
+function summaryOf({ until, retryMs }: RequestChannel): string {
+  if (until.length === 0) return 'One-way: no `issue .. until` or `history` names a reply.';
+  const replies = [...new Set(until.map(({ channel }) => `\`${channel}\``))].join(' or ');
+  const sent = retryMs === null ? 'It is sent once.' : `It is sent again every ${retryMs} ms.`;
+  return `Awaits ${replies}. ${sent}`;
+}
+
+/** `more` adds properties to a record. */
+function typeOf(shape: Shape, more: readonly string[] = []): string {
+  switch (shape.kind) {
+    case 'int':
+    case 'id':
+      return 'number';
+    case 'bool':
+      return 'boolean';
+    case 'string':
+      return 'string';
+    case 'enum':
+      return shape.variants.map((name) => `'${name}'`).join(' | ');
+    case 'record': {
+      const fields = shape.fields
+        .filter(({ type }) => isVisible(type))
+        .map(({ name, type }) => `readonly ${name}: ${typeOf(type)}`);
+      const all = [...more, ...fields];
+      return all.length === 0 ? 'Record<string, never>' : `{ ${all.join('; ')} }`;
+    }
+    case 'tuple': {
+      const items = shape.items.filter(isVisible).map((item) => typeOf(item));
+      return `readonly [${items.join(', ')}]`;
+    }
+    case 'list':
+    case 'set':
+      return `ReadonlyArray<${typeOf(shape.item)}>`;
+    case 'map':
+      return `ReadonlyArray<readonly [${typeOf(shape.key)}, ${typeOf(shape.value)}]>`;
+    default:
+      return 'compart.Opaque';
+  }
+}

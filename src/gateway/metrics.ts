@@ -1,0 +1,70 @@
+/** The Prometheus metrics of a gateway. */
+import { AggregatorRegistry, Counter, Gauge, Histogram, Registry } from 'prom-client';
+import type { ClientStatistics } from '../client/client.ts';
+
+/** The metrics of other processes, as `Registry.getMetricsAsJSON` returns them. */
+export type MoreMetrics = () => Promise<readonly object[]>;
+
+export class GatewayMetrics {
+  readonly contentType: string = Registry.PROMETHEUS_CONTENT_TYPE;
+  readonly #registry = new Registry();
+  readonly #requests: Counter<'channel' | 'code'>;
+  readonly #duration: Histogram<'channel'>;
+  /** Requests by channel and status. They reach the counter at a scrape, which costs less. */
+  readonly #counts = new Map<string, Map<number, number>>();
+
+  constructor(statistics: () => ClientStatistics) {
+    const registers = [this.#registry];
+    this.#registry.setDefaultLabels({ node: 'gateway' });
+    this.#requests = new Counter({
+      name: 'compart_gateway_requests_total',
+      help: 'HTTP requests by channel and status. The channel is empty if there is no such channel.',
+      labelNames: ['channel', 'code'],
+      registers,
+    });
+    this.#duration = new Histogram({
+      name: 'compart_gateway_request_duration_seconds',
+      help: 'Time from the headers of a request to its response.',
+      labelNames: ['channel'],
+      buckets: [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10],
+      registers,
+    });
+    const sampled = (name: string, help: string, read: () => number): void => {
+      const Kind = name.endsWith('_total') ? Counter : Gauge;
+      const collect = (): void => {
+        metric.reset();
+        metric.inc(read());
+      };
+      const metric = new Kind({ name, help, registers, collect });
+    };
+    const of = (field: keyof ClientStatistics) => (): number => statistics()[field];
+    sampled('compart_gateway_requests_in_flight', 'Requests that await a reply.', of('inFlight'));
+    sampled('compart_gateway_requests_queued', 'Requests that await a client id.', of('queued'));
+    sampled('compart_gateway_retries_total', 'Requests that were sent again.', of('retries'));
+    sampled('compart_gateway_node_connections', 'Open connections to nodes.', of('connections'));
+    sampled('process_cpu_seconds_total', 'Total user and system CPU time spent in seconds.', () => {
+      const { user, system } = process.cpuUsage();
+      return (user + system) / 1e6;
+    });
+    sampled('process_resident_memory_bytes', 'Resident memory size in bytes.', () =>
+      process.memoryUsage.rss(),
+    );
+  }
+
+  record(channel: string, status: number, elapsedMs: number): void {
+    const counts = this.#counts.get(channel) ?? new Map<number, number>();
+    this.#counts.set(channel, counts.set(status, (counts.get(status) ?? 0) + 1));
+    if (channel !== '') this.#duration.observe({ channel }, elapsedMs / 1000);
+  }
+
+  /** Returns the exposition text, in which each family appears once for all processes. */
+  async text(more: MoreMetrics | undefined): Promise<string> {
+    for (const [channel, counts] of this.#counts) {
+      for (const [code, count] of counts) this.#requests.inc({ channel, code }, count);
+    }
+    this.#counts.clear();
+    if (more === undefined) return this.#registry.metrics();
+    const all = await Promise.all([this.#registry.getMetricsAsJSON(), more()]);
+    return AggregatorRegistry.aggregate(all).metrics();
+  }
+}
