@@ -25,7 +25,8 @@ export interface Message {
 /**
  * A scheduled event. `epoch` is the crash count of the process at scheduling time, so that events
  * from before a crash can be discarded. `inject` starts a crash, restart or network partition,
- * `restore` brings stopped processes back up, and `heal` ends a network partition.
+ * `follow` stops a process that has outlived another of its member, `restore` brings stopped
+ * processes back up, as a new incarnation of `domain` if given, and `heal` ends a network partition.
  */
 export type SimulationEvent =
   | { readonly kind: 'arrive'; readonly message: Message }
@@ -46,7 +47,12 @@ export type SimulationEvent =
   | { readonly kind: 'issue'; readonly client: number }
   | { readonly kind: 'retry'; readonly client: number; readonly command: number }
   | { readonly kind: 'inject'; readonly fault: FaultName }
-  | { readonly kind: 'restore'; readonly processes: readonly number[] }
+  | { readonly kind: 'follow'; readonly process: number }
+  | {
+      readonly kind: 'restore';
+      readonly processes: readonly number[];
+      readonly domain: number | null;
+    }
   | { readonly kind: 'heal' };
 
 interface ScheduledEvent {

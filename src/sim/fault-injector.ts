@@ -13,6 +13,8 @@ import type { FaultFilter, FaultName, FaultRates } from './faults.ts';
 export interface InjectedFault {
   /** The processes that stop. */
   readonly stop: readonly number[];
+  /** The other processes of the member, which go on until they notice the fault (ADR 31). */
+  readonly survivors: readonly { readonly process: number; readonly forUs: number }[];
   /**
    * The fault domain that starts a new incarnation. Null if a single process restarts, and for a
    * network partition.
@@ -34,6 +36,8 @@ export class FaultInjector {
   readonly #faults: FaultFilter;
   readonly #rates: FaultRates;
   readonly #prng: Prng;
+  /** A stream of its own, so that the same members fail at the same times in a program and its plans. */
+  readonly #staggerPrng: Prng;
   readonly #injected = new Map<FaultName, number>();
   /** Faults drawn so far by kind, including those that the filter suppressed. */
   readonly #attempted = new Map<FaultName, number>();
@@ -45,7 +49,7 @@ export class FaultInjector {
     deployment: Deployment,
     faults: FaultFilter,
     { rates, victim }: { readonly rates: FaultRates; readonly victim: string | null },
-    prng: Prng,
+    prngs: { readonly faults: Prng; readonly stagger: Prng },
   ) {
     this.#candidates = deployment.domains.filter(
       ({ role, member }) => victim === null || victim === `${role}:${member}`,
@@ -53,7 +57,8 @@ export class FaultInjector {
     this.#deployment = deployment;
     this.#faults = faults;
     this.#rates = rates;
-    this.#prng = prng;
+    this.#prng = prngs.faults;
+    this.#staggerPrng = prngs.stagger;
   }
 
   get counts(): {
@@ -114,33 +119,40 @@ export class FaultInjector {
     const target = this.#pickTarget(fault, running);
     if (target === null) return null;
     this.#attempted.set(fault, count);
-    if (!this.#faults.admitNext()) {
-      return { stop: [], domain: null, isolated: false, lastsUs: 0, nextAfterUs };
-    }
+    const deaths = this.#stagger(target, lastsUs);
+    const nothing = { stop: [], survivors: [], domain: null, isolated: false, nextAfterUs };
+    if (!this.#faults.admitNext()) return { ...nothing, lastsUs: 0 };
     this.#injected.set(fault, (this.#injected.get(fault) ?? 0) + 1);
     switch (fault) {
       case 'crash':
         this.#crashed.add(target.index);
-        return {
-          stop: target.nodes,
-          domain: target.index,
-          isolated: false,
-          lastsUs: 0,
-          nextAfterUs,
-        };
-      case 'part-restart': {
-        const process = this.#prng.pick(target.nodes);
-        return { stop: [process], domain: null, isolated: false, lastsUs, nextAfterUs };
-      }
+        return { ...nothing, ...deaths, domain: target.index, lastsUs: 0 };
+      case 'part-restart':
+        return { ...nothing, stop: [this.#prng.pick(target.nodes)], lastsUs };
       case 'partition': {
         const cut = running.filter(() => this.#prng.chance(0.5)).map((domain) => domain.index);
         this.#isolated = new Set(cut.length === 0 ? [target.index] : cut);
         this.#healsAt = now + lastsUs;
-        return { stop: [], domain: null, isolated: true, lastsUs, nextAfterUs };
+        return { ...nothing, isolated: true, lastsUs };
       }
       default:
-        return { stop: target.nodes, domain: target.index, isolated: false, lastsUs, nextAfterUs };
+        return { ...nothing, ...deaths, domain: target.index, lastsUs };
     }
+  }
+
+  /**
+   * Draws whether the processes of a member die at once, or one of them first. A survivor goes on
+   * until its lease expires or it is told to reset, whichever comes first. It takes no input between
+   * the two, so both count as one stop, at any time up to the recovery.
+   */
+  #stagger({ nodes }: FaultDomain, lastsUs: number): Pick<InjectedFault, 'stop' | 'survivors'> {
+    const prng = this.#staggerPrng;
+    if (nodes.length === 1 || prng.chance(0.5)) return { stop: nodes, survivors: [] };
+    const first = prng.pick(nodes);
+    const survivors = nodes
+      .filter((process) => process !== first)
+      .map((process) => ({ process, forUs: prng.chance(0.25) ? lastsUs : prng.below(lastsUs) }));
+    return { stop: [first], survivors };
   }
 
   #pickTarget(fault: FaultName, running: readonly FaultDomain[]): FaultDomain | null {

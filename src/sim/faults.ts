@@ -14,7 +14,10 @@ export const faultNames = [
   'reorder',
   /** All processes of a member stop permanently. At most `f` members crash in a run. */
   'crash',
-  /** A member stops, then recovers from its durable state as a new incarnation. */
+  /**
+   * A member stops, then recovers from its durable state as a new incarnation. In half of all
+   * crashes and restarts one of its processes dies first, and the others go on for a while.
+   */
   'restart',
   /** A single process restarts, if that is safe (see `restartsAlone`). */
   'part-restart',

@@ -30,6 +30,11 @@ export interface SimulationOptions {
   readonly victim: string | null;
   readonly functions: ExternalFunctions;
   readonly rates: FaultRates;
+  /**
+   * `joint` models the runtime. With `separate`, the other processes of a member keep their state
+   * when one of them dies, which is incorrect.
+   */
+  readonly incarnations: 'joint' | 'separate';
   readonly limits: SimulationLimits;
   /** Called after every tick, for checks that invariants cannot express. */
   readonly onTick: ((process: Process, machine: Machine) => void) | null;
@@ -72,6 +77,7 @@ export const defaultSimulationOptions: SimulationOptions = {
   victim: null,
   functions: {},
   rates: defaultFaultRates,
+  incarnations: 'joint',
   limits: defaultSimulationLimits,
   onTick: null,
 };
@@ -184,6 +190,7 @@ export function* simulateTimeSliced(
       keptFaults: options.keptFaults,
       victim: options.victim,
       rates: options.rates,
+      incarnations: options.incarnations,
       batchUs: 500,
       traceMax: limits.traceMax,
     },

@@ -32,6 +32,7 @@ export interface SimulatorOptions {
   /** The only member that may crash, restart or be isolated, as `role:number`. Null allows any. */
   readonly victim: string | null;
   readonly rates: FaultRates;
+  readonly incarnations: 'joint' | 'separate';
   /** The longest time that a process waits for more input before it ticks, in microseconds. */
   readonly batchUs: number;
   readonly traceMax: number;
@@ -96,7 +97,10 @@ export class Simulator {
     this.clients = new Clients(deployment.program, options, prng.split());
     this.trace = new Trace(options.traceMax);
     this.#network = new Network(prng.split(), faults, options.rates);
-    this.#injector = new FaultInjector(deployment, faults, options, prng.split());
+    this.#injector = new FaultInjector(deployment, faults, options, {
+      faults: prng.split(),
+      stagger: prng.split(),
+    });
     this.#statuses = deployment.processes.map(initialStatus);
   }
 
@@ -180,7 +184,11 @@ export class Simulator {
       case 'inject':
         this.#injectFault(event.fault);
         break;
+      case 'follow':
+        this.#stop(event.process, true);
+        break;
       case 'restore':
+        if (event.domain !== null) this.cluster.newIncarnation(event.domain);
         this.#restore(event.processes);
         break;
       case 'heal':
@@ -387,8 +395,12 @@ export class Simulator {
       (process) => this.#statusOf(process).up,
     );
     if (injected === null) return;
-    for (const process of injected.stop) this.#stop(process);
-    if (injected.domain !== null) this.cluster.newIncarnation(injected.domain);
+    const isStaggered = injected.survivors.length > 0;
+    const isAlone = isStaggered && this.#options.incarnations === 'separate';
+    const followers = isAlone ? [] : injected.survivors;
+    for (const process of injected.stop) this.#stop(process, isStaggered);
+    for (const { process, forUs } of followers)
+      this.#events.after(forUs, { kind: 'follow', process });
     if (injected.isolated) {
       this.trace.add({
         kind: 'isolate',
@@ -397,19 +409,26 @@ export class Simulator {
       });
       this.#events.after(injected.lastsUs, { kind: 'heal' });
     } else if (injected.lastsUs > 0) {
-      this.#events.after(injected.lastsUs, { kind: 'restore', processes: injected.stop });
+      const processes = [...injected.stop, ...followers.map(({ process }) => process)];
+      const domain = isAlone ? null : injected.domain;
+      this.#events.after(injected.lastsUs, { kind: 'restore', processes, domain });
     }
     if (injected.nextAfterUs !== null)
       this.#events.after(injected.nextAfterUs, { kind: 'inject', fault });
   }
 
-  #stop(index: number): void {
+  /**
+   * Stops a process. In a member of several processes, a message waits for the flush of its own tick
+   * (docs/theory.md#faults). A staggered stop relies on that, so it loses no flush of a tick that was
+   * seen.
+   */
+  #stop(index: number, isStaggered: boolean): void {
     const status = this.#statusOf(index);
     const process = this.cluster.process(index);
     this.trace.add({ kind: 'crash', at: this.#events.now, node: process.name });
     // A crash may interrupt a reaction after any tick, and the last flush may or may not survive.
     const state = this.cluster.machine(index).save();
-    const lastFlush = this.#prng.chance(0.5) ? 'kept' : 'lost';
+    const lastFlush = isStaggered || this.#prng.chance(0.5) ? 'kept' : 'lost';
     const batch = status.inbox;
     this.#pending -= batch.length;
     let at: NodeState = state;

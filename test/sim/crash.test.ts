@@ -1,5 +1,6 @@
 /** Crashes, restarts, network partitions and fault domains in the simulator. */
 
+import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { restartsAlone } from '../../src/exec/restarts-alone.ts';
 import type { Program } from '../../src/ir/program.ts';
@@ -211,6 +212,54 @@ test('members restart as a whole, and internal messages of an old incarnation ar
   expect(brokenIn(apart, ['restart'], 15)).toEqual(['together']);
   expect(brokenIn(joint, ['restart'], 15)).toEqual([]);
   expect(run(joint, ['restart'], 0).figures.restarts).toBeGreaterThan(0);
+});
+
+test('the other processes of a member go on after one dies, and all recover together', () => {
+  const limits = { ...defaultSimulationOptions.limits, traceMax: 100_000 };
+  const options = { ...defaultSimulationOptions, commands: 60, rates, limits, victim: 'store:0' };
+  const outlived = new Set<string>();
+  for (let seed = 0; seed < 6; seed++) {
+    const down = new Set<string>();
+    for (const { kind, node } of simulate(joint, { ...options, faults: ['restart'], seed })
+      .lastEvents) {
+      if (kind === 'crash') down.add(node);
+      if (kind === 'receive' && down.size > 0 && /^(store|shadow)$/.test(node)) outlived.add(node);
+      if (kind !== 'restart' || down.size === 0) continue;
+      expect([...down].sort(), `seed ${seed}`).toEqual(['shadow', 'store']);
+      down.clear();
+    }
+  }
+  expect([...outlived].sort()).toEqual(['shadow', 'store']);
+});
+
+test('a mutant whose other processes do not reset is caught', () => {
+  // The flag is made volatile, so the original always loses it together with the counter.
+  const path = new URL('../data/verify/part-restarts-alone.plan.ir', import.meta.url);
+  const text = readFileSync(path, 'utf8');
+  const fewWrites = text.replace('weight 2', 'weight 4').replace('(id, _)\n', '(id, _) weight 4\n');
+  const plan = programOf(fewWrites.replace('durable ', '').replace('clients 8', 'retry 20'));
+  const isTorn = (incarnations: 'joint' | 'separate', seed: number): boolean => {
+    const options = { commands: 120, clients: 1, victim: 'server:0', incarnations, seed };
+    const { history } = simulate(plan, {
+      ...defaultSimulationOptions,
+      ...options,
+      faults: ['restart'],
+      rates: { ...rates, eachMax: 30 },
+    });
+    // The counter starts again, yet the flag is set although nobody has written since.
+    let counter: 'unknown' | 'counting' | 'reset' = 'unknown';
+    for (const { channel, fact } of history) {
+      if (channel === 'write') counter = 'unknown';
+      if (channel === 'number' && counter !== 'reset') {
+        counter = counter === 'counting' && fact[1] === 0 ? 'reset' : 'counting';
+      }
+      if (channel === 'value' && fact[1] === 1 && counter === 'reset') return true;
+    }
+    return false;
+  };
+  const seeds = [0, 1, 2, 3];
+  expect(seeds.filter((seed) => isTorn('joint', seed))).toEqual([]);
+  expect(seeds.filter((seed) => isTorn('separate', seed))).not.toEqual([]);
 });
 
 test('a network partition heals, and a crashed member stays down', () => {
