@@ -86,7 +86,8 @@ export class Caller {
   readonly #resting = new Set<number>();
   #used = 0;
   #cancelSweep: (() => void) | null = null;
-  #heardAt = 0;
+  /** The time of the first attempt since the latest reply, or null if there was none. */
+  #silentSince: number | null = null;
   #openedAt = 0;
   #isDraining = false;
   /** The number of times that a request was sent again. */
@@ -216,6 +217,7 @@ export class Caller {
       call.node = node;
       call.dueAt = retryMs === null ? Number.POSITIVE_INFINITY : this.#clock.now() + retryMs;
       if (until.length === 0) this.#succeed(call, undefined);
+      else this.#silentSince ??= this.#clock.now();
       return;
     }
     if (call.attempts > 0) return;
@@ -247,7 +249,7 @@ export class Caller {
       this.#options.onUnmatched(channel, fact);
       return;
     }
-    this.#heardAt = this.#clock.now();
+    this.#silentSince = null;
     if (call.member !== call.firstMember) call.request.endpoint.preferred.member = call.member;
     this.#succeed(call, result);
   }
@@ -298,29 +300,20 @@ export class Caller {
       this.#dequeue(call);
       call.reject(this.#overloaded());
     }
-    let isSilent = false;
+    let isLate = false;
     for (const call of [...this.#open.values()]) {
       const isExpired = now - call.began >= call.request.timeoutMs;
       if (!isExpired && now < call.dueAt) continue;
-      isSilent ||= call.attempts > 0 && now - this.#heardAt > silenceMs && this.#isStale(call, now);
+      isLate ||= call.node !== -1;
       if (isExpired) this.#fail(call, this.#expired(call));
       else this.#retry(call);
     }
-    if (isSilent) {
-      this.#heardAt = now;
+    if (isLate && now - (this.#silentSince ?? now) > silenceMs) {
+      this.#silentSince = null;
       this.#connections.reconnect();
     }
     const isIdle = this.#open.size === 0;
     this.#cancelSweep = isIdle ? null : this.#clock.after(sweepMs, () => this.#sweep());
-  }
-
-  /** Reconnecting can lose replies, so it is done only if all requests in flight can be repeated. */
-  #isStale({ began, request }: Call, now: number): boolean {
-    if (now - began < Math.min(silenceMs, request.timeoutMs)) return false;
-    for (const other of this.#open.values()) {
-      if (other.began !== began && other.dueAt === Number.POSITIVE_INFINITY) return false;
-    }
-    return true;
   }
 
   #expired(call: Call): ClientError {
