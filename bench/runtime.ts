@@ -54,7 +54,7 @@ interface Server {
 async function startServer(kind: Kind): Promise<Server> {
   if (kind !== 'engine') return forked(kind);
   const folder = mkdtempSync(join(tmpdir(), 'compart-bench-'));
-  const options = { ...defaultDeploymentOptions, clients, folder, statusMs: 50 };
+  const options = { ...defaultDeploymentOptions, clients, folder, statusMs: 50, isSecure: false };
   const supervisor = new Supervisor(program, options);
   const problem = await supervisor.start();
   if (problem !== null) throw new Error(problem.message);

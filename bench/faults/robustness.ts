@@ -15,7 +15,7 @@ import type { ProcessStatus } from '../../src/runtime/control.ts';
 import { defaultDeploymentOptions } from '../../src/runtime/supervisor/deployment-options.ts';
 import { Supervisor } from '../../src/runtime/supervisor/supervisor.ts';
 import { loadProgram } from '../../src/syntax/load.ts';
-import { dialer, systemClock } from '../../src/wire/sockets.ts';
+import { systemClock } from '../../src/wire/sockets.ts';
 import { pause } from '../../test/runtime/faults/fault-cluster.ts';
 import { readSource } from '../shipped.ts';
 
@@ -109,7 +109,7 @@ class Run {
         if (this.#load.totals.answered > answered) this.#endGap();
       },
       limits: defaultDeploymentOptions.limits,
-      dial: dialer(null),
+      dial: supervisor.dial,
       clock: systemClock,
       prng: Prng.fromSeed(1),
       defer: setImmediate,

@@ -3,7 +3,7 @@ import { Prng } from '../../src/base/prng.ts';
 import { ClientConnection } from '../../src/client/connection.ts';
 import { defaultRuntimeLimits } from '../../src/runtime/limits.ts';
 import type { Supervisor } from '../../src/runtime/supervisor/supervisor.ts';
-import { dialer, systemClock } from '../../src/wire/sockets.ts';
+import { systemClock } from '../../src/wire/sockets.ts';
 
 const keys = 100;
 /** The time after which a client retries an unanswered command. */
@@ -44,7 +44,7 @@ export class StoreLoad {
       token: 'load',
       onAnswer: (client, _, fact) => this.#onAnswer(client, fact[0]),
       limits: defaultRuntimeLimits,
-      dial: dialer(null),
+      dial: supervisor.dial,
       clock: systemClock,
       prng: Prng.fromSeed(2),
       defer: setImmediate,

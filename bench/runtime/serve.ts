@@ -12,6 +12,7 @@ import { InboundConnections } from '../../src/runtime/transport/inbound.ts';
 import { ByteWriter } from '../../src/wire/byte-writer.ts';
 import { programCodecs } from '../../src/wire/program-codecs.ts';
 import { insecure, listenAt, systemClock } from '../../src/wire/sockets.ts';
+import { openMembership, silentLogger } from '../../test/runtime/support/hosts.ts';
 
 export type ServerKind = 'socket' | 'frames';
 
@@ -90,8 +91,8 @@ async function serveFrames(program: Program, plan: string): Promise<void> {
     plan,
     topology,
     identity,
-    incarnation: 0,
-    life: 1,
+    membership: openMembership(1),
+    onPeer: () => undefined,
     codecs,
     limits: defaultRuntimeLimits,
     clock: systemClock,
@@ -107,10 +108,10 @@ async function serveFrames(program: Program, plan: string): Promise<void> {
         inbound.flush();
       });
     },
-    logLine: () => undefined,
+    logger: silentLogger,
   });
   const at = { kind: 'tcp', host: '127.0.0.1', port: 0 } as const;
-  const listener = await listenAt(at, insecure, (stream) => inbound.accept(stream));
+  const listener = await listenAt(at, insecure, (stream) => inbound.accept(stream, null));
   if (listener.kind === 'err') throw new Error(listener.error);
   const { address } = listener.value;
   reportOnRequest(() => (address.kind === 'tcp' ? address.port : 0));

@@ -7,6 +7,11 @@ import { defineMessages, type Messages } from '../base/diagnostic.ts';
 import { didYouMean } from '../base/suggest.ts';
 
 type CommandMessages = {
+  readonly CF0060: {
+    readonly what: string;
+    readonly problem: string;
+    readonly help: readonly string[];
+  };
   readonly CF0001: { readonly file: string; readonly candidates: readonly string[] };
   readonly CF0002: { readonly file: string };
   readonly CF0003: { readonly file: string; readonly problem: string };
@@ -52,6 +57,10 @@ export const commandMessages: Messages<CommandMessages> = defineMessages<Command
       message: `there is no file ${file}`,
       help: didYouMean(file, candidates),
     }),
+  },
+  CF0060: {
+    title: 'a peers file or credentials that cannot be used',
+    render: ({ what, problem, help }) => ({ message: `${what} cannot be used: ${problem}`, help }),
   },
   CF0002: {
     title: 'a directory where a file is expected',

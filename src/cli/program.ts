@@ -9,6 +9,7 @@ import { Command, type CommanderError, Option } from 'commander';
 import { VERSION } from '../plan/document.ts';
 import { defineBench } from './commands/bench/options.ts';
 import { defineGateway } from './commands/gateway/options.ts';
+import { defineCredentials, defineNode } from './commands/node/options.ts';
 import { defineRun } from './commands/run/options.ts';
 import type { Context } from './context.ts';
 import type { ExitStatus } from './exit-status.ts';
@@ -66,6 +67,14 @@ export function commandProgram(context: Context, outcome: Outcome): Command {
   defineRun(program).action(async (file, flags) => {
     const { runCommand } = await import('./commands/run/command.ts');
     await record(runCommand(context, file, flags));
+  });
+  defineNode(program).action(async (file, flags) => {
+    const { nodeCommand } = await import('./commands/node/command.ts');
+    await record(nodeCommand(context, file, flags));
+  });
+  defineCredentials(program).action(async (file, flags) => {
+    const { credentialsCommand } = await import('./commands/node/credentials.ts');
+    await record(credentialsCommand(context, file, flags));
   });
   defineGateway(program).action(async (file, flags) => {
     const { gatewayCommand } = await import('./commands/gateway/command.ts');

@@ -309,7 +309,8 @@ class NodeConnection {
     try {
       frames.push(chunk, (tag, payload) => {
         if (tag === TAG.refused) {
-          const reason = readRefused(payload);
+          const refused = readRefused(payload);
+          const reason = `${refused.reason}: ${refused.detail}`;
           this.#events.onRefused(reason);
           this.abort(reason);
           return false;

@@ -2,15 +2,16 @@
  * The entry point of a load generator process. It is forked by `LoadChild`, controlled over IPC,
  * and exits when its parent disconnects.
  */
+
 import { appendFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { defined } from '../base/assert.ts';
 import { Prng } from '../base/prng.ts';
 import { ClientConnection } from '../client/connection.ts';
-import { topologyOf } from '../exec/topology.ts';
+import { wireTopology } from '../exec/topology.ts';
 import { importFunctions } from '../runtime/functions-file.ts';
 import { defaultRuntimeLimits } from '../runtime/limits.ts';
-import { dialer, systemClock } from '../wire/sockets.ts';
+import { dialer, systemClock, wallClockMs } from '../wire/sockets.ts';
 import type { Address } from '../wire/stream.ts';
 import { checkHistory } from './history-check.ts';
 import { LoadGenerator } from './load-generator.ts';
@@ -50,7 +51,7 @@ function sendToParent(message: FromLoad): void {
 async function start(settings: StartLoad): Promise<void> {
   const { program, retryPolicy, token } = settings;
   const functions = await importFunctions(settings.functionsFile);
-  const topology = topologyOf(program, { clients: settings.clientsMax, functions });
+  const topology = wireTopology(program, functions);
   const send = program.workload?.commands[0]?.send;
   const role = program.channels.find(({ name }) => name === send?.relation)?.from;
   if (role === undefined) {
@@ -71,7 +72,7 @@ async function start(settings: StartLoad): Promise<void> {
     token,
     onAnswer: (client, channel, fact, node) => generator.receive(client, channel, fact, node),
     limits: defaultRuntimeLimits,
-    dial: dialer(null),
+    dial: dialer(settings.credentials),
     clock: systemClock,
     prng: prng.split(),
     defer: settings.single ? null : setImmediate,
@@ -122,7 +123,7 @@ function check({ recorder, generator }: Running, file: string): void {
 
 function sendReading({ generator }: Running): void {
   const { user, system } = process.cpuUsage();
-  const atMs = performance.timeOrigin + performance.now();
+  const atMs = wallClockMs();
   sendToParent({ kind: 'reading', reading: { ...generator.read(), atMs, cpuUs: user + system } });
 }
 

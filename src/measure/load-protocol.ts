@@ -2,7 +2,9 @@
  * The IPC messages between the benchmark harness and its load generator process, and the readings
  * that they carry.
  */
+
 import type { Program } from '../ir/program.ts';
+import type { Credentials } from '../wire/identity.ts';
 import type { Address } from '../wire/stream.ts';
 
 export type Load =
@@ -28,8 +30,8 @@ export interface StartLoad {
   readonly program: Program;
   readonly functionsFile: string | null;
   readonly plan: string;
-  /** The number of logical clients that the deployment was configured for. */
-  readonly clientsMax: number;
+  /** Null if the deployment is insecure. */
+  readonly credentials: Credentials | null;
   /** The number of clients that this generator runs, starting at client 0. */
   readonly clients: number;
   readonly addresses: readonly (Address | null)[];

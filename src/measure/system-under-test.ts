@@ -50,7 +50,7 @@ export async function startSystem(
     program,
     functionsFile: deployment.functionsFile,
     plan: supervisor.plan,
-    clientsMax: deployment.clients,
+    credentials: supervisor.credentials,
     clients,
     addresses: supervisor.addresses,
     seed: deployment.seed,

@@ -116,7 +116,7 @@ function windowMetrics(first: Snapshot, last: Snapshot, clients: number): Window
       cpuMsPerCommand: perCommand(({ cpuUs }) => cpuUs / 1000),
       messagesPerCommand: perCommand(messagesOf),
       batchesPerCommand: perCommand(({ counters }) => counters.batches),
-      flushesPerCommand: perCommand(({ flushes }) => flushes),
+      flushesPerCommand: perCommand(({ counters }) => counters.flushes),
       residentBytes: status?.residentBytes ?? 0,
     };
   });

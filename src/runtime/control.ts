@@ -1,74 +1,41 @@
 /** The control messages that the supervisor and a node process exchange over IPC. */
-import type { RoleSource } from '../exec/codegen/compile-kernel.ts';
-import type { Program } from '../ir/program.ts';
+import type { MetricObjectWithValues, MetricValue } from 'prom-client';
 import type { Address } from '../wire/stream.ts';
-import type { RuntimeLimits } from './limits.ts';
-import type { Durability } from './log/durable-log.ts';
-import type { Batching } from './node/dispatcher.ts';
-import type { FatalKind } from './node/node.ts';
+import type { NodeFailure, NodeSettings } from './serve-node.ts';
 import type { NodeStatus } from './status.ts';
 import type { ThrottleSetting } from './throttle.ts';
 
-/** The first message to a process: which node to run, and with which settings. */
+/** The first message to a process. */
 export interface StartNode {
   readonly kind: 'start';
-  readonly program: Program;
-  /** The code of the node's role. Generating it would be a third of the process's start-up. */
-  readonly source: RoleSource;
-  /**
-   * Path of the module that implements the program's external functions, or null if there is none.
-   */
-  readonly functionsFile: string | null;
-  /** The plan hash. */
-  readonly plan: string;
-  readonly clients: number;
-  /** Index of the node in the topology. */
-  readonly index: number;
-  readonly incarnation: number;
-  /** Serial number of the process; see `NodeSender.life`. */
-  readonly life: number;
-  readonly batching: Batching;
-  readonly durability: Durability;
-  readonly limits: RuntimeLimits;
-  readonly seed: number;
-  /** The address to listen on. Port 0 selects any free port. */
-  readonly address: Address;
-  readonly dataFolder: string;
-  /**
-   * True if an earlier process of this node wrote to disk, so that an empty folder means data loss.
-   */
-  readonly expectsData: boolean;
+  readonly settings: NodeSettings;
   /** Interval between status reports. */
   readonly statusMs: number;
 }
 
+/** One metric with its series, as `Registry.getMetricsAsJSON` returns it. */
+export type MetricObject = MetricObjectWithValues<MetricValue<string>>;
+
 export type ToNode =
   | StartNode
   | { readonly kind: 'peers'; readonly addresses: readonly (Address | null)[] }
-  /** Starts evaluation, normally once all peers are connected. */
-  | { readonly kind: 'go' }
   /** Requests a status report now. */
   | { readonly kind: 'report' }
+  | { readonly kind: 'metrics' }
   | { readonly kind: 'throttle'; readonly setting: ThrottleSetting }
   | { readonly kind: 'stop' };
 
-/**
- * The reason why a process stopped itself. After `program`, `limit`, `disk` or `log` it is not
- * restarted.
- */
-export type FailureKind =
-  | FatalKind
-  /** Recovery from disk failed. */
-  | 'log'
-  | 'port'
-  | 'bug';
-
 export type FromNode =
-  | { readonly kind: 'listening'; readonly address: Address; readonly cut: string | null }
-  /** All links to other nodes are open. */
-  | { readonly kind: 'connected' }
+  | {
+      readonly kind: 'listening';
+      readonly address: Address;
+      readonly metricsAddress: Address | null;
+      /** Describes the torn write that recovery discarded, or null. */
+      readonly cut: string | null;
+    }
   | { readonly kind: 'status'; readonly status: ProcessStatus }
-  | { readonly kind: 'failed'; readonly why: FailureKind; readonly message: string };
+  | { readonly kind: 'metrics'; readonly metrics: readonly MetricObject[] }
+  | { readonly kind: 'failed'; readonly failure: NodeFailure };
 
 /**
  * The status of a node, with the resource usage of its process. The field names appear in

@@ -13,6 +13,8 @@ export interface RuntimeLimits extends WireLimits {
    * anything.
    */
   readonly frameMs: number;
+  /** The time that a starting node waits for its links, so that its first messages are not lost. */
+  readonly connectMs: number;
   /** Maximum number of inbound connections. */
   readonly connectionsMax: number;
   /** Maximum number of inputs in one batch. */
@@ -35,8 +37,8 @@ export interface RuntimeLimits extends WireLimits {
    */
   readonly queueLossyBytes: number;
   /**
-   * Backlog for one peer above which the process exits, because reliable messages are never
-   * dropped.
+   * Backlog for a peer that is not reading above which the node restarts. Protocols tolerate a
+   * crash, but not a dropped reliable message.
    */
   readonly queueMaxBytes: number;
   /** High-water mark for bytes that wait for the disk, with the same effect as `inboxHigh`. */
@@ -78,6 +80,7 @@ export const defaultRuntimeLimits: RuntimeLimits = {
   handshakeBytesMax: 4096,
   handshakeMs: 5_000,
   frameMs: 10_000,
+  connectMs: 1_000,
   connectionsMax: 512,
   batchMax: 1024,
   batchMs: 20,

@@ -1,5 +1,5 @@
 /**
- * The counters and status that a node reports to the supervisor. Both are plain data, and their
+ * The counters and status of a node. Both are plain data, and their
  * field names appear in `run --json`.
  */
 
@@ -25,11 +25,17 @@ export interface Counters {
   shed: number;
   /** Times that the process paused because a sibling did not respond. */
   pauses: number;
+  /** Faults of the program that the node has survived (ADR 32). */
+  faults: number;
+  /** Describes the latest of them, or null. */
+  lastFault: string | null;
   ticks: number;
   /** Groups of queued inputs that were evaluated together. */
   batches: number;
   /** Timer and expiry events. */
   timers: number;
+  /** Completed log flushes. */
+  flushes: number;
   reconnects: number;
   /** Connections closed because the peer violated the wire protocol. */
   malformed: number;
@@ -53,9 +59,12 @@ export function newCounters(): Counters {
     unknownClient: 0,
     shed: 0,
     pauses: 0,
+    faults: 0,
+    lastFault: null,
     ticks: 0,
     batches: 0,
     timers: 0,
+    flushes: 0,
     reconnects: 0,
     malformed: 0,
     timedOut: 0,
@@ -73,10 +82,16 @@ export interface NodeStatus {
   readonly queued: number;
   /** Outgoing messages held back until the log is flushed. */
   readonly held: number;
-  /** Completed log flushes. */
-  readonly flushes: number;
   /** Open inbound connections. */
   readonly connections: number;
   /** True if all outbound links are open. */
   readonly connected: boolean;
+  /** What keeps the node from serving, as a noun phrase. Null if it is ready. */
+  readonly waitsFor: string | null;
+  readonly incarnation: number;
+  /** The number of times that the node has started with its folder. */
+  readonly starts: number;
 }
+
+/** Receives durations in milliseconds, for histograms. `metrics.ts` says what each one is. */
+export type Timings = Readonly<Record<'batch' | 'flush' | 'quota', (ms: number) => void>>;

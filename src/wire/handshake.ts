@@ -2,7 +2,7 @@
  * The control frames of the wire protocol (ADR 7).
  *
  * The connecting side sends `hello`. The node replies with `welcome`, or with `refused` and closes
- * the connection. These three frames carry JSON of at most `handshakeBytesMax` bytes. Between
+ * the connection. Either side may also send `refused` later. These three frames carry JSON of at most `handshakeBytesMax` bytes. Between
  * nodes, `resume` and `ack` then carry sequence numbers of reliable messages. `signals.ts` has the
  * other control frames.
  */
@@ -10,7 +10,7 @@ import type { ByteReader } from './byte-reader.ts';
 import type { ByteWriter } from './byte-writer.ts';
 import { WireFault } from './wire-fault.ts';
 
-export const PROTOCOL_VERSION = 2;
+export const PROTOCOL_VERSION = 3;
 
 /** Tags of the control frames. */
 export const TAG = {
@@ -27,19 +27,24 @@ export const TAG = {
 /** A message on the channel with index n has the tag `CHANNEL_0 + n`. */
 export const CHANNEL_0 = 16;
 
+/** Tells the processes that have run one node apart (ADR 31). */
+export interface ProcessIdentity {
+  /** The incarnation of the member, which increases when all of its processes restart together. */
+  readonly incarnation: number;
+  /** Increases whenever this node restarts, even if it does so alone. */
+  readonly life: number;
+  /** The id of the node's folder. */
+  readonly volume: string;
+  /** True if the node may restart without the rest of its member. */
+  readonly restartsAlone: boolean;
+}
+
 /** Identifies a node that connects to another. */
-export interface NodeSender {
+export interface NodeSender extends ProcessIdentity {
   readonly kind: 'node';
   readonly role: string;
   readonly member: number;
   readonly part: number;
-  /** The incarnation of the member, which increases when all of its processes restart together. */
-  readonly incarnation: number;
-  /**
-   * Serial number of the process, unique and increasing within a deployment. Unlike `incarnation`,
-   * it also changes when one process restarts alone.
-   */
-  readonly life: number;
 }
 
 /** Identifies a group of logical clients that share a connection. */
@@ -63,21 +68,26 @@ export interface Hello {
   readonly to: string;
 }
 
-export interface Welcome {
-  readonly incarnation: number;
-  readonly life: number;
+export interface Welcome extends ProcessIdentity {
   /** Sequence number of the last reliable message received from the sender's process, or 0. */
   readonly received: number;
 }
 
 /** The reasons for which a node refuses a connection. */
 export type Refusal =
-  | 'not-compart'
+  /** The TLS handshake failed, so this reason is only counted and never sent. */
+  | 'unauthenticated'
+  /** The certificate does not cover the claimed node or client ids. */
+  | 'forbidden'
+  /** A request exceeds `requestBytesMax`. */
+  | 'too-large'
   | 'protocol-version'
   | 'plan-hash'
   | 'wrong-node'
   | 'unknown-sender'
-  | 'stale-incarnation'
+  /** The node's member is starting. A later attempt will succeed. */
+  | 'not-ready'
+  | 'lost-disk'
   | 'stale-process'
   | 'clients-taken'
   | 'too-many-connections';
@@ -126,8 +136,7 @@ export function readHello(payload: ByteReader): Hello {
             role: stringField(from, 'role'),
             member: naturalField(from, 'member'),
             part: naturalField(from, 'part'),
-            incarnation: naturalField(from, 'incarnation'),
-            life: naturalField(from, 'life'),
+            ...processOf(from),
           }
         : {
             kind: 'client',
@@ -141,17 +150,22 @@ export function readHello(payload: ByteReader): Hello {
 
 export function readWelcome(payload: ByteReader): Welcome {
   const body = readJson(payload);
+  return { ...processOf(body), received: naturalField(body, 'received') };
+}
+
+/** The reason may be one that only a later version knows. */
+export function readRefused(payload: ByteReader): Refused {
+  const body = readJson(payload);
+  return { reason: stringField(body, 'reason') as Refusal, detail: stringField(body, 'detail') };
+}
+
+function processOf(body: JsonObject): ProcessIdentity {
   return {
     incarnation: naturalField(body, 'incarnation'),
     life: naturalField(body, 'life'),
-    received: naturalField(body, 'received'),
+    volume: stringField(body, 'volume'),
+    restartsAlone: fieldOf(body, 'restartsAlone') === true,
   };
-}
-
-/** Returns the refusal as `reason: detail`. */
-export function readRefused(payload: ByteReader): string {
-  const body = readJson(payload);
-  return `${stringField(body, 'reason')}: ${stringField(body, 'detail')}`;
 }
 
 type JsonObject = Readonly<Record<string, unknown>>;

@@ -26,6 +26,11 @@ export const systemClock: Clock = {
   },
 };
 
+/** Returns the milliseconds since 1970. Unlike `systemClock`, all processes of a machine share it. */
+export function wallClockMs(): number {
+  return performance.timeOrigin + performance.now();
+}
+
 /**
  * Returns a function that connects to nodes and checks their identity. Without credentials, the
  * connections are neither authenticated nor encrypted. Throws if the credentials are malformed.

@@ -24,6 +24,7 @@ class Source {
   readonly own: string[] = [];
   readonly sinks: readonly { network: MemoryNetwork; receiver: Receiver; link: Link }[];
   readonly dispatcher: Dispatcher;
+  readonly faults: string[] = [];
   /** The number of facts encoded. */
   encoded = 0;
 
@@ -55,6 +56,7 @@ class Source {
       ),
       clients: { sendToClient: () => undefined, flush: () => undefined },
       toSelf: (channel, fact) => this.own.push(`${channel} ${fact}`),
+      onFault: (message) => this.faults.push(message) > 0,
     });
     this.settle();
   }
@@ -95,7 +97,8 @@ test('each member receives its messages in order, even if they only resemble a b
     fc.property(outboxes, (groups) => {
       const source = new Source();
       const all = groups.map((each) => each.flatMap((args) => sent(...args)));
-      for (const outbox of all) expect(source.dispatcher.send(outbox)).toBeNull();
+      for (const outbox of all) source.dispatcher.send(outbox);
+      expect(source.faults).toEqual([]);
       source.settle();
       expect(source.received).toEqual(expected(all.flat()));
       expect(source.counters.sent).toBe(all.flat().length);
@@ -131,9 +134,15 @@ test('a node that is one of the members receives its own copy', () => {
   expect([...source.received, source.own]).toEqual([['maybe 7'], ['maybe 7'], [], ['maybe 7']]);
 });
 
-test('a message that cannot be sent is reported with its clause', () => {
-  const problemOf = (...outbox: readonly Outgoing[]): string | null =>
-    new Source().dispatcher.send([...sent('sure', [1]), ...outbox, ...sent('sure', [3])]);
+test('a message that cannot be sent is reported with its clause, and the others are sent', () => {
+  const problemOf = (...outbox: readonly Outgoing[]): string | undefined => {
+    const source = new Source();
+    source.dispatcher.send([...sent('sure', [1]), ...outbox, ...sent('sure', [3])]);
+    source.settle();
+    const others = source.received.map((texts) => texts.filter((text) => text !== 'sure 2'));
+    expect(others).toEqual(others.map(() => ['sure 1', 'sure 3']));
+    return source.faults[0];
+  };
   expect(problemOf(...sent('sure', [0.5]))).toBe(
     'cannot send `sure`: expected an integer (source:1, source.0.5)',
   );

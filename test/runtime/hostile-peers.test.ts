@@ -6,11 +6,13 @@
 import fc from 'fast-check';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { Prng } from '../../src/base/prng.ts';
+import { requestBytesMax } from '../../src/exec/message-limits.ts';
 import type { Fact } from '../../src/exec/value.ts';
 import type { Link } from '../../src/runtime/transport/link.ts';
-import { ByteWriter } from '../../src/wire/byte-writer.ts';
+import { ByteWriter, FRAGMENT } from '../../src/wire/byte-writer.ts';
 import { FrameReader } from '../../src/wire/frame-reader.ts';
 import { CHANNEL_0, PROTOCOL_VERSION, TAG, writeSequenceFrame } from '../../src/wire/handshake.ts';
+import { clientIdentity, nodeIdentity } from '../../src/wire/identity.ts';
 import type { Stream } from '../../src/wire/stream.ts';
 import { MemoryNetwork, TestClock } from './support/memory-network.ts';
 import { codec, limits, linkOn, plan, Receiver } from './support/receiver.ts';
@@ -72,7 +74,15 @@ describe('hostile and misconfigured peers', () => {
     return Buffer.from(writer.written());
   }
 
-  const node = { kind: 'node', role: 'source', member: 0, part: 0, incarnation: 2, life: 9 };
+  const node = {
+    kind: 'node',
+    role: 'source',
+    member: 0,
+    part: 0,
+    incarnation: 2,
+    life: 9,
+    volume: 'v',
+  };
   const client = { kind: 'client', role: 'client', first: 0, count: 4, token: 'a' };
 
   function hello(changes: object, from: object = node): Buffer {
@@ -197,26 +207,92 @@ describe('hostile and misconfigured peers', () => {
     expectGoodLinkWorks();
   });
 
-  test('an older incarnation of a node, or a second group of the same clients, is refused', () => {
-    rawPeer(hello({}, { ...node, incarnation: 5 }));
-    const older = rawPeer(hello({}, { ...node, incarnation: 4, life: 8 }));
-    expect(older.frames.join()).toContain('stale-incarnation');
+  test('a second group of the same clients is refused', () => {
     rawPeer(hello({}, client));
-    const thief = rawPeer(hello({}, { ...client, first: 3, token: 'b' }));
+    rawPeer(hello({}, { ...client, first: 4, token: 'b' }));
+    const thief = rawPeer(hello({}, { ...client, first: 3, count: 2 }));
     expect(thief.frames.join()).toContain('clients-taken');
     const again = rawPeer(hello({}, client));
     expect(again.isClosed()).toBe(false);
-    expect(receiver.counters.refused).toEqual({ 'stale-incarnation': 1, 'clients-taken': 1 });
+    expect(receiver.counters.refused).toEqual({ 'clients-taken': 1 });
     expectGoodLinkWorks();
   });
 
-  test('a late hello from a dead process does not displace its successor', () => {
-    const { isClosed } = rawPeer(hello({}, { ...node, life: 9 }), resume(1), message('sure', [1]));
-    const dead = rawPeer(hello({}, { ...node, life: 8 }), resume(1), message('sure', [1]));
-    expect(dead.frames.join()).toContain('stale-process');
-    expect(isClosed()).toBe(false);
-    expect(receiver.received).toEqual(['sure 1']);
-    expect(receiver.counters.refused).toEqual({ 'stale-process': 1 });
+  const [asSource, asClient] = [nodeIdentity('source:0'), clientIdentity(client)];
+
+  test.each([
+    ['a client that poses as a node', asClient, [hello({})]],
+    ['a node that poses as another member', nodeIdentity('source:1'), [hello({})]],
+    ['a node that poses as a client', asSource, [hello({}, client)]],
+    ['a client that claims more ids', asClient, [hello({}, { ...client, count: 5 })]],
+    ["a request in another client's name", asClient, [hello({}, client), message('want', [4, 1])]],
+    [
+      "a message in another member's name",
+      asSource,
+      [hello({}), resume(1), message('signed', [1])],
+    ],
+  ] as const)('%s is forbidden', (_, identity, chunks) => {
+    receiver.identities = [identity];
+    const { frames, isClosed } = rawPeer(...chunks);
+    expect(frames.at(-1)).toContain('{"reason":"forbidden"');
+    expect([isClosed(), receiver.received]).toEqual([true, []]);
+    expectGoodLinkWorks();
+  });
+
+  test('a peer may speak in its own name, on the channels that its role sends on', () => {
+    receiver.identities = [asSource];
+    rawPeer(hello({}), resume(1), message('signed', [0]));
+    receiver.identities = [asClient];
+    rawPeer(hello({}, client), message('want', [3, 1]));
+    receiver.identities = [nodeIdentity('other')];
+    const other = rawPeer(hello({}, { ...node, role: 'other' }), resume(1), message('sure', [1]));
+    expect([other.isClosed(), receiver.received]).toEqual([true, ['signed 0', 'want 3,1']]);
+  });
+
+  test('a refusal does not reveal the plan hash', () => {
+    const { frames } = rawPeer(hello({ plan: 'other' }));
+    expect(frames).toEqual(['2 {"reason":"plan-hash","detail":"this node runs another plan"}']);
+  });
+
+  test('the connections of one certificate do not lock out others', () => {
+    receiver.identities = [asClient];
+    for (let at = 0; at < 30; at++) rawPeer();
+    receiver.identities = [asSource];
+    expect(rawPeer(hello({})).isClosed()).toBe(false);
+  });
+
+  test.each([
+    ['one frame', [u32(requestBytesMax + 1)]],
+    ['fragments', Array.from({ length: 3 }, () => frame(FRAGMENT, Buffer.alloc(1 << 19)))],
+  ] as const)('an oversized request in %s is refused with a reason', (_, chunks) => {
+    const { frames } = rawPeer(hello({}, client), ...chunks);
+    expect(frames.at(-1)).toContain('{"reason":"too-large"');
+    expectGoodLinkWorks();
+  });
+
+  test('mutated handshakes and frames at most close their own connection', () => {
+    const sessions = [
+      [hello({}), resume(1), message('sure', [1]), frame(TAG.probe, Buffer.alloc(28))],
+      [hello({}, client), frame(FRAGMENT, Buffer.alloc(4)), message('want', [1, 2])],
+      [hello({}), frame(TAG.refused, Buffer.from('{"reason":"lost-disk","detail":""}'))],
+    ].map((chunks) => Buffer.concat(chunks));
+    const edits = fc.array(fc.tuple(fc.nat(), fc.nat(255)), { maxLength: 3 });
+    const field = fc.constantFrom(...Object.keys({ ...node, ...client, restartsAlone: 0 }));
+    receiver.identities = [asSource, asClient];
+    const property = fc.property(
+      fc.constantFrom(...sessions),
+      edits,
+      field,
+      fc.jsonValue(),
+      (session, changes, name, value) => {
+        const bytes = Buffer.from(session);
+        for (const [at, byte] of changes) bytes[at % bytes.length] = byte;
+        const greetings = [node, client].map((from) => hello({}, { ...from, [name]: value }));
+        for (const each of [bytes, ...greetings]) rawPeer(each).stream.close();
+      },
+    );
+    fc.assert(property, { seed: 9, numRuns: 1000 });
+    expect(receiver.counters.malformed).toBeGreaterThan(100);
     expectGoodLinkWorks();
   });
 
@@ -237,6 +313,8 @@ describe('hostile and misconfigured peers', () => {
       receiver.inbound.sendToClient(codec('answer'), 0, [at]);
       if (at % 1000 === 0) receiver.inbound.flush();
     }
+    receiver.inbound.flush();
+    receiver.inbound.sendToClient(codec('answer'), 0, [0]);
     receiver.inbound.flush();
     expect(greedy.isClosed()).toBe(true);
     expect(receiver.counters.cutOff).toBe(1);

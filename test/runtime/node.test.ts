@@ -4,20 +4,21 @@
  */
 
 import { describe, expect, test } from 'vitest';
-import { defined } from '../../src/base/assert.ts';
+import { at, defined } from '../../src/base/assert.ts';
 import { Prng } from '../../src/base/prng.ts';
 import { ClientConnection } from '../../src/client/connection.ts';
 import { compileRole, defaultCompileOptions } from '../../src/exec/compile.ts';
+import { defaultExecLimits } from '../../src/exec/node-code.ts';
 import { topologyOf } from '../../src/exec/topology.ts';
 import type { Fact } from '../../src/exec/value.ts';
 import { componentRole } from '../../src/ir/build.ts';
 import { defaultRuntimeLimits } from '../../src/runtime/limits.ts';
-import { type Durability, DurableLog } from '../../src/runtime/log/durable-log.ts';
+import type { Durability } from '../../src/runtime/log/durable-log.ts';
 import type { Batching } from '../../src/runtime/node/dispatcher.ts';
-import { Node } from '../../src/runtime/node/node.ts';
+import type { NodeHost } from '../../src/runtime/node/host.ts';
 import { newCounters } from '../../src/runtime/status.ts';
 import { InboundConnections } from '../../src/runtime/transport/inbound.ts';
-import { factCodec } from '../../src/wire/fact-codec.ts';
+import { openHost, openMembership, silentLogger } from './support/hosts.ts';
 import { type MemoryDisk, memoryDisk } from './support/memory-disk.ts';
 import { MemoryNetwork, TestClock } from './support/memory-network.ts';
 import { programOf } from './support/values.ts';
@@ -59,15 +60,19 @@ const role = defined(
   program.roles.find(({ name }) => name === 'server'),
   'a role',
 );
-const code = compileRole(program, role, { ...defaultCompileOptions, members: topology.members });
-const cells = factCodec(role.relations[0]?.columns ?? [], { program, members: topology.members });
+const roles = [...program.roles, componentRole('server', 'helper', [])];
+const split = topologyOf({ ...program, roles }, { clients: 1, functions: {} });
+const stopsOnFault = { ...defaultRuntimeLimits, exec: defaultExecLimits };
 
 /** A node with one client, an in-memory disk and a manual clock. */
 class NodeFixture {
   readonly clock = new TestClock();
   readonly network = new MemoryNetwork(Prng.fromSeed(1));
   readonly disk: MemoryDisk;
-  readonly node: Node;
+  readonly node: NodeHost;
+  /** The `isPaused` of each ping that the node's sibling has received, if it has a sibling. */
+  readonly pings: boolean[] = [];
+  readonly #siblingNetwork = new MemoryNetwork(Prng.fromSeed(3));
   readonly client: ClientConnection;
   readonly answers: string[] = [];
   readonly fatal: string[] = [];
@@ -81,14 +86,6 @@ class NodeFixture {
     deployed = topology,
   ) {
     this.disk = disk;
-    const opened = DurableLog.open({
-      disk,
-      owner: { plan: 'plan', node: 'server' },
-      codecs: [cells],
-      durability,
-      bytesMax: 1 << 20,
-    });
-    if (opened.kind === 'err') throw new Error(opened.error);
     const shared = {
       topology: deployed,
       plan: 'plan',
@@ -98,19 +95,38 @@ class NodeFixture {
       prng: Prng.fromSeed(2),
       defer: (call: () => void) => void this.#deferred.push(call),
     };
-    this.node = new Node({
+    const { members } = topology;
+    this.node = openHost({
       ...shared,
-      identity: defined(topology.nodes[0], 'a node'),
-      code,
-      incarnation: 0,
-      life: 1,
+      identity: at(deployed.nodes, 0),
+      code: compileRole(program, role, { ...defaultCompileOptions, limits: limits.exec, members }),
       batching,
-      log: opened.value,
-      onFatal: (kind, message) => this.fatal.push(`${kind}: ${message}`),
-      onConnected: () => undefined,
-      logLine: () => undefined,
+      disk,
+      durability,
+      dial: this.#siblingNetwork.dial,
+      wallClockMs: this.clock.now,
+      onFailed: (kind, message) => this.fatal.push(`${kind}: ${message}`),
     });
-    this.network.accept = (stream) => this.node.accept(stream);
+    this.network.accept = (stream) => this.node.accept(stream, null);
+    const sibling = new InboundConnections({
+      ...shared,
+      topology: split,
+      identity: at(split.nodes, 1),
+      membership: openMembership(2),
+      codecs: [],
+      counters: newCounters(),
+      onMessage: () => undefined,
+      onRequest: () => undefined,
+      onPeer: () => undefined,
+      onSignal: (signal, reply) => {
+        if (signal.kind === 'ping') this.pings.push(signal.isPaused);
+        reply({ kind: 'pong' });
+      },
+      logger: silentLogger,
+    });
+    this.#siblingNetwork.accept = (stream) => sibling.accept(stream, null);
+    this.node.setPeers([null, { kind: 'unix', path: 'helper' }]);
+    this.run();
     this.client = new ClientConnection({
       ...shared,
       addresses: () => [{ kind: 'unix', path: 'server' }],
@@ -120,8 +136,6 @@ class NodeFixture {
       token: 'test',
       onAnswer: (_, channel, fact) => this.answers.push(`${channel}(${fact.join(', ')})`),
     });
-    this.run();
-    this.node.start();
     this.run();
   }
 
@@ -135,6 +149,7 @@ class NodeFixture {
       const calls = this.#deferred;
       this.#deferred = [];
       for (const call of calls) call();
+      this.#siblingNetwork.settle();
       if (!this.network.step() && this.#deferred.length === 0) return;
     }
   }
@@ -160,8 +175,6 @@ describe.each(['tick', 'none'] as const)('batching %s', (batching) => {
   });
 
   test('in a member with several processes, a message waits for its own tick too', async () => {
-    const roles = [...program.roles, componentRole('server', 'helper', [])];
-    const split = topologyOf({ ...program, roles }, { clients: 1, functions: {} });
     const fixture = new NodeFixture('group', batching, memoryDisk(), defaultRuntimeLimits, split);
     await fixture.flush();
     fixture.send('put', 1, 'one');
@@ -268,8 +281,19 @@ describe.each(['tick', 'none'] as const)('batching %s', (batching) => {
     expect(fixture.answers.filter((text) => text.startsWith('rang'))).toEqual(['rang(1)']);
   });
 
-  test('a program fault stops the node and names the clause', () => {
+  test('a program fault is counted with its clause, and later requests are answered', () => {
     const fixture = new NodeFixture('none', batching);
+    for (const k of [2, 0, 5]) fixture.send('divide', k);
+    fixture.run();
+    expect(fixture.answers).toEqual(['to(2, 5)', 'to(5, 2)']);
+    expect(fixture.node.status().counters).toMatchObject({
+      faults: 1,
+      lastFault: expect.stringMatching(/zero.*\(server, server\.\d+\)$/),
+    });
+  });
+
+  test('if so configured, a program fault stops the node and names the clause', () => {
+    const fixture = new NodeFixture('none', batching, memoryDisk(), stopsOnFault);
     fixture.send('divide', 2);
     fixture.run();
     fixture.send('divide', 0);
@@ -300,38 +324,15 @@ test('a stopping node answers earlier requests and accepts no new ones', async (
 });
 
 test('a hub whose flush hangs tells its siblings to pause', async () => {
-  const roles = [...program.roles, componentRole('server', 'helper', [])];
-  const split = topologyOf({ ...program, roles }, { clients: 1, functions: {} });
   const fixture = new NodeFixture('group', 'tick', memoryDisk(), defaultRuntimeLimits, split);
   await fixture.flush();
-  const pings: boolean[] = [];
-  const helper = new InboundConnections({
-    plan: 'plan',
-    topology: split,
-    identity: defined(split.nodes[1], 'a node'),
-    incarnation: 0,
-    life: 2,
-    codecs: [],
-    limits: defaultRuntimeLimits,
-    clock: fixture.clock,
-    counters: newCounters(),
-    onMessage: () => undefined,
-    onRequest: () => undefined,
-    onSignal: (signal, reply) => {
-      if (signal.kind === 'ping') pings.push(signal.isPaused);
-      reply({ kind: 'pong' });
-    },
-    logLine: () => undefined,
-  });
-  fixture.network.accept = (stream) => helper.accept(stream);
-  fixture.node.setPeers([null, { kind: 'unix', path: 'helper' }]);
   // Without an `await`, no flush can complete.
   fixture.send('put', 1, 'one');
   const nextPing = (): boolean | undefined => {
     fixture.run();
     fixture.clock.advance(defaultRuntimeLimits.pingMs);
     fixture.run();
-    return pings.at(-1);
+    return fixture.pings.at(-1);
   };
   expect([nextPing(), nextPing()]).toEqual([false, true]);
   await fixture.flush();

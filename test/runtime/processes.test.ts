@@ -1,11 +1,14 @@
 /** Real processes on loopback: replies, kill -9, graceful stops and cleanup. */
+
 import { spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, test } from 'vitest';
+import { defaultExecLimits } from '../../src/exec/node-code.ts';
 import type { Fact } from '../../src/exec/value.ts';
+import { defaultRuntimeLimits } from '../../src/runtime/limits.ts';
 import type { DeploymentOptions } from '../../src/runtime/supervisor/deployment-options.ts';
 import { systemClock } from '../../src/wire/sockets.ts';
 import { compiledPath } from '../support/compiled.ts';
@@ -88,36 +91,6 @@ describe.each([
   );
 });
 
-test(
-  'a stateless process restarts alone, and takes its member down if it keeps failing',
-  soak,
-  async () => {
-    const cluster = await started(source('test/data/runtime/voting.plan.ir'), {
-      restartsAlone: (role) => role === 'participant',
-      restart: { backoffMs: 10, backoffMaxMs: 20, soloRestartsMax: 1, healthyMs: 60_000 },
-    });
-    const parts = (): readonly (readonly [number | null, number])[] =>
-      cluster.supervisor.nodes
-        .filter(({ identity }) => identity.role === 'participant' && identity.member === 1)
-        .map(({ pid, incarnation }) => [pid, incarnation]);
-    const [first, second] = parts();
-    process.kill(cluster.pidOf('participant:1/0'), 'SIGKILL');
-    await cluster.until(
-      (nodes) => nodes.every(({ phase }) => phase === 'up') && parts()[0]?.[0] !== first?.[0],
-    );
-    expect(parts()[1]).toEqual(second);
-    expect(parts().map(([, incarnation]) => incarnation)).toEqual([0, 0]);
-    await vote(cluster);
-    process.kill(cluster.pidOf('participant:1/0'), 'SIGKILL');
-    await cluster.until(
-      (nodes) => nodes.every(({ phase }) => phase === 'up') && parts()[1]?.[0] !== second?.[0],
-    );
-    expect(parts().map(([, incarnation]) => incarnation)).toEqual([1, 1]);
-    await vote(cluster);
-    await expectNothingLeft(cluster);
-  },
-);
-
 async function put(cluster: TestCluster, key: number, value: string): Promise<void> {
   ids += 1;
   await cluster.request(
@@ -135,11 +108,11 @@ async function get(cluster: TestCluster, key: number): Promise<string> {
   return String(answer[1]);
 }
 
-test('a hung process takes its whole member down', soak, async () => {
+test('a hung process is killed and started again', soak, async () => {
   const cluster = await started(source('test/data/runtime/voting.plan.ir'), { leaseMs: 4000 });
   const pid = cluster.pidOf('leaderAsk/1');
   process.kill(pid, 'SIGSTOP');
-  await cluster.until((nodes) => nodes.some(({ incarnation }) => incarnation === 1));
+  await cluster.until((nodes) => nodes.some(({ restarts }) => restarts === 1));
   await cluster.until((nodes) => nodes.every(({ phase }) => phase === 'up'));
   expect(isAlive(pid)).toBe(false);
   await vote(cluster);
@@ -161,11 +134,12 @@ describe.each([
       await cluster.until((nodes) => nodes.every(({ phase }) => phase === 'up'));
     }
     expect(await get(cluster, 3)).toBe('while proposer:0 is away');
-    // All processes of the member restarted as its next incarnation.
-    const proposer = cluster.supervisor.nodes.filter(
-      ({ identity }) => identity.role.startsWith('proposer') && identity.member === 0,
+    // All processes of the member restart as its next incarnation.
+    await cluster.until((nodes) =>
+      nodes
+        .filter(({ identity }) => identity.role.startsWith('proposer') && identity.member === 0)
+        .every(({ incarnation }) => incarnation === 1),
     );
-    expect(proposer.map(({ incarnation }) => incarnation)).toEqual(proposer.map(() => 1));
     await expectNothingLeft(cluster);
     const data = readdirSync(join(cluster.folder, 'data'));
     expect(data).toContain('acceptor-0');
@@ -190,8 +164,9 @@ channel divide(c: client, id: int, n: int): client -> server
 channel half(id: int, n: int): server -> client
 `;
 
-test('a program fault stops its process for good and names the clause', async () => {
-  const cluster = await started(store);
+test('if so configured, a program fault stops its process for good', async () => {
+  const limits = { ...defaultRuntimeLimits, exec: defaultExecLimits };
+  const cluster = await started(store, { limits });
   await cluster.request(
     { channel: 'divide', fact: [0, 1, 5], members: 1 },
     { channel: 'half', client: 0, id: 1 },
@@ -229,7 +204,7 @@ test('acknowledged writes survive a restart of the deployment, and a corrupt log
   await again.stop();
   again.remove();
   expect(text()).toContain('kept');
-  for (const file of readdirSync(folder)) {
+  for (const file of readdirSync(folder).filter((name) => !name.endsWith('.json'))) {
     const bytes = readFileSync(join(folder, file));
     bytes[30] = (bytes[30] ?? 0) ^ 1;
     writeFileSync(join(folder, file), bytes);
@@ -251,7 +226,7 @@ test('a port in use is reported, and no process is left running', async () => {
   current = cluster;
   expect(await cluster.supervisor.start()).toEqual({
     kind: 'port',
-    message: `server: 127.0.0.1:${port}: EADDRINUSE`,
+    message: `server: 127.0.0.1:${port} is taken by another process (EADDRINUSE)`,
   });
   expect(cluster.supervisor.nodes.map(({ pid }) => pid)).toEqual([null]);
   server.close();

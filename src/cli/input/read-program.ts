@@ -6,11 +6,17 @@ import { err, map, ok, type Result } from '../../base/result.ts';
 import type { ExternalFunctions } from '../../exec/functions.ts';
 import type { Program } from '../../ir/program.ts';
 import type { SourceTypes } from '../../ir/type.ts';
+import type { Lineage } from '../../runtime/volume.ts';
 import type { Context } from '../context.ts';
 import { type Failure, inputError, loadFailure, showDiagnostics } from '../failure.ts';
 import { noteShipped } from './files.ts';
 import { rejectPlanFlags } from './obtain-plan.ts';
 import { readPlanOrProgram } from './read-plan.ts';
+
+/** A program with its lineage, and with the records and enums of its source. */
+interface Loaded extends Lineage {
+  readonly types: SourceTypes;
+}
 
 export interface RunnableOptions {
   readonly set: Readonly<Record<string, number>>;
@@ -21,12 +27,21 @@ export interface RunnableOptions {
 export async function readRunnable(
   context: Context,
   file: string,
-  { set, functions }: RunnableOptions,
+  options: RunnableOptions,
 ): Promise<Result<Program, Failure>> {
-  const program = await readAsProgram(context, file, set);
-  if (program.kind === 'err') return program;
-  const missing = missingFunctions(program.value, functions);
-  return missing === null ? program : err(inputError(missing));
+  return map(await readDeployable(context, file, options), ({ program }) => program);
+}
+
+/** Like `readRunnable`, and also returns the original and the steps that lead from it. */
+export async function readDeployable(
+  context: Context,
+  file: string,
+  { set, functions }: RunnableOptions,
+): Promise<Result<Loaded, Failure>> {
+  const read = await readWithTypes(context, file, set);
+  if (read.kind === 'err') return read;
+  const missing = missingFunctions(read.value.program, functions);
+  return missing === null ? read : err(inputError(missing));
 }
 
 /** Reads a program or a plan. Prints warnings, and the path of a shipped protocol, on stderr. */
@@ -38,23 +53,24 @@ export async function readAsProgram(
   return map(await readWithTypes(context, file, set), ({ program }) => program);
 }
 
-/** Like `readAsProgram`, and also returns the records and enums of the source. */
+/** Like `readAsProgram`, and also returns the rest of `Loaded`. */
 export async function readWithTypes(
   { terminal }: Context,
   file: string,
   set: Readonly<Record<string, number>>,
-): Promise<Result<{ readonly program: Program; readonly types: SourceTypes }, Failure>> {
+): Promise<Result<Loaded, Failure>> {
   const read = await readPlanOrProgram(file);
   if (read.kind === 'err') return read;
   if (read.value.kind === 'plan') {
+    const { plan } = read.value;
     const settings = Object.entries(set).map(([name, value]) => `${name}=${value}`);
     const fixed = rejectPlanFlags(file, settings);
-    return fixed === null ? ok(read.value.plan) : err(fixed);
+    return fixed === null ? ok({ ...plan, steps: plan.document.trace }) : err(fixed);
   }
   const { source, isShipped } = read.value;
   if (isShipped) noteShipped(terminal, file);
   const loaded = loadBounded(source, set);
   if (loaded.kind === 'err') return err(loadFailure(loaded.error));
   showDiagnostics(terminal.err, loaded.value.warnings, source);
-  return ok(loaded.value);
+  return ok({ ...loaded.value, original: loaded.value.program, steps: [] });
 }

@@ -79,7 +79,7 @@ export class DurableLog {
   #flushed: number;
   #isFlushing = false;
   #isBroken = false;
-  #flushes = 0;
+  #afterFlush: (() => void) | null = null;
 
   private constructor(options: LogOptions, tick: number, file: DiskFile) {
     this.#options = options;
@@ -149,11 +149,6 @@ export class DurableLog {
     return this.#pending.at;
   }
 
-  /** The number of completed flushes. */
-  get flushes(): number {
-    return this.#flushes;
-  }
-
   /** Buffers the changes of a tick until the next `commit`, and returns the tick's number. */
   append(changes: readonly DiskChange[]): number {
     const to = this.#pending;
@@ -183,9 +178,18 @@ export class DurableLog {
     }
   }
 
-  close(): void {
+  /**
+   * Discards the ticks whose write has not begun. `onClosed` is called once no write is in progress,
+   * and the folder can be recovered again.
+   */
+  close(onClosed: () => void = () => undefined): void {
+    const finish = (): void => {
+      this.#file.close();
+      onClosed();
+    };
     this.#isBroken = true;
-    this.#file.close();
+    if (this.#isFlushing) this.#afterFlush = finish;
+    else finish();
   }
 
   #flushBlocking(until: 'sync' | 'written'): void {
@@ -206,7 +210,7 @@ export class DurableLog {
   async #flushAsync(): Promise<void> {
     this.#isFlushing = true;
     try {
-      while (this.#pendingTicks > 0) {
+      while (this.#pendingTicks > 0 && !this.#isBroken) {
         const tick = this.#appended;
         if (this.#needsSnapshot()) {
           await this.#snapshotAsync(tick);
@@ -219,10 +223,11 @@ export class DurableLog {
         }
         this.#markFlushed(tick);
       }
-      this.#isFlushing = false;
     } catch (thrown) {
       this.#fail(thrown);
     }
+    this.#isFlushing = false;
+    this.#afterFlush?.();
   }
 
   /** Finishes and returns the record that holds all pending ticks. */
@@ -297,7 +302,6 @@ export class DurableLog {
   }
 
   #markFlushed(tick: number): void {
-    this.#flushes += 1;
     this.#flushed = tick;
     this.#events?.onFlushed(tick);
   }

@@ -26,6 +26,7 @@ export interface DispatcherOptions {
   readonly links: readonly (Link | null)[];
   readonly clients: Pick<InboundConnections, 'sendToClient' | 'flush'>;
   readonly toSelf: (channel: string, fact: Fact) => void;
+  readonly onFault: (message: string) => boolean;
 }
 
 /** Frames that are encoded once and then handed to some links together. */
@@ -72,21 +73,24 @@ export class Dispatcher {
   }
 
   /**
-   * Buffers the messages, in order, until the next flush. Stops at the first that cannot be sent
-   * and returns an error message; returns null on success.
+   * Buffers the messages, in order, until the next flush. One that cannot be sent is left out and
+   * reported to `onFault`, which returns false to leave out the rest too.
    */
-  send(outbox: readonly Outgoing[]): string | null {
-    let problem: string | null = null;
-    try {
-      for (this.#at = 0; this.#at < outbox.length && problem === null; ) {
+  send(outbox: readonly Outgoing[]): void {
+    for (this.#at = 0; this.#at < outbox.length; ) {
+      let problem: string | null;
+      try {
         problem = this.#sendNext(outbox);
+      } catch (thrown) {
+        if (!(thrown instanceof EncodeFault)) throw thrown;
+        this.#emptyLanes();
+        problem = `cannot send \`${outbox[this.#at]?.channel}\`: ${thrown.message}`;
       }
-    } catch (thrown) {
-      if (!(thrown instanceof EncodeFault)) throw thrown;
-      problem = `cannot send \`${outbox[this.#at]?.channel}\`: ${thrown.message}`;
+      if (problem === null) continue;
+      const { identity, onFault } = this.#options;
+      if (!onFault(`${problem} (${identity.name}, ${outbox[this.#at]?.clause})`)) return;
+      this.#at += 1;
     }
-    if (problem === null) return null;
-    return `${problem} (${this.#options.identity.name}, ${outbox[this.#at]?.clause})`;
   }
 
   #sendNext(outbox: readonly Outgoing[]): string | null {
@@ -142,13 +146,19 @@ export class Dispatcher {
       if (lane.count++ === 0) filled.push(lane);
     }
     const isSent = filled.length > 0;
-    for (let lane = filled.pop(); lane !== undefined; lane = filled.pop()) {
+    this.#emptyLanes();
+    return isSent;
+  }
+
+  /** Hands the frames of the current run to their links. */
+  #emptyLanes(): void {
+    const { codec } = this.#lastRoute as ChannelRoute;
+    for (let lane = this.#filled.pop(); lane !== undefined; lane = this.#filled.pop()) {
       const bytes = lane.frames.written();
       for (const link of lane.links) link.sendFrames(codec, bytes, lane.count);
       lane.frames.reset();
       lane.count = 0;
     }
-    return isSent;
   }
 }
 

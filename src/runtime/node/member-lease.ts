@@ -68,6 +68,11 @@ export class MemberLease {
     return !this.#options.isStalled();
   }
 
+  /** Pings a sibling whose link has just opened, since it does nothing until its first ping. */
+  handleOpen(node: number): void {
+    if (this.#isRunning && this.#pinged.includes(node)) this.#ping();
+  }
+
   handlePong(node: number): void {
     const wasPaused = this.isPaused;
     this.#unanswered.delete(node);

@@ -6,7 +6,7 @@
  * are durable.
  */
 import type { Prng } from '../../base/prng.ts';
-import { describeFault } from '../../exec/fault.ts';
+import { describeFault, type RuntimeFault } from '../../exec/fault.ts';
 import type { NodeCode } from '../../exec/node-code.ts';
 import type { NodeInput, Outgoing } from '../../exec/node-state.ts';
 import { linkedNodes, type Topology, type TopologyNode } from '../../exec/topology.ts';
@@ -16,8 +16,8 @@ import type { Ping, Probe, Reply } from '../../wire/signals.ts';
 import type { Address, Clock, Dial, Stream, StreamEvents } from '../../wire/stream.ts';
 import type { RuntimeLimits } from '../limits.ts';
 import type { OpenLog } from '../log/durable-log.ts';
-import type { NodeStatus } from '../status.ts';
-import { type Counters, newCounters } from '../status.ts';
+import type { Logger } from '../logger.ts';
+import type { Counters, NodeStatus, Timings } from '../status.ts';
 import { InboundConnections } from '../transport/inbound.ts';
 import { Link } from '../transport/link.ts';
 import { Admission } from './admission.ts';
@@ -29,20 +29,23 @@ import {
   type EvaluatorFactory,
 } from './evaluator.ts';
 import { MemberLease } from './member-lease.ts';
+import { Membership, type VolumeStore } from './membership.ts';
 import { Queue } from './queue.ts';
 import { Timers } from './timers.ts';
 import { type OnWaveDone, Waves } from './waves.ts';
 
-/** The reason why a node stopped itself. */
-export type FatalKind =
-  /** The program failed, for example in a function, with a bad address, or by never settling. */
+/** The reason why a node ended itself. `host.ts` decides what follows. */
+export type EndReason =
+  /** See `HostFailure`. */
   | 'program'
-  /** The process reached the limit on ticks without input. The program may well be correct. */
   | 'limit'
-  /** A write or flush failed. */
   | 'disk'
-  /** The backlog for one peer exceeded `queueMaxBytes`. */
-  | 'overload';
+  /** A peer knows a later folder of this node. */
+  | 'outdated'
+  /** Another process of the member has restarted. */
+  | 'sibling'
+  /** A fault or a backlog that is gone with the volatile state. */
+  | 'recoverable';
 
 export interface NodeOptions {
   readonly topology: Topology;
@@ -51,8 +54,10 @@ export interface NodeOptions {
   /** Replaces the compiled code, for comparisons. */
   readonly makeEvaluator?: EvaluatorFactory | undefined;
   readonly plan: string;
-  readonly incarnation: number;
-  readonly life: number;
+  readonly volume: VolumeStore;
+  readonly restartsAlone: boolean;
+  readonly counters: Counters;
+  readonly timings: Timings;
   readonly batching: Batching;
   /** Null if the role has no durable relation. */
   readonly log: OpenLog | null;
@@ -63,9 +68,10 @@ export interface NodeOptions {
   /** Schedules a call for after the pending network input has been read, as `setImmediate` does. */
   readonly defer: (call: () => void) => void;
   /** Called after the node has stopped sending and receiving for good. */
-  readonly onFatal: (kind: FatalKind, message: string) => void;
-  readonly onConnected: () => void;
-  readonly logLine: (text: string) => void;
+  readonly onEnded: (reason: EndReason, message: string) => void;
+  /** Called when the node starts to evaluate, and when a link opens or is lost. */
+  readonly onChange: () => void;
+  readonly logger: Logger;
 }
 
 /** Messages that wait for the log. */
@@ -90,7 +96,8 @@ const batchMin = 16;
 
 export class Node {
   readonly #options: NodeOptions;
-  readonly #counters: Counters = newCounters();
+  readonly #counters: Counters;
+  readonly #membership: Membership;
   readonly #evaluator: BatchEvaluator;
   readonly #timers: Timers;
   readonly #inbound: InboundConnections;
@@ -114,6 +121,13 @@ export class Node {
   #isPolling = false;
   #wasPaused = false;
   #lastWave = 0;
+  #addresses: readonly (Address | null)[] | null = null;
+  #isDialing = false;
+  /** True once the node has waited `connectMs` for its links. */
+  #isImpatient = false;
+  #hasEvaluatedInput = false;
+  /** The time at which the current flush began, or null. */
+  #flushBegan: number | null = null;
   /** The number of flushes at the previous ping, or null if the log was idle then. */
   #flushesAtPing: number | null = null;
   #onStopped: (() => void) | null = null;
@@ -121,6 +135,13 @@ export class Node {
   constructor(options: NodeOptions) {
     const { topology, identity, code, log, clock } = options;
     this.#options = options;
+    this.#counters = options.counters;
+    this.#membership = new Membership({
+      ...options,
+      onChange: () => this.#advance(),
+      onSiblingRestarted: ({ name }) => this.abort('sibling', `${name} has restarted`),
+      onOutdated: (reason) => this.abort('outdated', reason),
+    });
     this.#sharesMember = topology.domains[identity.domain]?.nodes.length !== 1;
     const recovered = log?.image ?? null;
     this.#evaluator =
@@ -142,7 +163,9 @@ export class Node {
     this.#inbound = new InboundConnections({
       ...options,
       codecs,
-      counters: this.#counters,
+      membership: this.#membership,
+      // The peer is evidently back, so the link to it need not wait for its backoff.
+      onPeer: (peer) => this.#dial(peer),
       onMessage,
       onRequest: (channel, fact, bytes) =>
         this.#admission.offer({ kind: 'message', channel, fact }, bytes),
@@ -157,6 +180,10 @@ export class Node {
       links: this.#links,
       clients: this.#inbound,
       toSelf: onMessage,
+      onFault: (message) => {
+        if (!this.#survive(message)) this.abort('program', message);
+        return !this.#isEnded();
+      },
     });
     this.#waves = new Waves(
       topology.nodes.flatMap((to) => {
@@ -174,51 +201,49 @@ export class Node {
     });
     this.#admission = new Admission({
       ...options,
-      counters: this.#counters,
       admit: (request) => this.#enqueue(request),
       measure: (requests, onDone) => {
         this.#lastWave += 1;
-        const id = { origin: identity.index, life: options.life, number: this.#lastWave };
-        this.#probe({ kind: 'probe', ...id, depth: 0, requests }, (hasReplied) =>
-          onDone(hasReplied || !hasReplies),
-        );
+        const { life } = this.#membership.self;
+        const id = { origin: identity.index, life, number: this.#lastWave };
+        const began = clock.now();
+        this.#probe({ kind: 'probe', ...id, depth: 0, requests }, (hasReplied) => {
+          options.timings.quota(clock.now() - began);
+          onDone(hasReplied || !hasReplies);
+        });
       },
     });
     log?.log.start({
-      onFlushed: (tick) => this.#release(tick),
-      onFailed: (problem) => this.#fatal('disk', `writing to disk failed: ${problem}`),
+      onFlushed: (tick) => this.#handleFlushed(tick),
+      onFailed: (problem) => this.abort('disk', `writing to disk failed: ${problem}`),
       image: () => this.#evaluator.durableFacts(),
     });
   }
 
-  get isConnected(): boolean {
-    return this.#peerLinks.every((link) => link.isOpen);
-  }
-
-  /** Updates the addresses of the other nodes. An address is null while it is unknown. */
-  setPeers(addresses: readonly (Address | null)[]): void {
-    for (const [index, link] of this.#links.entries()) {
-      const address = addresses[index];
-      if (link !== null && address !== undefined && address !== null) link.connectTo(address);
-    }
-  }
-
-  accept(stream: Stream): StreamEvents {
-    return this.#inbound.accept(stream);
-  }
-
   /**
-   * Runs the first tick, in which the initial facts hold, then starts timers and message
-   * processing.
+   * Sets the addresses of the other nodes. An address is null while it is unknown. The node starts
+   * after the first call, as soon as `membership.ts` allows it.
    */
-  start(): void {
-    this.#phase = 'running';
-    this.#evaluate([]);
-    this.#flush();
-    this.#timers.start();
-    this.#lease.start();
-    this.#housekeep();
-    this.#schedule();
+  setPeers(addresses: readonly (Address | null)[]): void {
+    const isFirst = this.#addresses === null;
+    this.#addresses = addresses;
+    for (const peer of this.#options.topology.nodes) this.#dial(peer);
+    if (isFirst) this.#housekeep();
+    this.#advance();
+  }
+
+  accept(stream: Stream, identities: readonly string[] | null): StreamEvents {
+    if (!this.#isEnded()) return this.#inbound.accept(stream, identities);
+    stream.close();
+    return { onBytes: () => undefined, onClosed: () => undefined };
+  }
+
+  /** Ends the node at once, as a crash would, and calls `onEnded`. */
+  abort(reason: EndReason, message: string): void {
+    if (this.#isEnded()) return;
+    this.#close();
+    this.#options.onEnded(reason, message);
+    this.#onStopped?.();
   }
 
   /**
@@ -226,7 +251,10 @@ export class Node {
    * calls `onStopped`.
    */
   stop(onStopped: () => void): void {
-    if (this.#phase === 'ended') return;
+    if (this.#phase === 'ended') {
+      onStopped();
+      return;
+    }
     const wasRunning = this.#phase === 'running';
     this.#onStopped = onStopped;
     this.#phase = 'stopping';
@@ -240,29 +268,93 @@ export class Node {
   }
 
   status(): NodeStatus {
-    const { log } = this.#options;
     return {
       counters: this.#counters,
       inbox: this.#inbox.size + this.#admission.waiting,
       queued: this.#peerLinks.reduce((sum, link) => sum + link.queued, this.#inbound.queued),
       held: this.#held.reduce((sum, { outbox }) => sum + outbox.length, 0),
-      flushes: log?.log.flushes ?? 0,
       connections: this.#inbound.connections,
-      connected: this.isConnected,
+      connected: this.#isConnected(),
+      waitsFor: this.#waitsFor(),
+      incarnation: this.#membership.self.incarnation,
+      starts: this.#options.volume.read().starts,
     };
+  }
+
+  #isConnected(): boolean {
+    return this.#peerLinks.every((link) => link.isOpen);
+  }
+
+  /**
+   * A node is ready if its member runs, it keeps up with its input, and it reaches at least half of
+   * the members of each role that it sends to.
+   */
+  #waitsFor(): string | null {
+    const { topology, limits } = this.#options;
+    if (this.#phase === 'stopping' || this.#phase === 'ended') return 'a restart';
+    if (!this.#membership.isAssembled || this.#lease.isPaused) return 'the rest of its member';
+    if (!this.#membership.hasJoined) return 'a majority of its peers to record its new folder';
+    if (this.#phase === 'waiting') return 'its links to open';
+    if (this.#inbox.size > limits.inboxHigh) return 'its inbox to drain';
+    const away = topology.nodes.filter(({ index }) => this.#links[index]?.isOpen === false);
+    const scarce = away.find(({ role }) => {
+      const members = new Set(
+        away.filter((each) => each.role === role).map(({ member }) => member),
+      );
+      return 2 * members.size > topology.members(role);
+    });
+    return scarce === undefined ? null : `half of the members of ${scarce.role}`;
+  }
+
+  #dial(peer: TopologyNode): void {
+    const address = this.#addresses?.[peer.index] ?? null;
+    if (address !== null && this.#membership.mayDial(peer))
+      this.#links[peer.index]?.connectTo(address);
+  }
+
+  /** Takes the next steps towards evaluation, if their conditions hold. */
+  #advance(): void {
+    const { topology, clock, limits, logger, onChange } = this.#options;
+    const membership = this.#membership;
+    if (this.#phase !== 'waiting' || this.#addresses === null || !membership.isAssembled) return;
+    if (!this.#isDialing) {
+      this.#isDialing = true;
+      for (const peer of topology.nodes) this.#dial(peer);
+      this.#lease.start();
+      clock.after(limits.connectMs, () => {
+        this.#isImpatient = true;
+        this.#advance();
+      });
+    }
+    if (!membership.hasJoined || !(this.#isImpatient || this.#isConnected())) return;
+    this.#phase = 'running';
+    logger.info({ incarnation: membership.self.incarnation }, 'running');
+    // The initial facts hold in this tick.
+    this.#evaluate([]);
+    if (this.#isEnded()) return;
+    this.#flush();
+    this.#timers.start();
+    this.#schedule();
+    onChange();
   }
 
   #linkTo(identity: TopologyNode): Link {
     const { role, member, part } = this.#options.identity;
-    const { incarnation, life } = this.#options;
-    return new Link({
+    const membership = this.#membership;
+    const link: Link = new Link({
       ...this.#options,
-      from: { kind: 'node', role, member, part, incarnation, life },
+      from: () => ({ kind: 'node', role, member, part, ...membership.self }),
       to: identity.name,
-      counters: this.#counters,
       prng: this.#options.prng.split(),
+      checkWelcome: (process) => membership.checkWelcome(identity, process),
+      onRefused: (refused) => membership.handleRefused(identity, refused),
       onChange: () => {
-        if (this.isConnected) this.#options.onConnected();
+        if (link.isOpen) {
+          membership.handleAccepted(identity);
+          this.#lease.handleOpen(identity.index);
+        }
+        this.#advance();
+        this.#options.onChange();
       },
       onReply: (reply) => {
         if (reply.kind === 'echo') this.#waves.handleEcho(identity, reply);
@@ -272,9 +364,11 @@ export class Node {
         }
       },
     });
+    return link;
   }
 
   #handleSignal(signal: Ping | Probe, reply: (reply: Reply) => void): void {
+    if (signal.kind === 'ping') this.#membership.handlePing();
     const isRunning =
       signal.kind === 'ping' ? this.#lease.handlePing(signal) : !this.#lease.isPaused;
     if (isRunning) reply({ kind: 'pong' });
@@ -303,7 +397,7 @@ export class Node {
   #isDiskStalled(): boolean {
     const log = this.#options.log?.log;
     const before = this.#flushesAtPing;
-    this.#flushesAtPing = log === undefined || log.isIdle ? null : log.flushes;
+    this.#flushesAtPing = log === undefined || log.isIdle ? null : this.#counters.flushes;
     return before !== null && before === this.#flushesAtPing;
   }
 
@@ -313,7 +407,7 @@ export class Node {
   }
 
   #schedule(): void {
-    if (this.#isScheduled || this.#phase === 'waiting' || this.#phase === 'ended') return;
+    if (this.#isScheduled || this.#phase === 'ended') return;
     this.#isScheduled = true;
     this.#options.defer(() => this.#processInbox());
   }
@@ -324,15 +418,16 @@ export class Node {
     const { isPaused } = this.#lease;
     if (isPaused && !this.#wasPaused) this.#counters.pauses += 1;
     this.#wasPaused = isPaused;
-    if (isPaused) {
+    if (isPaused || this.#phase === 'waiting') {
       this.#applyBackPressure();
       return;
     }
     this.#idleRounds = 0;
     // Expiries get their own tick, because a message in the same tick could delete the fact.
     if (this.#expired.length > 0) this.#expire();
+    if (this.#isEnded()) return;
     const isUnbatched = this.#options.batching === 'none';
-    const { clock, limits } = this.#options;
+    const { clock, limits, timings } = this.#options;
     const size = isUnbatched ? 1 : Math.min(limits.batchMax, this.#affordable);
     for (
       let batches = isUnbatched ? unbatchedMax : 1;
@@ -344,7 +439,9 @@ export class Node {
       const began = clock.now();
       this.#evaluate(batch);
       if (this.#isEnded()) return;
-      const inputsPerMs = batch.length / (clock.now() - began);
+      const tookMs = clock.now() - began;
+      timings.batch(tookMs);
+      const inputsPerMs = batch.length / tookMs;
       this.#affordable = Math.max(batchMin, Math.ceil(limits.batchMs * inputsPerMs));
     }
     this.#passMarkers();
@@ -377,7 +474,10 @@ export class Node {
 
   #evaluate(inputs: readonly NodeInput[]): void {
     const log = this.#options.log?.log;
-    const { ticks, fault } = this.#evaluator.evaluate(inputs);
+    this.#hasEvaluatedInput ||= inputs.length > 0;
+    const { ticks, fault, skipped } = this.#evaluator.evaluate(inputs);
+    const node = this.#options.identity.name;
+    for (const each of skipped) this.#survive(describeFault({ ...each, node }));
     this.#counters.ticks += ticks.length;
     for (const { outbox, changes } of ticks) {
       // The other processes of a member outlive this one for a while. They must never act on a
@@ -385,18 +485,45 @@ export class Node {
       if (changes !== null && this.#sharesMember) log?.append(changes);
       const needed = log?.appended ?? 0;
       if (log === undefined || (this.#held.length === 0 && needed <= log.flushed)) {
-        this.#sendAll(outbox);
+        this.#dispatcher.send(outbox);
       } else if (outbox.length > 0) this.#held.push({ tick: needed, outbox });
       if (changes !== null && !this.#sharesMember) log?.append(changes);
       if (this.#isEnded()) return;
     }
     for (const armed of this.#evaluator.newlyArmed()) this.#timers.arm(armed);
     if (fault !== null) {
-      const text = describeFault({ ...fault, node: this.#options.identity.name });
-      this.#fatal(fault.kind === 'tick-limit' ? 'limit' : 'program', text);
+      this.#handleFault(fault);
       return;
     }
+    if (log?.isIdle === false) this.#flushBegan ??= this.#options.clock.now();
     log?.commit();
+  }
+
+  /** Ends the node after a fault that the evaluator could not skip. */
+  #handleFault(fault: RuntimeFault): void {
+    const text = describeFault({ ...fault, node: this.#options.identity.name });
+    // A fault without any input would recur after a restart.
+    if (this.#hasEvaluatedInput && this.#survive(text)) this.abort('recoverable', text);
+    else this.abort(fault.kind === 'tick-limit' ? 'limit' : 'program', text);
+  }
+
+  /** Reports a fault of the program. Returns false if the node must stop because of it (ADR 32). */
+  #survive(fault: string): boolean {
+    const { limits, logger } = this.#options;
+    if (limits.exec.onFault === 'stop') return false;
+    this.#counters.faults += 1;
+    this.#counters.lastFault = fault;
+    logger.warn({ fault }, 'the program has faulted');
+    return true;
+  }
+
+  #handleFlushed(tick: number): void {
+    const { clock, timings, log } = this.#options;
+    const now = clock.now();
+    this.#counters.flushes += 1;
+    timings.flush(now - (this.#flushBegan ?? now));
+    this.#flushBegan = tick === log?.log.appended ? null : now;
+    this.#release(tick);
   }
 
   /** Sends, in their original order, the messages that waited for `tick` to be durable. */
@@ -406,17 +533,12 @@ export class Node {
     for (const { tick: needed, outbox, onSent } of this.#held) {
       if (needed > tick) break;
       count += 1;
-      this.#sendAll(outbox);
+      this.#dispatcher.send(outbox);
       if (this.#isEnded()) return;
       onSent?.();
     }
     this.#held.splice(0, count);
     this.#flush();
-  }
-
-  #sendAll(outbox: readonly Outgoing[]): void {
-    const problem = this.#dispatcher.send(outbox);
-    if (problem !== null) this.#fatal('program', problem);
   }
 
   #flush(): void {
@@ -428,9 +550,9 @@ export class Node {
   /** Pauses or resumes reading according to the backlogs. Clients are paused first. */
   #applyBackPressure(): void {
     const { limits, log } = this.#options;
-    const queued = this.#peerLinks.reduce((longest, link) => Math.max(longest, link.queued), 0);
+    const queued = this.#peerLinks.reduce((longest, link) => Math.max(longest, link.stranded), 0);
     if (queued > limits.queueMaxBytes) {
-      this.#fatal('overload', `${queued} bytes are queued for one peer`);
+      this.abort('recoverable', `${queued} bytes are queued for a peer that does not read`);
       return;
     }
     // The inbox and the log drain without help from any peer, so pausing all peers cannot deadlock.
@@ -446,7 +568,7 @@ export class Node {
       isPaused ||
       this.#phase === 'stopping';
     // The exception is the inbox of a paused node, which waits for a ping.
-    const all = isPaused ? 'outsiders' : 'all';
+    const all = isPaused || this.#phase === 'waiting' ? 'outsiders' : 'all';
     this.#inbound.pauseReading(waiting > 4 ? all : isHigh ? 'clients' : 'none');
     if (isHigh) this.#poll();
   }
@@ -484,12 +606,6 @@ export class Node {
     this.#close();
     this.#options.log?.log.close();
     this.#onStopped?.();
-  }
-
-  #fatal(kind: FatalKind, message: string): void {
-    if (this.#isEnded()) return;
-    this.#close();
-    this.#options.onFatal(kind, message);
   }
 
   #close(): void {

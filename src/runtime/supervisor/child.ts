@@ -41,7 +41,7 @@ export class NodeChild {
 
   /** Forks the process. Throws the system error if that fails. */
   constructor(options: ChildOptions, events: ChildEvents) {
-    const log = openSync(options.logFile, 'a');
+    const log = openSync(options.logFile, 'a', 0o600);
     // With this variable, Node.js parses all root certificates at start-up. Nodes use none.
     const { NODE_EXTRA_CA_CERTS: _, ...env } = process.env;
     try {

@@ -1,17 +1,20 @@
 /**
  * The folder of one deployment. `deployment.json` lists the nodes and their addresses, `logs/`
- * holds the output of each process, and `data/` holds the durable state of each member.
+ * holds the output of each process, `data/` the folder of each node, and `credentials/` all keys.
+ * `peers.json` is the peers file for clients. Everything is private to the user.
  */
+
 import { mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Topology, TopologyNode } from '../../exec/topology.ts';
+import { fileNameOf } from '../../wire/identity.ts';
+import { printPeers } from '../../wire/peers.ts';
 import type { Address } from '../../wire/stream.ts';
+import { lockFolder } from '../folder-lock.ts';
 import { makeFolder } from '../make-folder.ts';
 import { dataFolderOf } from '../volume.ts';
 
-/** The lock file, which holds the pid of the supervisor that uses the folder. */
-const LOCK = 'lock';
 const DOCUMENT = 'deployment.json';
 
 const DEPLOYMENT_SCHEMA = 'compart/deployment@1';
@@ -19,6 +22,7 @@ const DEPLOYMENT_SCHEMA = 'compart/deployment@1';
 interface NodeEntry {
   readonly identity: TopologyNode;
   readonly address: Address | null;
+  readonly metrics: Address | null;
   readonly pid: number | null;
   /**
    * True if the node has written durable state. The name is part of the format of
@@ -31,6 +35,7 @@ export class DeploymentFolder {
   readonly #folder: string;
   readonly #topology: Topology;
   readonly #plan: string;
+  readonly #unlock: () => void;
   #socketFolder: string | null = null;
   /** Names of the nodes that wrote durable state in an earlier run of the same plan. */
   readonly kept: ReadonlySet<string>;
@@ -40,9 +45,9 @@ export class DeploymentFolder {
     this.#folder = folder;
     this.#topology = topology;
     this.#plan = plan;
-    makeFolder(join(folder, 'logs'));
-    makeFolder(join(folder, 'data'));
-    this.#lock();
+    makeFolder(join(folder, 'logs'), 0o700);
+    makeFolder(join(folder, 'data'), 0o700);
+    this.#unlock = lockFolder(folder);
     this.kept = readNodesWithData(join(folder, DOCUMENT), plan);
   }
 
@@ -55,34 +60,18 @@ export class DeploymentFolder {
     return join(this.#folder, dataFolderOf(this.#topology, node));
   }
 
-  /**
-   * Prevents two deployments from writing to the same logs. Takes over the lock of a dead process.
-   */
-  #lock(): void {
-    const file = join(this.#folder, LOCK);
-    try {
-      writeFileSync(file, `${process.pid}`, { flag: 'wx' });
-    } catch (thrown) {
-      if (!(thrown instanceof Error && 'code' in thrown && thrown.code === 'EEXIST')) throw thrown;
-      const holder = Number(readFileSync(file, 'utf8'));
-      if (isRunning(holder)) throw new Error(`it is in use by process ${holder}`);
-      writeFileSync(file, `${process.pid}`);
-    }
-  }
-
   /** Returns a socket path in a temporary folder, because Unix socket paths must be short. */
   socketFile({ index }: TopologyNode): string {
     this.#socketFolder ??= mkdtempSync(join(tmpdir(), 'compart-'));
     return join(this.#socketFolder, `${index}`);
   }
 
-  /** Replaces `deployment.json` atomically. Returns an error message, or null on success. */
+  /** Replaces `deployment.json` and `peers.json`. Returns an error message, or null on success. */
   write(nodes: readonly NodeEntry[]): string | null {
     const document = {
       schema: DEPLOYMENT_SCHEMA,
       program: this.#topology.program.name,
       plan: this.#plan,
-      clients: this.#topology.clients,
       nodes: nodes.map(({ identity: { name, role, member, part }, address, pid, kept }) => ({
         name,
         role,
@@ -93,9 +82,19 @@ export class DeploymentFolder {
         kept,
       })),
     };
-    const file = join(this.#folder, DOCUMENT);
+    const peers = nodes.flatMap(({ identity, address, metrics }) =>
+      address === null ? [] : [[identity.name, { address, metrics }] as const],
+    );
+    return (
+      this.#replace(DOCUMENT, `${JSON.stringify(document, null, 2)}\n`) ??
+      this.#replace('peers.json', printPeers(new Map(peers)))
+    );
+  }
+
+  #replace(name: string, text: string): string | null {
+    const file = join(this.#folder, name);
     try {
-      writeFileSync(`${file}.tmp`, `${JSON.stringify(document, null, 2)}\n`);
+      writeFileSync(`${file}.tmp`, text, { mode: 0o600 });
       renameSync(`${file}.tmp`, file);
       return null;
     } catch (thrown) {
@@ -104,7 +103,7 @@ export class DeploymentFolder {
   }
 
   close(): void {
-    rmSync(join(this.#folder, LOCK), { force: true });
+    this.#unlock();
     if (this.#socketFolder !== null) rmSync(this.#socketFolder, { recursive: true, force: true });
   }
 }
@@ -133,17 +132,4 @@ function readNodesWithData(file: string, plan: string): ReadonlySet<string> {
 
 function isRecord(value: unknown): value is JsonObject {
   return typeof value === 'object' && value !== null;
-}
-
-function fileNameOf(node: string): string {
-  return node.replaceAll(/[:/]/g, '-');
-}
-
-function isRunning(pid: number): boolean {
-  try {
-    return Number.isSafeInteger(pid) && pid > 0 && process.kill(pid, 0);
-  } catch (thrown) {
-    // EPERM means that the process exists but belongs to another user.
-    return thrown instanceof Error && 'code' in thrown && thrown.code === 'EPERM';
-  }
 }

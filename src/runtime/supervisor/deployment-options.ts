@@ -1,14 +1,16 @@
 /** Options for running a program as processes on this machine. */
+
 import type { ExternalFunctions } from '../../exec/functions.ts';
 import type { Address } from '../../wire/stream.ts';
 import type { RuntimeLimits } from '../limits.ts';
 import { defaultRuntimeLimits } from '../limits.ts';
 import type { Durability } from '../log/durable-log.ts';
 import type { Batching } from '../node/dispatcher.ts';
+import type { Lineage } from '../volume.ts';
 import { defaultRestartOptions, type RestartOptions } from './restart-policy.ts';
 
 export interface DeploymentOptions {
-  /** The number of logical clients that may connect, unless the program declares it. */
+  /** The number of logical clients that get credentials, unless the program declares it. */
   readonly clients: number;
   readonly batching: Batching;
   readonly durability: Durability;
@@ -23,10 +25,10 @@ export interface DeploymentOptions {
   readonly functions: ExternalFunctions;
   /** Path of the module that `functions` was loaded from. Each process loads it again. */
   readonly functionsFile: string | null;
-  /**
-   * Returns true if a process of the role may restart while the rest of its member keeps running.
-   */
-  readonly restartsAlone: (role: string) => boolean;
+  /** How the program came about, for `migrate`. Null stands for a program that is run as written. */
+  readonly origin: Omit<Lineage, 'program'> | null;
+  /** False turns off TLS, and with it all authentication. */
+  readonly isSecure: boolean;
   /** Deadline for all processes to start and connect. */
   readonly startMs: number;
   /**
@@ -55,7 +57,7 @@ export interface DeploymentOptions {
 
 /** A change in the state of a process. The field names appear in `run --json`. */
 export interface DeploymentEvent {
-  readonly kind: 'exited' | 'restarting' | 'up' | 'failed';
+  readonly kind: 'exited' | 'restarting' | 'up' | 'failed' | 'fault';
   readonly node: string;
   /** A phrase for the user, without a final full stop. */
   readonly text: string;
@@ -72,7 +74,8 @@ export const defaultDeploymentOptions: Omit<DeploymentOptions, 'folder'> = {
   seed: 0,
   functions: {},
   functionsFile: null,
-  restartsAlone: () => false,
+  origin: null,
+  isSecure: true,
   startMs: 60_000,
   leaseMs: 15_000,
   graceMs: 5_000,

@@ -1,11 +1,8 @@
 /**
- * Decides how to restart after a process exits.
- *
- * The member is the fault domain (ADR 1). A process without volatile state may restart alone. Any
- * other process, or one that keeps failing, takes its whole member down. Thus no process remembers
- * what a sibling has lost, and other members observe an ordinary crash.
+ * Decides when to start a process again after it has exited. Its siblings are no concern here: they
+ * restart in place by themselves (ADR 31).
  */
-import type { FailureKind } from '../control.ts';
+import type { NodeFailure } from '../serve-node.ts';
 
 export interface RestartOptions {
   /**
@@ -14,51 +11,27 @@ export interface RestartOptions {
    */
   readonly backoffMs: number;
   readonly backoffMaxMs: number;
-  /** The number of consecutive restarts of a single process before its whole member restarts. */
-  readonly soloRestartsMax: number;
-  /** The uptime after which the restart counts are reset. */
+  /** The uptime after which the count of restarts is reset. */
   readonly healthyMs: number;
 }
 
 export const defaultRestartOptions: RestartOptions = {
   backoffMs: 100,
   backoffMaxMs: 5_000,
-  soloRestartsMax: 3,
   healthyMs: 5_000,
 };
 
-/** The circumstances in which a process exited. */
-export interface ProcessExit {
-  /** Null if the process was killed or exited without reporting a failure. */
-  readonly failure: FailureKind | null;
-  /** True if the process may restart without the rest of its member. */
-  readonly restartsAlone: boolean;
-  /** True if its member has no other process. */
-  readonly isWholeMember: boolean;
-  /**
-   * Restarts of this process alone since it was last healthy. The next field counts those of its
-   * member.
-   */
-  readonly soloRestarts: number;
-  readonly memberRestarts: number;
-}
-
-export type RestartDecision =
-  | { readonly kind: 'restart-part'; readonly backoffMs: number }
-  /** All processes of the member stop, and restart as its next incarnation. */
-  | { readonly kind: 'restart-member'; readonly backoffMs: number }
-  /** All processes of the member stop for good, because a restart would fail again or do harm. */
-  | { readonly kind: 'give-up' };
-
-export function decideRestart(exit: ProcessExit, options: RestartOptions): RestartDecision {
-  const { failure } = exit;
-  if (failure === 'program' || failure === 'limit' || failure === 'disk' || failure === 'log')
-    return { kind: 'give-up' };
-  const alone = exit.restartsAlone && !exit.isWholeMember;
-  if (alone && exit.soloRestarts < options.soloRestartsMax) {
-    return { kind: 'restart-part', backoffMs: backoff(exit.soloRestarts, options) };
-  }
-  return { kind: 'restart-member', backoffMs: backoff(exit.memberRestarts, options) };
+/**
+ * Returns the delay after `restarts` consecutive restarts, or null if a restart would fail again or
+ * do harm. `failure` is null if the process was killed or exited without a report.
+ */
+export function restartDelayMs(
+  failure: NodeFailure['kind'] | null,
+  restarts: number,
+  { backoffMs, backoffMaxMs }: RestartOptions,
+): number | null {
+  if (failure !== null && failure !== 'port' && failure !== 'bug') return null;
+  return Math.min(backoffMaxMs, backoffMs * 2 ** Math.min(restarts, 20));
 }
 
 /**
@@ -78,8 +51,4 @@ export function wasHealthy(
  */
 export function listenDeadlineMs(restarts: number, firstMs: number): number {
   return firstMs * 2 ** Math.min(Math.max(0, restarts - 1), 4);
-}
-
-function backoff(restarts: number, { backoffMs, backoffMaxMs }: RestartOptions): number {
-  return Math.min(backoffMaxMs, backoffMs * 2 ** Math.min(restarts, 20));
 }

@@ -1,8 +1,10 @@
-/** The supervisor's state for each node and each member. */
+/** The supervisor's state for each node. */
 
-import type { FaultDomain, TopologyNode } from '../../exec/topology.ts';
+import type { TopologyNode } from '../../exec/topology.ts';
+import type { Credentials } from '../../wire/identity.ts';
 import type { Address } from '../../wire/stream.ts';
-import type { FailureKind, ProcessStatus } from '../control.ts';
+import type { MetricObject, ProcessStatus } from '../control.ts';
+import type { NodeFailure } from '../serve-node.ts';
 import type { NodeChild } from './child.ts';
 
 /** A `failed` node is never restarted. */
@@ -23,63 +25,46 @@ export interface NodeView {
 /** The mutable state of a node, across all processes that run it. */
 export interface NodeRecord {
   readonly identity: TopologyNode;
+  credentials: Credentials | null;
   child: NodeChild | null;
-  /** Serial number of the current process; see `NodeSender.life`. */
-  life: number;
   /** True once the node has written durable state, which it must then find after a restart. */
   hasData: boolean;
   phase: NodePhase;
   address: Address | null;
-  isConnected: boolean;
-  hasStarted: boolean;
+  metricsAddress: Address | null;
   status: ProcessStatus | null;
+  /** The callers that wait for the metrics of the current process. */
+  onMetrics: ((metrics: readonly MetricObject[]) => void)[];
   lastMessageAt: number;
   /** When the current process began to listen, or null if it has not. */
   upSince: number | null;
-  failure: FailureKind | null;
-  failureText: string | null;
+  failure: NodeFailure | null;
   restarts: number;
-  soloRestarts: number;
-}
-
-export interface MemberRecord {
-  readonly domain: FaultDomain;
-  incarnation: number;
-  /**
-   * A member is `stopping` until its last process has exited, then `backing-off` until it restarts.
-   */
-  phase: 'up' | 'stopping' | 'backing-off' | 'failed';
-  backoffMs: number;
-  /** Restarts since the member was last healthy. */
-  restarts: number;
+  /** Restarts since the node was last healthy. */
+  recentRestarts: number;
 }
 
 /** The reason why a deployment did not start. `time` means that `startMs` passed. */
 export interface StartProblem {
-  readonly kind: FailureKind | 'spawn' | 'time';
+  readonly kind: NodeFailure['kind'] | 'spawn' | 'time';
   readonly message: string;
 }
 
 export function newNodeRecord(identity: TopologyNode, hasData: boolean): NodeRecord {
   return {
     identity,
+    credentials: null,
     child: null,
-    life: 0,
     hasData,
     phase: 'down',
     address: null,
-    isConnected: false,
-    hasStarted: false,
+    metricsAddress: null,
     status: null,
+    onMetrics: [],
     lastMessageAt: 0,
     upSince: null,
     failure: null,
-    failureText: null,
     restarts: 0,
-    soloRestarts: 0,
+    recentRestarts: 0,
   };
-}
-
-export function newMemberRecord(domain: FaultDomain): MemberRecord {
-  return { domain, incarnation: 0, phase: 'up', backoffMs: 0, restarts: 0 };
 }

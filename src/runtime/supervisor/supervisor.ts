@@ -1,73 +1,76 @@
 /**
- * Starts the processes of a program, distributes their addresses, restarts them when they die, and
- * stops them. The supervisor holds no protocol state. All processes exit when it does.
+ * The orchestrator of `optimize run`. It issues credentials, starts the processes of a program,
+ * distributes their addresses, starts them again when they die, and stops them. The nodes need nothing
+ * else from it (ADR 31). All processes exit when it does.
  */
+
 import { rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { defined } from '../../base/assert.ts';
+import { counted } from '../../base/counted.ts';
 import type { RoleSource } from '../../exec/codegen/compile-kernel.ts';
 import { roleSource } from '../../exec/compile.ts';
-import { type Topology, topologyOf } from '../../exec/topology.ts';
+import { memberCount, type Topology, wireTopology } from '../../exec/topology.ts';
 import type { Program } from '../../ir/program.ts';
 import { roleNamed } from '../../ir/schema.ts';
+import type { Credentials } from '../../wire/identity.ts';
 import { planHash } from '../../wire/plan-hash.ts';
-import { systemClock } from '../../wire/sockets.ts';
-import type { Address } from '../../wire/stream.ts';
-import type { FailureKind, FromNode } from '../control.ts';
+import { dialer, systemClock, wallClockMs } from '../../wire/sockets.ts';
+import type { Address, Dial } from '../../wire/stream.ts';
+import type { FromNode, MetricObject } from '../control.ts';
+import type { NodeFailure } from '../serve-node.ts';
 import type { ThrottleSetting } from '../throttle.ts';
+import { type ProgramRecord, programRecord } from '../volume.ts';
 import { NodeChild } from './child.ts';
 import { DeploymentFolder } from './deployment-folder.ts';
-import type { DeploymentOptions } from './deployment-options.ts';
-import { decideRestart, listenDeadlineMs, wasHealthy } from './restart-policy.ts';
-import {
-  type MemberRecord,
-  type NodeRecord,
-  type NodeView,
-  newMemberRecord,
-  newNodeRecord,
-  type StartProblem,
-} from './state.ts';
+import type { DeploymentEvent, DeploymentOptions } from './deployment-options.ts';
+import { listenDeadlineMs, restartDelayMs, wasHealthy } from './restart-policy.ts';
+import { type NodeRecord, type NodeView, newNodeRecord, type StartProblem } from './state.ts';
+
+/** A process that takes longer to report its metrics is left out of a scrape. */
+const metricsWaitMs = 2_000;
+/** The credentials are issued again at each start, so they need only outlast one run. */
+const credentialDays = 3650;
 
 /** Runs one deployment on this machine. */
 export class Supervisor {
   readonly topology: Topology;
   readonly plan: string;
+  /** Has the layout of `optimize credentials` once the deployment has started. */
+  readonly credentialsFolder: string;
   readonly #options: DeploymentOptions;
   readonly #folder: DeploymentFolder;
+  readonly #texts: ProgramRecord;
   readonly #records: readonly NodeRecord[];
-  readonly #members: readonly MemberRecord[];
   /** The generated code, by role. */
   readonly #sources = new Map<string, RoleSource>();
-  #lastLife = 0;
+  #credentials: Credentials | null = null;
   /** A throttled process takes this many times as long to report. */
   #timeFactor = 1;
   #phase: 'starting' | 'running' | 'stopping' = 'starting';
   #problem: StartProblem | null = null;
-  #onChange: (() => void) | null = null;
+  #onChange: (() => void)[] = [];
   readonly #cancels = new Set<() => void>();
 
   /** Throws if the deployment folder is not writable or is in use. */
   constructor(program: Program, options: DeploymentOptions) {
     this.#options = options;
-    this.topology = topologyOf(program, options);
+    this.topology = wireTopology(program, options.functions);
     this.plan = planHash(program);
+    this.credentialsFolder = join(options.folder, 'credentials');
+    this.#texts = programRecord({ original: program, steps: [], ...options.origin, program });
     this.#folder = new DeploymentFolder(options.folder, this.topology, this.plan);
     const { kept } = this.#folder;
     this.#records = this.topology.nodes.map((identity) =>
       newNodeRecord(identity, kept.has(identity.name)),
     );
-    this.#members = this.topology.domains.map(newMemberRecord);
   }
 
   get nodes(): readonly NodeView[] {
-    return this.#records.map((record) => ({
-      identity: record.identity,
-      phase: record.phase,
-      pid: record.child?.pid ?? null,
-      address: record.address,
-      incarnation: this.#memberOf(record).incarnation,
-      restarts: record.restarts,
-      status: record.status,
-    }));
+    return this.#records.map(({ identity, phase, child, address, restarts, status }) => {
+      const incarnation = status?.incarnation ?? 0;
+      return { identity, phase, pid: child?.pid ?? null, address, incarnation, restarts, status };
+    });
   }
 
   /** The address of each node by index; null until the node has first listened. */
@@ -75,37 +78,51 @@ export class Supervisor {
     return this.#records.map(({ address }) => address);
   }
 
-  /** The failures that stopped members for good, in node order. */
-  get failures(): readonly { readonly kind: FailureKind; readonly message: string }[] {
-    return this.#records.flatMap(({ failure, failureText, phase }) =>
-      phase === 'failed' && failure !== null ? [{ kind: failure, message: failureText ?? '' }] : [],
+  /** Credentials for all client ids. Null before the start, and if the deployment is insecure. */
+  get credentials(): Credentials | null {
+    return this.#credentials;
+  }
+
+  /** Connects to a node with `credentials`. */
+  readonly dial: Dial = (...target) => dialer(this.#credentials)(...target);
+
+  /** The failures that stopped nodes for good, in node order. */
+  get failures(): readonly NodeFailure[] {
+    return this.#records.flatMap(({ failure, phase }) =>
+      phase === 'failed' && failure !== null ? [failure] : [],
+    );
+  }
+
+  /** True if every member has a process that stays down. */
+  get hasFailed(): boolean {
+    return this.topology.domains.every(({ nodes }) =>
+      nodes.some((index) => this.#records[index]?.phase === 'failed'),
     );
   }
 
   /**
-   * Resolves to null once all processes are connected and running. On failure, stops them all and
+   * Resolves to null once all processes are connected and ready. On failure, stops them all and
    * resolves to the problem.
    */
   async start(): Promise<StartProblem | null> {
-    for (const record of this.#records) this.#spawn(record);
+    if (this.#options.isSecure) await this.#issueCredentials();
+    if (this.#problem === null) for (const record of this.#records) this.#spawn(record);
+    const missing = (): readonly NodeRecord[] =>
+      this.#records.filter(({ status }) => status?.connected !== true || status.waitsFor !== null);
     this.#schedule(this.#options.startMs, () => {
       if (this.#phase !== 'starting') return;
-      const missing = this.#records.filter(({ isConnected }) => !isConnected);
-      const names = missing.map(({ identity }) => identity.name).join(', ');
-      this.#problem ??= { kind: 'time', message: `timed out waiting for ${names}` };
-      this.#onChange?.();
+      const names = missing().map(({ identity }) => identity.name);
+      this.#problem ??= { kind: 'time', message: `timed out waiting for ${names.join(', ')}` };
+      this.#notify();
     });
-    await this.#until(
-      () => this.#problem !== null || this.#records.every(({ isConnected }) => isConnected),
-    );
+    await this.#until(() => this.#problem !== null || missing().length === 0);
     if (this.#problem !== null) {
       await this.stop();
       return this.#problem;
     }
     this.#phase = 'running';
-    for (const record of this.#records) this.#startEvaluation(record);
     this.#publish();
-    this.#checkLeases();
+    this.#killHungProcesses();
     return null;
   }
 
@@ -113,7 +130,7 @@ export class Supervisor {
    * Stops all processes. Resolves to the names of the nodes that had to be killed after `graceMs`.
    */
   async stop(): Promise<readonly string[]> {
-    this.#phase = 'stopping';
+    this.#interrupt();
     for (const cancel of this.#cancels) cancel();
     this.#cancels.clear();
     const killed: string[] = [];
@@ -136,6 +153,18 @@ export class Supervisor {
     for (const { child } of this.#records) child?.send({ kind: 'report' });
   }
 
+  /** Returns the metrics of all running processes. Each series has the label `node`. */
+  async metrics(): Promise<readonly MetricObject[]> {
+    const replies = this.#records.map(async (record) => {
+      if (record.phase !== 'up') return [];
+      return new Promise<readonly MetricObject[]>((resolve) => {
+        this.#schedule(metricsWaitMs, () => resolve([]));
+        if (record.onMetrics.push(resolve) === 1) record.child?.send({ kind: 'metrics' });
+      });
+    });
+    return (await Promise.all(replies)).flat();
+  }
+
   /** Throttles the running processes for a benchmark (see `throttle.ts`). */
   throttle(setting: ThrottleSetting): void {
     this.#timeFactor = setting.timeFactor;
@@ -144,18 +173,50 @@ export class Supervisor {
 
   /** Kills all processes without waiting for them. */
   killAll(): void {
-    if (this.#phase === 'starting') this.#problem ??= { kind: 'spawn', message: 'interrupted' };
-    this.#phase = 'stopping';
+    this.#interrupt();
     for (const { child } of this.#records) child?.kill();
   }
 
-  async #until(condition: () => boolean): Promise<void> {
-    while (!condition()) {
-      await new Promise<void>((resolve) => {
-        this.#onChange = resolve;
+  #interrupt(): void {
+    if (this.#phase === 'starting') this.#problem ??= { kind: 'spawn', message: 'interrupted' };
+    this.#phase = 'stopping';
+  }
+
+  async #issueCredentials(): Promise<void> {
+    // The certificate library is slow to load, and insecure deployments do not need it.
+    const { Authority, defaultClients } = await import('../authority.ts');
+    const { topology, credentialsFolder: folder } = this;
+    const { clients } = this.#options;
+    try {
+      const authority = await Authority.open({
+        folder,
+        nowMs: wallClockMs(),
+        days: credentialDays,
       });
+      for (const each of this.#records)
+        each.credentials = await authority.issueNode(each.identity.name);
+      for (const [name, ids] of defaultClients(topology, clients))
+        await authority.issueClient(name, ids);
+      const all = topology.program.roles
+        .filter(({ external }) => external)
+        .map(({ name }) => ({
+          role: name,
+          first: 0,
+          count: memberCount(topology.program, name, clients),
+        }));
+      if (all.length > 0) this.#credentials = await authority.issueClient(null, all);
+    } catch (thrown) {
+      const reason = thrown instanceof Error ? thrown.message : String(thrown);
+      this.#problem ??= { kind: 'disk', message: `cannot use ${folder}: ${reason}` };
     }
-    this.#onChange = null;
+  }
+
+  async #until(condition: () => boolean): Promise<void> {
+    while (!condition()) await new Promise<void>((resolve) => this.#onChange.push(resolve));
+  }
+
+  #notify(): void {
+    for (const call of this.#onChange.splice(0)) call();
   }
 
   #schedule(delayMs: number, call: () => void): void {
@@ -166,80 +227,60 @@ export class Supervisor {
     this.#cancels.add(cancel);
   }
 
-  #memberOf({ identity }: NodeRecord): MemberRecord {
-    return defined(this.#members[identity.domain], 'the topology has this fault domain');
-  }
-
-  #nodesOf({ domain }: MemberRecord): readonly NodeRecord[] {
-    return domain.nodes.map((index) => defined(this.#records[index], 'the topology has this node'));
-  }
-
   #spawn(record: NodeRecord): void {
     if (this.#phase === 'stopping') return;
     const { identity } = record;
-    this.#lastLife += 1;
-    const life = this.#lastLife;
-    record.life = life;
     record.phase = 'starting';
-    record.isConnected = false;
-    record.hasStarted = false;
     record.status = null;
+    record.failure = null;
+    record.onMetrics = [];
     record.upSince = null;
     record.lastMessageAt = systemClock.now();
+    let child: NodeChild;
     try {
-      const logFile = this.#folder.logFile(identity);
-      const child = new NodeChild(
-        { logFile, entry: this.#options.entry, execArgv: this.#options.execArgv },
+      child = new NodeChild(
+        { ...this.#options, logFile: this.#folder.logFile(identity) },
         {
           onMessage: (message) => this.#handleMessage(record, message),
           onExit: (how) => this.#handleExit(record, how),
         },
       );
-      record.child = child;
-      this.#sendStart(record, child, life);
     } catch (thrown) {
       const reason = thrown instanceof Error ? thrown.message : String(thrown);
-      record.child = null;
       this.#problem ??= { kind: 'spawn', message: `cannot start ${identity.name}: ${reason}` };
       this.#handleExit(record, reason);
       return;
     }
+    record.child = child;
+    this.#sendStart(record, child);
     // During startup, `start` applies one deadline to all processes.
     if (this.#phase === 'starting') return;
-    const restarts = record.soloRestarts + this.#memberOf(record).restarts;
-    this.#schedule(listenDeadlineMs(restarts, this.#options.leaseMs), () => {
-      if (record.phase === 'starting' && record.life === life) record.child?.kill();
+    this.#schedule(listenDeadlineMs(record.recentRestarts, this.#options.leaseMs), () => {
+      if (record.phase === 'starting' && record.child === child) child.kill();
     });
   }
 
-  #sendStart(record: NodeRecord, child: NodeChild, life: number): void {
-    const { identity } = record;
-    const options = this.#options;
+  #sendStart(record: NodeRecord, child: NodeChild): void {
+    const { identity, credentials } = record;
+    const { functionsFile, clients, batching, durability, limits, seed, statusMs } = this.#options;
     const { program } = this.topology;
     const role = defined(roleNamed(program, identity.role), 'the plan has this role');
-    const source = this.#sources.get(role.name) ?? roleSource(program, role, options.limits.exec);
+    const source = this.#sources.get(role.name) ?? roleSource(program, role, limits.exec);
     this.#sources.set(role.name, source);
     const address = this.#addressFor(record);
     if (address.kind === 'unix') rmSync(address.path, { force: true });
-    child.send({
-      kind: 'start',
-      program,
-      source,
-      functionsFile: options.functionsFile,
+    const settings = {
+      ...{ program, source, functionsFile, clients, batching, durability, limits, seed },
+      texts: this.#texts,
       plan: this.plan,
-      clients: options.clients,
-      index: identity.index,
-      incarnation: this.#memberOf(record).incarnation,
-      life,
-      batching: options.batching,
-      durability: options.durability,
-      limits: options.limits,
-      seed: options.seed + identity.index,
+      name: identity.name,
       address,
-      dataFolder: this.#folder.dataFolder(identity),
+      metricsAddress: record.metricsAddress ?? loopback(0),
+      credentials,
+      folder: this.#folder.dataFolder(identity),
       expectsData: record.hasData,
-      statusMs: options.statusMs,
-    });
+    };
+    child.send({ kind: 'start', settings, statusMs });
   }
 
   /** Reuses the previous address, if any, so that peers and clients can reconnect. */
@@ -247,8 +288,7 @@ export class Supervisor {
     if (address !== null) return address;
     const { transport, portBase } = this.#options;
     if (transport === 'unix') return { kind: 'unix', path: this.#folder.socketFile(identity) };
-    const port = portBase === null ? 0 : portBase + identity.index;
-    return { kind: 'tcp', host: '127.0.0.1', port };
+    return loopback(portBase === null ? 0 : portBase + identity.index);
   }
 
   #handleMessage(record: NodeRecord, message: FromNode): void {
@@ -257,30 +297,31 @@ export class Supervisor {
       case 'listening':
         this.#handleListening(record, message);
         break;
-      case 'connected':
-        record.isConnected = true;
-        if (this.#phase === 'running') this.#startEvaluation(record);
-        break;
-      case 'status':
+      case 'status': {
+        const { lastFault, flushes } = message.status.counters;
+        const isFirst = (record.status?.counters.lastFault ?? null) === null;
+        if (lastFault !== null && isFirst) this.#emit('fault', record, lastFault);
         record.status = message.status;
-        if (message.status.flushes > 0) this.#markHasData(record);
+        if (flushes > 0) this.#markHasData(record);
+        break;
+      }
+      case 'metrics':
+        for (const call of record.onMetrics.splice(0)) call(message.metrics);
         break;
       case 'failed':
-        record.failure = message.why;
-        record.failureText = message.message;
+        record.failure = message.failure;
         if (this.#phase === 'starting') {
-          this.#problem ??= {
-            kind: message.why,
-            message: `${record.identity.name}: ${message.message}`,
-          };
+          const { kind, message: text } = message.failure;
+          this.#problem ??= { kind, message: `${record.identity.name}: ${text}` };
         }
         break;
     }
-    this.#onChange?.();
+    this.#notify();
   }
 
   /**
-   * Records that the node has durable state. From now on, an empty data folder means a lost disk.
+   * Records that the node has durable state. Its peers notice a lost disk too, but a node may have
+   * no peers, and all of them may lose their disks together.
    */
   #markHasData(record: NodeRecord): void {
     if (record.hasData) return;
@@ -293,6 +334,7 @@ export class Supervisor {
     message: Extract<FromNode, { readonly kind: 'listening' }>,
   ): void {
     record.address = message.address;
+    record.metricsAddress = message.metricsAddress;
     record.phase = 'up';
     record.upSince = systemClock.now();
     const { addresses } = this;
@@ -305,130 +347,73 @@ export class Supervisor {
     if (message.cut !== null) this.#emit('up', record, `discarded a torn write: ${message.cut}`);
     if (this.#phase !== 'running') return;
     this.#publish();
-    this.#emit('up', record, `at incarnation ${this.#memberOf(record).incarnation}`);
-    // Peers may stay down for a long time, so start after one second even without them.
-    this.#schedule(1000, () => {
-      if (record.phase === 'up') this.#startEvaluation(record);
-    });
+    this.#emit('up', record, `after ${counted(record.restarts, 'restart')}`);
   }
 
   /**
-   * Writes `deployment.json`. If that fails, new clients find no addresses, but connected ones are
-   * not affected.
+   * Writes `deployment.json` and `peers.json`. If that fails, new clients find no addresses, but
+   * connected ones are not affected.
    */
   #publish(): void {
     const problem = this.#folder.write(
-      this.#records.map(({ identity, address, child, hasData }) => {
-        return { identity, address, pid: child?.pid ?? null, kept: hasData };
+      this.#records.map(({ identity, address, metricsAddress: metrics, child, hasData }) => {
+        return { identity, address, metrics, pid: child?.pid ?? null, kept: hasData };
       }),
     );
     if (problem !== null) this.#options.onEvent({ kind: 'failed', node: '', text: problem });
   }
 
-  #startEvaluation(record: NodeRecord): void {
-    if (record.hasStarted || record.child === null) return;
-    record.hasStarted = true;
-    record.child.send({ kind: 'go' });
-  }
-
   #handleExit(record: NodeRecord, how: string): void {
-    const member = this.#memberOf(record);
+    const { restart, portBase } = this.#options;
+    const { failure } = record;
     record.child = null;
-    record.phase = member.phase === 'failed' ? 'failed' : 'down';
-    this.#onChange?.();
+    record.phase = 'down';
+    this.#notify();
     if (this.#phase === 'starting') {
       this.#problem ??= { kind: 'spawn', message: `${record.identity.name} exited (${how})` };
+    }
+    if (this.#phase !== 'running') return;
+    this.#emit('exited', record, failure?.message ?? how);
+    if (wasHealthy(record, restart)) record.recentRestarts = 0;
+    if (failure?.kind === 'port') {
+      // Another process took a port. Any free port will do, unless the user chose the ports.
+      record.metricsAddress = null;
+      if (portBase === null) record.address = null;
+    }
+    const delayMs = restartDelayMs(failure?.kind ?? null, record.recentRestarts, restart);
+    if (delayMs === null) {
+      record.phase = 'failed';
+      this.#emit('failed', record, 'its member stays down');
       return;
     }
-    if (this.#phase === 'stopping') return;
-    this.#emit('exited', record, record.failureText ?? how);
-    if (member.phase === 'stopping') {
-      this.#restartMemberIfDown(member);
-      return;
-    }
-    if (member.phase === 'up') this.#applyRestartPolicy(record, member);
-  }
-
-  #applyRestartPolicy(record: NodeRecord, member: MemberRecord): void {
-    const { restart, restartsAlone, portBase } = this.#options;
-    if (wasHealthy(record, restart)) {
-      record.soloRestarts = 0;
-      member.restarts = 0;
-    }
-    // Another process took the port. Any free port will do, unless the user chose the ports.
-    if (record.failure === 'port' && portBase === null) record.address = null;
-    const decision = decideRestart(
-      {
-        failure: record.failure,
-        restartsAlone: restartsAlone(record.identity.role),
-        isWholeMember: member.domain.nodes.length === 1,
-        soloRestarts: record.soloRestarts,
-        memberRestarts: member.restarts,
-      },
-      restart,
-    );
-    if (decision.kind === 'restart-part') {
-      record.soloRestarts += 1;
-      record.failure = null;
-      record.failureText = null;
-      this.#emit('restarting', record, `alone, in ${decision.backoffMs} ms`);
-      this.#schedule(decision.backoffMs, () => this.#restart(record, member));
-      return;
-    }
-    member.phase = decision.kind === 'give-up' ? 'failed' : 'stopping';
-    member.backoffMs = decision.kind === 'give-up' ? 0 : decision.backoffMs;
-    if (decision.kind === 'give-up') {
-      for (const sibling of this.#nodesOf(member)) sibling.phase = 'failed';
-      this.#emit('failed', record, `${member.domain.role}:${member.domain.member} stays down`);
-    }
-    for (const sibling of this.#nodesOf(member)) sibling.child?.kill();
-    if (member.phase === 'stopping') this.#restartMemberIfDown(member);
-  }
-
-  #restart(record: NodeRecord, member: MemberRecord): void {
-    if (member.phase !== 'up' || record.child !== null) return;
-    record.restarts += 1;
-    this.#spawn(record);
-  }
-
-  /**
-   * Restarts a member as its next incarnation, once its last process has exited and the backoff has
-   * passed.
-   */
-  #restartMemberIfDown(member: MemberRecord): void {
-    const records = this.#nodesOf(member);
-    const [first] = records;
-    if (first === undefined || records.some(({ child }) => child !== null)) return;
-    member.phase = 'backing-off';
-    member.restarts += 1;
-    this.#emit('restarting', first, `with its whole member, in ${member.backoffMs} ms`);
-    this.#schedule(member.backoffMs, () => {
-      member.phase = 'up';
-      member.incarnation += 1;
-      for (const sibling of records) {
-        sibling.failure = null;
-        sibling.failureText = null;
-        this.#restart(sibling, member);
-      }
+    record.recentRestarts += 1;
+    this.#emit('restarting', record, `in ${delayMs} ms`);
+    this.#schedule(delayMs, () => {
+      record.restarts += 1;
+      this.#spawn(record);
     });
   }
 
   /**
-   * Kills a hung process of a member with several processes, so that the whole member is seen to
-   * fail. A member with a single process may be arbitrarily slow.
+   * Kills a hung process of a member with several processes, because its siblings wait for it. A
+   * member with a single process may be arbitrarily slow.
    */
-  #checkLeases(): void {
+  #killHungProcesses(): void {
     const { leaseMs } = this.#options;
     const now = systemClock.now();
-    for (const record of this.#records) {
-      const hasSiblings = this.#memberOf(record).domain.nodes.length > 1;
-      const isSilent = now - record.lastMessageAt > leaseMs * this.#timeFactor;
-      if (hasSiblings && record.phase === 'up' && isSilent) record.child?.kill();
+    for (const { identity, phase, lastMessageAt, child } of this.#records) {
+      const hasSiblings = this.topology.domains[identity.domain]?.nodes.length !== 1;
+      const isSilent = now - lastMessageAt > leaseMs * this.#timeFactor;
+      if (hasSiblings && phase === 'up' && isSilent) child?.kill();
     }
-    this.#schedule(Math.max(50, leaseMs / 4), () => this.#checkLeases());
+    this.#schedule(Math.max(50, leaseMs / 4), () => this.#killHungProcesses());
   }
 
-  #emit(kind: 'exited' | 'restarting' | 'up' | 'failed', record: NodeRecord, text: string): void {
+  #emit(kind: DeploymentEvent['kind'], record: NodeRecord, text: string): void {
     this.#options.onEvent({ kind, node: record.identity.name, text });
   }
+}
+
+function loopback(port: number): Address {
+  return { kind: 'tcp', host: '127.0.0.1', port };
 }

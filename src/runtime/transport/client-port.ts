@@ -48,9 +48,10 @@ export class ClientPort {
 
   flush(): void {
     if (this.#out.at === 0) return;
-    if (this.#stream.write(this.#out.written())) this.#out.reset();
-    else this.#out.detach();
+    // Only the earlier backlog counts, since one reply may be larger than the limit.
     if (this.#stream.queued() > this.#options.queueMax) this.#options.onSlow();
+    else if (this.#stream.write(this.#out.written())) this.#out.reset();
+    else this.#out.detach();
   }
 }
 

@@ -3,13 +3,15 @@
  * handshakes, decodes their messages and acknowledges the reliable ones. `link.ts` is the sending
  * side.
  *
- * A peer that violates the wire protocol is disconnected, counted and logged. Other connections are
+ * A peer may speak only as the node or the clients that its certificate names, and only on the
+ * channels that the program gives them (ADR 34). A peer that violates the wire protocol is disconnected, counted and logged. Other connections are
  * not affected.
  */
 
+import { messageBytesMax, requestBytesMax } from '../../exec/message-limits.ts';
 import type { Topology, TopologyChannel, TopologyNode } from '../../exec/topology.ts';
+import { hubOf } from '../../exec/topology.ts';
 import type { Fact } from '../../exec/value.ts';
-import { baseRole } from '../../ir/schema.ts';
 import type { ByteReader } from '../../wire/byte-reader.ts';
 import { ByteWriter } from '../../wire/byte-writer.ts';
 import { FrameReader } from '../../wire/frame-reader.ts';
@@ -19,27 +21,34 @@ import {
   type Hello,
   type NodeSender,
   PROTOCOL_VERSION,
-  type Refusal,
+  type Refused,
   readHello,
+  readRefused,
   readSequence,
   TAG,
   writeJsonFrame,
   writeSequenceFrame,
 } from '../../wire/handshake.ts';
+import { nodeIdentity, rangesOf } from '../../wire/identity.ts';
 import type { ChannelCodec } from '../../wire/program-codecs.ts';
 import { type Ping, type Probe, type Reply, readSignal, writeSignal } from '../../wire/signals.ts';
 import type { Clock, Stream, StreamEvents } from '../../wire/stream.ts';
 import { WireFault } from '../../wire/wire-fault.ts';
 import type { RuntimeLimits } from '../limits.ts';
+import type { Logger } from '../logger.ts';
+import type { Membership } from '../node/membership.ts';
 import type { Counters } from '../status.ts';
 import { ClientPort, findClientPort } from './client-port.ts';
+import { clientPermissions, isPermitted, nodePermissions, type Permission } from './permissions.ts';
 
 export interface InboundOptions {
   readonly plan: string;
   readonly topology: Topology;
   readonly identity: TopologyNode;
-  readonly incarnation: number;
-  readonly life: number;
+  readonly membership: Pick<
+    Membership,
+    'self' | 'checkClient' | 'checkHello' | 'handleAccepted' | 'handleRefused'
+  >;
   readonly codecs: readonly ChannelCodec[];
   readonly limits: RuntimeLimits;
   readonly clock: Clock;
@@ -48,7 +57,9 @@ export interface InboundOptions {
   /** Called instead of `onMessage` for a message from a client, with its encoded size. */
   readonly onRequest: (channel: string, fact: Fact, bytes: number) => void;
   readonly onSignal: (signal: Ping | Probe, reply: (reply: Reply) => void) => void;
-  readonly logLine: (text: string) => void;
+  /** Called when another node has connected. */
+  readonly onPeer: (peer: TopologyNode) => void;
+  readonly logger: Logger;
 }
 
 /** The peers that a node does not read from. `outsiders` are all but those of its own member. */
@@ -56,9 +67,8 @@ export type PausedPeers = 'none' | 'clients' | 'outsiders' | 'all';
 
 /** The state of one sending process, which survives reconnections. */
 interface Sender {
-  readonly isSibling: boolean;
-  life: number;
-  incarnation: number;
+  readonly node: TopologyNode;
+  readonly life: number;
   /** Sequence number of the last reliable message received from this process. */
   received: number;
   acknowledged: number;
@@ -76,8 +86,10 @@ interface Connection {
   readonly stream: Stream;
   readonly frames: FrameReader;
   peer: Peer;
-  /** The codecs of the channels that this peer may send on, by channel index. */
-  admitted: readonly (ChannelCodec | undefined)[];
+  /** The identities that the peer has proved, or null without authentication. */
+  readonly identities: readonly string[] | null;
+  /** What this peer may send, by channel index. */
+  permissions: readonly (Permission | undefined)[];
   /**
    * The time when the connection last made progress. `framesAtProgress` is the frame count at that
    * time.
@@ -113,13 +125,14 @@ export class InboundConnections {
   }
 
   /** Registers a new connection, and returns the handlers for its stream. */
-  accept(stream: Stream): StreamEvents {
+  accept(stream: Stream, identities: readonly string[] | null): StreamEvents {
     const { clock, limits, counters } = this.#options;
     const connection: Connection = {
       stream,
-      frames: new FrameReader(limits.handshakeBytesMax),
+      frames: new FrameReader(limits.handshakeBytesMax, 0),
+      identities,
       peer: { kind: 'unknown' },
-      admitted: [],
+      permissions: [],
       progressAt: clock.now(),
       framesAtProgress: 0,
       unacknowledgedBytes: 0,
@@ -131,12 +144,11 @@ export class InboundConnections {
       counters.timedOut += 1;
       stream.close();
     });
-    if (this.#connections.size > limits.connectionsMax) {
-      this.#refuse(
-        connection,
-        'too-many-connections',
-        `at most ${limits.connectionsMax} connections are allowed`,
-      );
+    // Each certificate has its own limit, so that no client can lock out other clients or nodes.
+    const same = [...this.#connections].filter((each) => each.identities?.[0] === identities?.[0]);
+    if (same.length > limits.connectionsMax) {
+      const detail = `at most ${limits.connectionsMax} connections are allowed`;
+      this.#refuse(connection, { reason: 'too-many-connections', detail });
     } else this.#applyPause(connection);
     return {
       onBytes: (chunk) => this.#read(connection, chunk),
@@ -191,13 +203,18 @@ export class InboundConnections {
   }
 
   close(): void {
-    for (const connection of this.#connections) connection.stream.end();
+    for (const connection of this.#connections) {
+      this.#unregister(connection);
+      connection.stream.resume();
+      connection.stream.end();
+    }
   }
 
   #applyPause(connection: Connection): void {
     const { peer } = connection;
     // A peer that has not introduced itself may be a sibling.
-    const isOutsider = 'sender' in peer && !peer.sender.isSibling;
+    const isOutsider =
+      'sender' in peer && peer.sender.node.domain !== this.#options.identity.domain;
     const shouldPause =
       this.#paused === 'all' ||
       (this.#paused === 'outsiders' && isOutsider) ||
@@ -229,10 +246,14 @@ export class InboundConnections {
       }
     } catch (thrown) {
       if (!(thrown instanceof WireFault)) throw thrown;
+      if (thrown.problem === 'frame-length' && connection.peer.kind === 'client') {
+        const detail = `a request may have at most ${requestBytesMax} bytes`;
+        this.#refuse(connection, { reason: 'too-large', detail });
+        return;
+      }
       this.#options.counters.malformed += 1;
-      this.#options.logLine(
-        `closed a connection (${connection.peer.kind}) after malformed input: ${thrown.problem}`,
-      );
+      const fields = { peer: connection.identities?.[0], problem: thrown.problem };
+      this.#options.logger.warn(fields, 'closed a connection after malformed input');
       this.#drop(connection);
     }
   }
@@ -248,26 +269,36 @@ export class InboundConnections {
     const { peer } = connection;
     const { counters, limits } = this.#options;
     switch (peer.kind) {
-      case 'node':
+      case 'node': {
         if (tag < CHANNEL_0) {
           this.#handleSignal(connection, peer.sender, readSignal(tag, payload));
           return true;
         }
-        if (this.#deliver(connection, tag, payload).sequenced) peer.sender.received += 1;
+        const channel = this.#deliver(connection, tag, payload);
+        if (channel === null) return false;
+        if (channel.sequenced) peer.sender.received += 1;
         counters.received += 1;
         if (peer.sender.received - peer.sender.acknowledged >= limits.ackEvery) {
           this.#acknowledge(connection, peer.sender);
         }
         return true;
+      }
       case 'client':
-        this.#deliver(connection, tag, payload);
+        if (this.#deliver(connection, tag, payload) === null) return false;
         counters.fromClients += 1;
         return true;
       case 'resuming':
+        if (tag === TAG.refused) {
+          this.#drop(connection);
+          this.#options.membership.handleRefused(peer.sender.node, readRefused(payload));
+          return false;
+        }
         if (tag !== TAG.resume) throw new WireFault('out-of-turn');
         this.#resume(peer.sender, readSequence(payload));
         connection.peer = { ...peer, kind: 'node' };
-        return true;
+        this.#options.membership.handleAccepted(peer.sender.node);
+        this.#options.onPeer(peer.sender.node);
+        return this.#connections.has(connection);
       case 'unknown':
         if (tag !== TAG.hello) throw new WireFault('out-of-turn');
         return this.#handleHello(connection, readHello(payload));
@@ -275,9 +306,11 @@ export class InboundConnections {
   }
 
   #handleSignal({ stream }: Connection, sender: Sender, signal: Ping | Probe): void {
-    const { topology, onSignal } = this.#options;
+    const { topology, identity, onSignal } = this.#options;
     const isValid =
-      signal.kind === 'ping' ? sender.isSibling : signal.origin < topology.nodes.length;
+      signal.kind === 'ping'
+        ? sender.node.index === hubOf(topology, identity)
+        : signal.origin < topology.nodes.length;
     if (!isValid) throw new WireFault('bad-value');
     onSignal(signal, (reply) => {
       const frame = new ByteWriter();
@@ -286,25 +319,22 @@ export class InboundConnections {
     });
   }
 
-  /** Decodes and delivers a message, and returns its channel. */
-  #deliver({ admitted, peer }: Connection, tag: number, payload: ByteReader): TopologyChannel {
-    const found = admitted[tag - CHANNEL_0];
-    if (found === undefined) throw new WireFault('unknown-tag');
+  /** Decodes and delivers a message. Returns its channel, or null if the peer was refused. */
+  #deliver(connection: Connection, tag: number, payload: ByteReader): TopologyChannel | null {
+    const permission = connection.permissions[tag - CHANNEL_0];
+    if (permission === undefined) throw new WireFault('unknown-tag');
+    const { name, codec, info } = permission.channel;
     const bytes = payload.end - payload.at;
-    const fact = found.codec.decode(payload);
+    const fact = codec.decode(payload);
     payload.finish();
-    if (peer.kind === 'node') this.#options.onMessage(found.name, fact);
-    else this.#options.onRequest(found.name, fact, bytes);
-    return found.info;
-  }
-
-  /** Allows the connection to carry the channels from `roles` to this node's role. */
-  #admit(connection: Connection, roles: readonly string[]): void {
-    const { codecs, identity } = this.#options;
-    connection.admitted = codecs.map((codec) => {
-      const { from, to } = codec.info.channel;
-      return to === identity.role && roles.includes(from) ? codec : undefined;
-    });
+    if (!isPermitted(permission, fact)) {
+      const detail = `a message on \`${name}\` names a sender other than this connection's`;
+      this.#refuse(connection, { reason: 'forbidden', detail });
+      return null;
+    }
+    if (connection.peer.kind === 'node') this.#options.onMessage(name, fact);
+    else this.#options.onRequest(name, fact, bytes);
+    return info;
   }
 
   #resume(sender: Sender, first: number): void {
@@ -327,79 +357,71 @@ export class InboundConnections {
 
   #handleHello(connection: Connection, hello: Hello): boolean {
     const { plan, identity } = this.#options;
+    const { from } = hello;
+    let refused: Refused | null;
     if (hello.compart !== PROTOCOL_VERSION) {
       const detail = `this node uses protocol version ${PROTOCOL_VERSION}, not ${hello.compart}`;
-      return this.#refuse(connection, 'protocol-version', detail);
-    }
-    if (hello.plan !== plan) {
-      return this.#refuse(connection, 'plan-hash', `this node runs ${plan}, not ${hello.plan}`);
-    }
-    if (hello.to !== identity.name) {
-      return this.#refuse(connection, 'wrong-node', `this is ${identity.name}, not ${hello.to}`);
-    }
-    connection.cancelHandshakeTimeout();
-    return hello.from.kind === 'node'
-      ? this.#acceptNode(connection, hello.from)
-      : this.#acceptClient(connection, hello.from);
+      refused = { reason: 'protocol-version', detail };
+    } else if (hello.plan !== plan) {
+      refused = { reason: 'plan-hash', detail: 'this node runs another plan' };
+    } else if (hello.to !== identity.name) {
+      refused = { reason: 'wrong-node', detail: `this is ${identity.name}, not ${hello.to}` };
+    } else if (from.kind === 'node') refused = this.#acceptNode(connection, from);
+    else refused = this.#acceptClient(connection, from);
+    if (refused !== null) this.#refuse(connection, refused);
+    return refused === null;
   }
 
-  #acceptNode(connection: Connection, from: NodeSender): boolean {
-    const { topology, identity, incarnation } = this.#options;
-    const peerNode = topology.nodes.find(
+  #acceptNode(connection: Connection, from: NodeSender): Refused | null {
+    const { topology, identity, membership, codecs, limits } = this.#options;
+    const node = topology.nodes.find(
       ({ role, member, part }) =>
         role === from.role && member === from.member && part === from.part,
     );
-    if (peerNode === undefined || peerNode.index === identity.index) {
+    if (node === undefined || node.index === identity.index) {
       const detail = `${from.role}:${from.member}/${from.part} is not another node of this plan`;
-      return this.#refuse(connection, 'unknown-sender', detail);
+      return { reason: 'unknown-sender', detail };
     }
-    const previous = this.#senders.get(peerNode.name);
-    const isSibling = peerNode.domain === identity.domain;
-    const oldest = isSibling ? incarnation : (previous?.incarnation ?? 0);
-    if (from.incarnation < oldest || (isSibling && from.incarnation !== incarnation)) {
-      const detail = `${peerNode.name} is at incarnation ${from.incarnation}, but this node expects ${oldest}`;
-      return this.#refuse(connection, 'stale-incarnation', detail);
+    if (connection.identities?.includes(nodeIdentity(node.name)) === false) {
+      return { reason: 'forbidden', detail: `the certificate is not that of ${node.name}` };
     }
-    // A hello from a dead process can arrive late. Treating it as a new process would reset the
-    // count of its successor, whose messages would then be delivered twice.
-    if (previous !== undefined && from.life < previous.life) {
-      const detail = `${peerNode.name} is at process ${previous.life}, not ${from.life}`;
-      return this.#refuse(connection, 'stale-process', detail);
-    }
+    const refused = membership.checkHello(node, from);
+    if (refused !== null) return refused;
+    const previous = this.#senders.get(node.name);
     if (previous !== undefined && previous.connection !== null) this.#drop(previous.connection);
     const sender =
-      previous !== undefined && previous.life === from.life
+      previous?.life === from.life
         ? previous
-        : {
-            isSibling,
-            life: from.life,
-            incarnation: from.incarnation,
-            received: 0,
-            acknowledged: 0,
-            connection,
-          };
+        : { node, life: from.life, received: 0, acknowledged: 0, connection };
     sender.connection = connection;
-    this.#senders.set(peerNode.name, sender);
-    this.#admit(connection, [from.role, baseRole(topology.program, from.role)]);
+    this.#senders.set(node.name, sender);
+    connection.permissions = nodePermissions(topology, codecs, node, identity);
     connection.peer = { kind: 'resuming', sender };
+    connection.frames.bytesMax = limits.frameBytesMax;
+    connection.frames.joinedBytesMax = messageBytesMax;
     this.#welcome(connection, sender.received);
-    this.#applyPause(connection);
-    return true;
+    return null;
   }
 
-  #acceptClient(connection: Connection, from: ClientSender): boolean {
-    const { topology, limits, counters } = this.#options;
+  #acceptClient(connection: Connection, from: ClientSender): Refused | null {
+    const { topology, identity, codecs, limits, counters, membership } = this.#options;
     const role = topology.program.roles.find((each) => each.name === from.role);
-    const isKnown = role?.external === true && from.count > 0;
-    if (!isKnown || from.first + from.count > topology.members(from.role)) {
-      const last = from.first + from.count - 1;
-      const detail = `${from.role}:${from.first} to ${last} are not all clients of this plan`;
-      return this.#refuse(connection, 'unknown-sender', detail);
+    const end = from.first + from.count;
+    const ids = `${from.role}:${from.first} to ${end - 1}`;
+    if (role?.external !== true || from.count === 0 || end > topology.members(from.role)) {
+      return { reason: 'unknown-sender', detail: `${ids} are not all clients of this plan` };
     }
-    const overlapping = this.#ports.find((port) => port.overlaps(from));
-    if (overlapping !== undefined && overlapping.sender.token !== from.token) {
-      const detail = `the clients from ${from.role}:${from.first} on overlap with another connection`;
-      return this.#refuse(connection, 'clients-taken', detail);
+    const isCovered =
+      connection.identities === null ||
+      rangesOf(connection.identities).some(
+        (range) =>
+          range.role === from.role && range.first <= from.first && end <= range.first + range.count,
+      );
+    if (!isCovered) return { reason: 'forbidden', detail: `the certificate does not cover ${ids}` };
+    const refused = membership.checkClient();
+    if (refused !== null) return refused;
+    if (this.#ports.some((port) => port.overlaps(from) && port.sender.token !== from.token)) {
+      return { reason: 'clients-taken', detail: `${ids} overlap with another connection` };
     }
     for (const each of this.#connections) {
       if (each.peer.kind === 'client' && each.peer.port.overlaps(from)) this.#drop(each);
@@ -413,31 +435,32 @@ export class InboundConnections {
       },
     });
     this.#ports = [...this.#ports, port];
-    this.#admit(connection, [from.role]);
+    connection.permissions = clientPermissions(topology, codecs, from, identity);
     connection.peer = { kind: 'client', port };
+    connection.frames.bytesMax = requestBytesMax;
+    connection.frames.joinedBytesMax = requestBytesMax;
     this.#welcome(connection, 0);
-    this.#applyPause(connection);
-    return true;
+    return null;
   }
 
   #welcome(connection: Connection, received: number): void {
-    const { incarnation, life, limits } = this.#options;
     connection.cancelHandshakeTimeout();
-    connection.frames.bytesMax = limits.frameBytesMax;
     const reply = new ByteWriter();
-    writeJsonFrame(reply, TAG.welcome, { incarnation, life, received });
+    writeJsonFrame(reply, TAG.welcome, { ...this.#options.membership.self, received });
     connection.stream.write(reply.written());
+    this.#applyPause(connection);
   }
 
-  #refuse(connection: Connection, reason: Refusal, detail: string): false {
-    const { refused } = this.#options.counters;
-    refused[reason] = (refused[reason] ?? 0) + 1;
-    this.#options.logLine(`refused a connection (${reason}): ${detail}`);
+  #refuse(connection: Connection, { reason, detail }: Refused): void {
+    const { counters, logger } = this.#options;
+    if (reason !== 'not-ready') {
+      counters.refused[reason] = (counters.refused[reason] ?? 0) + 1;
+      logger.warn({ peer: connection.identities?.[0], reason, detail }, 'refused a connection');
+    }
     const reply = new ByteWriter();
     writeJsonFrame(reply, TAG.refused, { reason, detail: detail.slice(0, 400) });
     connection.stream.write(reply.written());
     this.#unregister(connection);
     connection.stream.end();
-    return false;
   }
 }

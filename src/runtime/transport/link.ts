@@ -8,6 +8,7 @@
  * its predecessor may have processed the others, and the fault model allows an omission at a crash
  * but no duplicate (ADR 7).
  */
+
 import type { Prng } from '../../base/prng.ts';
 import type { Fact } from '../../exec/value.ts';
 import { ByteWriter } from '../../wire/byte-writer.ts';
@@ -15,10 +16,13 @@ import { FrameReader } from '../../wire/frame-reader.ts';
 import {
   type NodeSender,
   PROTOCOL_VERSION,
+  type ProcessIdentity,
+  type Refused,
   readRefused,
   readSequence,
   readWelcome,
   TAG,
+  type Welcome,
   writeJsonFrame,
   writeSequenceFrame,
 } from '../../wire/handshake.ts';
@@ -28,12 +32,14 @@ import { type Ping, type Probe, type Reply, readReply, writeSignal } from '../..
 import type { Address, Clock, Dial, Stream } from '../../wire/stream.ts';
 import { WireFault } from '../../wire/wire-fault.ts';
 import type { RuntimeLimits } from '../limits.ts';
+import type { Logger } from '../logger.ts';
 import type { Counters } from '../status.ts';
 import { RetransmitBuffer } from './retransmit-buffer.ts';
 
 export interface LinkOptions {
   readonly plan: string;
-  readonly from: NodeSender;
+  /** Returns how this process introduces itself. */
+  readonly from: () => NodeSender;
   /** Name of the receiving node. */
   readonly to: string;
   readonly limits: RuntimeLimits;
@@ -44,8 +50,10 @@ export interface LinkOptions {
   /** Called when the link opens or is lost. */
   readonly onChange: () => void;
   readonly onReply: (reply: Reply) => void;
-  /** Writes a line to the node's diagnostic log. */
-  readonly logLine: (text: string) => void;
+  /** Returns the reason to refuse the process that has answered, or null. */
+  readonly checkWelcome: (process: ProcessIdentity) => Refused | null;
+  readonly onRefused: (refused: Refused) => void;
+  readonly logger: Logger;
 }
 
 /**
@@ -65,6 +73,8 @@ export class Link {
   #generation = 0;
   #attempts = 0;
   #cancel: (() => void) | null = null;
+  /** The reason that was last logged for the link being down. */
+  #problem: string | null = null;
   #peerLife: number | null = null;
   /** Sequence number of the last reliable message sent to the process `#peerLife`. */
   #lastSent = 0;
@@ -101,6 +111,11 @@ export class Link {
    */
   get backlog(): number {
     return this.#isStuck ? this.#unacked.bytes : this.queued;
+  }
+
+  /** The backlog of a peer that is away or has stopped reading, which nothing else limits. */
+  get stranded(): number {
+    return this.isOpen && !this.#isStuck ? 0 : this.queued;
   }
 
   /**
@@ -155,7 +170,7 @@ export class Link {
 
   /** Disconnects a peer that has stopped reading, which frees its socket buffer. */
   housekeep(): void {
-    const { clock, limits, counters, logLine, to } = this.#options;
+    const { clock, limits, counters, logger, to } = this.#options;
     const stream = this.#stream;
     const queued = stream?.queued() ?? 0;
     const drained = this.#written - queued;
@@ -165,7 +180,7 @@ export class Link {
       this.#drainedAt = clock.now();
     } else if (clock.now() - this.#drainedAt > limits.frameMs) {
       counters.cutOff += 1;
-      logLine(`disconnected ${to}, which stopped reading`);
+      logger.warn({ peer: to }, 'disconnected a peer that has stopped reading');
       stream.close();
     }
   }
@@ -200,11 +215,12 @@ export class Link {
   #dial(): void {
     const { dial, clock, limits } = this.#options;
     if (this.#address === null) return;
+    this.#cancel?.();
     this.#state = 'greeting';
     this.#generation += 1;
     const generation = this.#generation;
     const isCurrent = (): boolean => generation === this.#generation;
-    const frames = new FrameReader(limits.handshakeBytesMax);
+    const frames = new FrameReader(limits.handshakeBytesMax, 0);
     const stream = dial(
       this.#address,
       {
@@ -214,8 +230,8 @@ export class Link {
         onBytes: (chunk) => {
           if (isCurrent()) this.#read(chunk, frames);
         },
-        onClosed: () => {
-          if (isCurrent()) this.#handleClose();
+        onClosed: (problem) => {
+          if (isCurrent()) this.#handleClose(problem);
         },
       },
       this.#options.to,
@@ -231,7 +247,7 @@ export class Link {
   #sendHello(): void {
     const { plan, from, to } = this.#options;
     const hello = new ByteWriter();
-    writeJsonFrame(hello, TAG.hello, { compart: PROTOCOL_VERSION, plan, from, to });
+    writeJsonFrame(hello, TAG.hello, { compart: PROTOCOL_VERSION, plan, from: from(), to });
     this.#stream?.write(hello.written());
   }
 
@@ -240,16 +256,17 @@ export class Link {
       frames.push(chunk, (tag, payload) => {
         if (this.#state === 'closed') return false;
         if (tag === TAG.welcome && this.#state === 'greeting') {
-          const { life, received } = readWelcome(payload);
-          this.#handleWelcome(life, received);
-        } else if (tag === TAG.ack && this.#state === 'open') {
-          this.#unacked.discard(this.#checkSent(readSequence(payload)));
-        } else if (tag === TAG.refused && this.#state === 'greeting') {
-          this.#options.logLine(
-            `${this.#options.to} refused the connection: ${readRefused(payload)}`,
-          );
+          return this.#handleWelcome(readWelcome(payload));
+        }
+        if (tag === TAG.refused) {
+          const refused = readRefused(payload);
+          this.#report(`${refused.reason}: ${refused.detail}`, refused.reason === 'not-ready');
           this.#stream?.close();
+          this.#options.onRefused(refused);
           return false;
+        }
+        if (tag === TAG.ack && this.#state === 'open') {
+          this.#unacked.discard(this.#checkSent(readSequence(payload)));
         } else if (this.#state === 'open') this.#options.onReply(readReply(tag, payload));
         else throw new WireFault('out-of-turn');
         return true;
@@ -257,7 +274,7 @@ export class Link {
     } catch (thrown) {
       if (!(thrown instanceof WireFault)) throw thrown;
       this.#options.counters.malformed += 1;
-      this.#options.logLine(`${this.#options.to} sent malformed input: ${thrown.problem}`);
+      this.#report(`malformed input: ${thrown.problem}`, false);
       this.#stream?.close();
     }
   }
@@ -268,8 +285,29 @@ export class Link {
     return sequence;
   }
 
-  #handleWelcome(life: number, received: number): void {
-    const { counters } = this.#options;
+  /** Logs why the link is down, once for each new reason. */
+  #report(problem: string, isExpected: boolean): void {
+    if (problem === this.#problem) return;
+    this.#problem = problem;
+    const { logger, to } = this.#options;
+    logger[isExpected ? 'info' : 'warn']({ peer: to, problem }, 'a link is down');
+  }
+
+  /** Returns true if the link is now open. */
+  #handleWelcome(welcome: Welcome): boolean {
+    const { counters, checkWelcome } = this.#options;
+    const { life, received } = welcome;
+    const refused = checkWelcome(welcome);
+    if (this.#state === 'closed') return false;
+    if (refused !== null) {
+      this.#report(`${refused.reason}: ${refused.detail}`, false);
+      const reply = new ByteWriter();
+      writeJsonFrame(reply, TAG.refused, refused);
+      this.#stream?.write(reply.written());
+      this.#stream?.end();
+      return false;
+    }
+    this.#problem = null;
     this.#cancel?.();
     if (life === this.#peerLife) {
       this.#unacked.discard(this.#checkSent(received));
@@ -288,15 +326,17 @@ export class Link {
     for (const piece of pieces) this.#out.raw(piece);
     this.flush();
     this.#options.onChange();
+    return true;
   }
 
-  #handleClose(): void {
+  #handleClose(problem: string | undefined): void {
     this.#cancel?.();
     this.#stream = null;
     this.#generation += 1;
     this.#out.reset();
     if (this.#state === 'closed') return;
     const wasOpen = this.#state === 'open';
+    if (problem !== undefined) this.#report(problem, problem === 'ECONNREFUSED');
     this.#state = 'waiting';
     const { clock, limits, prng } = this.#options;
     const delayMs = redialDelayMs(limits, this.#attempts, prng);

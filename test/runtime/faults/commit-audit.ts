@@ -15,7 +15,7 @@ import { folderDisk } from '../../../src/runtime/log/disk.ts';
 import { recover } from '../../../src/runtime/log/recovery.ts';
 import type { Supervisor } from '../../../src/runtime/supervisor/supervisor.ts';
 import { factCodec } from '../../../src/wire/fact-codec.ts';
-import { dialer, systemClock } from '../../../src/wire/sockets.ts';
+import { systemClock } from '../../../src/wire/sockets.ts';
 
 interface Client {
   id: number;
@@ -53,7 +53,7 @@ export class CommitAudit {
       token: `audit ${seed}`,
       onAnswer: (client, _, fact) => this.#answered(client, Number(fact[0]), fact[1] === true),
       limits: defaultRuntimeLimits,
-      dial: dialer(null),
+      dial: supervisor.dial,
       clock: systemClock,
       prng: this.#prng.split(),
       defer: setImmediate,

@@ -14,7 +14,7 @@ import { root } from '../../support/files.ts';
 import { soak } from '../../support/tiers.ts';
 import { programOf } from '../support/values.ts';
 import { CommitAudit, readDurableRelation } from './commit-audit.ts';
-import { pause, restartsAloneIn } from './fault-cluster.ts';
+import { pause } from './fault-cluster.ts';
 
 const seed = 31;
 const clients = 12;
@@ -43,7 +43,6 @@ class CommitCluster {
       entry: nodeEntry,
       execArgv: [],
       seed,
-      restartsAlone: restartsAloneIn(program),
     });
     this.audit = new CommitAudit(this.supervisor, clients, seed);
   }

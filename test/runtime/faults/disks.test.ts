@@ -117,7 +117,7 @@ function logOf(cluster: FaultCluster, member: string): string {
 }
 
 async function killAfterFlushes(cluster: FaultCluster, name: string): Promise<void> {
-  await cluster.until(() => (cluster.node(name).status?.flushes ?? 0) > 3);
+  await cluster.until(() => (cluster.node(name).status?.counters.flushes ?? 0) > 3);
   cluster.signal(name, 'SIGKILL');
   await cluster.until(() => cluster.node(name).phase === 'down');
 }
@@ -132,7 +132,7 @@ test(
   `a torn write is discarded, and a corrupt log or an empty folder keeps its member down (seed ${seed})`,
   soak,
   async () => {
-    const restart = { backoffMs: 400, backoffMaxMs: 400, soloRestartsMax: 3, healthyMs: 1 };
+    const restart = { backoffMs: 400, backoffMaxMs: 400, healthyMs: 1 };
     const cluster = await started(nodeEntry, { restart });
     await killAfterFlushes(cluster, 'acceptor:0');
     const torn = logOf(cluster, 'acceptor-0');

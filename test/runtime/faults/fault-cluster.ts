@@ -6,8 +6,6 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Prng } from '../../../src/base/prng.ts';
-import { compileRole, defaultCompileOptions } from '../../../src/exec/compile.ts';
-import { restartsAlone } from '../../../src/exec/restarts-alone.ts';
 import type { Program } from '../../../src/ir/program.ts';
 import {
   type DeploymentOptions,
@@ -52,6 +50,7 @@ export class FaultCluster {
         const { addresses } = this.supervisor;
         return this.#network?.seenBy(CLIENTS, addresses) ?? addresses;
       },
+      dial: (...target) => this.supervisor.dial(...target),
       first: 0,
       count: options.clients,
       seed: options.seed,
@@ -99,7 +98,8 @@ export class FaultCluster {
       entry,
       execArgv: [],
       seed,
-      restartsAlone: restartsAloneIn(program),
+      // The relays must see the frames.
+      isSecure: !this.#options.network,
       onEvent: ({ kind, node, text }) => this.events.push(`${node} ${kind}: ${text}`),
       seenBy: (index, addresses) => this.#network?.seenBy(index, addresses) ?? addresses,
       ...deployment,
@@ -139,7 +139,10 @@ export class FaultCluster {
   }
 
   get isHealthy(): boolean {
-    return this.nodes.every(({ phase, status }) => phase === 'up' && status?.connected === true);
+    return this.nodes.every(
+      ({ phase, status }) =>
+        phase === 'up' && status?.connected === true && status.waitsFor === null,
+    );
   }
 
   /**
@@ -197,18 +200,4 @@ export class FaultCluster {
 
 export function pause(ms: number): Promise<void> {
   return new Promise((resolve) => void systemClock.after(ms, resolve));
-}
-
-/** Determines which roles may restart alone, in the same way as the `run` command. */
-export function restartsAloneIn(program: Program): (role: string) => boolean {
-  const names = program.roles
-    .filter((role) => !role.external)
-    .filter((role) =>
-      restartsAlone(
-        program,
-        compileRole(program, role, { ...defaultCompileOptions, members: () => 1 }),
-      ),
-    )
-    .map(({ name }) => name);
-  return (role) => names.includes(role);
 }

@@ -11,7 +11,7 @@ import { ClientConnection } from '../../../src/client/connection.ts';
 import { defaultRuntimeLimits, type RuntimeLimits } from '../../../src/runtime/limits.ts';
 import { ByteWriter } from '../../../src/wire/byte-writer.ts';
 import { PROTOCOL_VERSION, TAG, writeJsonFrame } from '../../../src/wire/handshake.ts';
-import { dialer, systemClock } from '../../../src/wire/sockets.ts';
+import { systemClock } from '../../../src/wire/sockets.ts';
 import type { Address } from '../../../src/wire/stream.ts';
 import { compiledPath } from '../../support/compiled.ts';
 import { root } from '../../support/files.ts';
@@ -166,7 +166,7 @@ function clientsOf(
     token: `clients ${first}`,
     onAnswer: (client, _, fact) => onAnswer(client, Number(fact[0]), String(fact[1])),
     limits: defaultRuntimeLimits,
-    dial: dialer(null),
+    dial: cluster.supervisor.dial,
     clock: systemClock,
     prng: Prng.fromSeed(first),
     defer: null,
@@ -242,7 +242,7 @@ test(
       token: 'stranger',
       onAnswer: () => undefined,
       limits: defaultRuntimeLimits,
-      dial: dialer(null),
+      dial: cluster.supervisor.dial,
       clock: systemClock,
       prng: Prng.fromSeed(60),
       defer: null,

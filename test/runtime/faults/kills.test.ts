@@ -79,7 +79,7 @@ describe.each([
     `stops replying while two members of a role are down, then recovers (seed ${seed})`,
     soak,
     async () => {
-      const restart = { backoffMs: 1600, backoffMaxMs: 1600, soloRestartsMax: 3, healthyMs: 1 };
+      const restart = { backoffMs: 1600, backoffMaxMs: 1600, healthyMs: 1 };
       const cluster = await started(path, { restart });
       await cluster.progress();
       for (const kind of ['acceptor', 'proposer']) {

@@ -7,7 +7,7 @@ import { ClientConnection } from '../../../src/client/connection.ts';
 import type { Fact } from '../../../src/exec/value.ts';
 import { defaultRuntimeLimits } from '../../../src/runtime/limits.ts';
 import type { Supervisor } from '../../../src/runtime/supervisor/supervisor.ts';
-import { dialer, systemClock } from '../../../src/wire/sockets.ts';
+import { systemClock } from '../../../src/wire/sockets.ts';
 import { pause } from './fault-cluster.ts';
 
 export interface Overload {
@@ -65,7 +65,7 @@ export async function overload(options: OverloadOptions): Promise<Overload> {
       onReply(client);
     },
     limits: defaultRuntimeLimits,
-    dial: dialer(null),
+    dial: supervisor.dial,
     clock: systemClock,
     prng: Prng.fromSeed(1),
     defer: setImmediate,

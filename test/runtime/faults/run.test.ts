@@ -72,7 +72,7 @@ test(
     const run = await started();
     const [, victim = -1] = run.pids();
     process.kill(victim, 'SIGKILL');
-    await run.until(() => run.err.includes('participant:0 up: at incarnation 1'));
+    await run.until(() => run.err.includes('participant:0 up: after 1 restart'));
     expect(run.err).toContain('participant:0 exited: SIGKILL');
     expect(run.err).toMatch(/participant:0 restarting: with its whole member, in \d+ ms/);
     const after = run.err.length;

@@ -4,6 +4,7 @@
  * reappears was executed twice. Some operations use shared keys, and are recorded for a
  * linearizability check.
  */
+
 import { Prng } from '../../../src/base/prng.ts';
 import { ClientConnection } from '../../../src/client/connection.ts';
 import type { Topology } from '../../../src/exec/topology.ts';
@@ -13,12 +14,13 @@ import {
   type ClientOperation,
   operationsOf,
 } from '../../../src/verify/history/client-history.ts';
-import { dialer, systemClock } from '../../../src/wire/sockets.ts';
-import type { Address } from '../../../src/wire/stream.ts';
+import { systemClock } from '../../../src/wire/sockets.ts';
+import type { Address, Dial } from '../../../src/wire/stream.ts';
 
 export interface AuditOptions {
   readonly topology: Topology;
   readonly plan: string;
+  readonly dial: Dial;
   readonly addresses: () => readonly (Address | null)[];
   readonly first: number;
   readonly count: number;
@@ -106,7 +108,6 @@ export class StoreAudit {
       role: 'client',
       onAnswer: (client, _, fact) => this.#answered(client, Number(fact[0]), String(fact[1])),
       limits: defaultRuntimeLimits,
-      dial: dialer(null),
       clock: systemClock,
       prng: this.#prng.split(),
       defer: setImmediate,

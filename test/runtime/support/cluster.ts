@@ -13,7 +13,7 @@ import {
 } from '../../../src/runtime/supervisor/deployment-options.ts';
 import type { NodeView } from '../../../src/runtime/supervisor/state.ts';
 import { Supervisor } from '../../../src/runtime/supervisor/supervisor.ts';
-import { dialer, systemClock } from '../../../src/wire/sockets.ts';
+import { systemClock } from '../../../src/wire/sockets.ts';
 
 export class TestCluster {
   readonly supervisor: Supervisor;
@@ -56,7 +56,7 @@ export class TestCluster {
         this.#wake();
       },
       limits: defaultRuntimeLimits,
-      dial: dialer(null),
+      dial: this.supervisor.dial,
       clock: systemClock,
       prng: Prng.fromSeed(1),
       defer: setImmediate,

@@ -2,6 +2,7 @@
  * A whole deployment in virtual time: real nodes on an in-memory network, each with a simulated
  * processor, and the program's closed-loop clients. Runs are deterministic.
  */
+
 import { at, defined } from '../../../src/base/assert.ts';
 import { Prng } from '../../../src/base/prng.ts';
 import { ClientConnection } from '../../../src/client/connection.ts';
@@ -12,8 +13,10 @@ import { roleNamed } from '../../../src/ir/schema.ts';
 import { LoadGenerator } from '../../../src/measure/load-generator.ts';
 import { defaultRuntimeLimits, type RuntimeLimits } from '../../../src/runtime/limits.ts';
 import type { EvaluatorFactory } from '../../../src/runtime/node/evaluator.ts';
-import { Node } from '../../../src/runtime/node/node.ts';
-import type { Address, Dial, StreamEvents } from '../../../src/wire/stream.ts';
+import type { NodeHost } from '../../../src/runtime/node/host.ts';
+import type { Address, Dial, Stream, StreamEvents } from '../../../src/wire/stream.ts';
+import { openHost } from './hosts.ts';
+import { type MemoryDisk, memoryDisk } from './memory-disk.ts';
 import { MemoryNetwork, TestClock } from './memory-network.ts';
 
 export interface MemoryClusterOptions {
@@ -31,15 +34,21 @@ export class MemoryProcess {
   readonly calls: (() => void)[] = [];
   /** The connections that this process accepts. */
   readonly network: MemoryNetwork = new MemoryNetwork(Prng.fromSeed(1));
-  readonly node: Node;
+  /** The connections that it has opened. */
+  readonly dialed: Stream[] = [];
+  readonly disk: MemoryDisk;
+  readonly node: NodeHost;
+  /** Why the node has stopped for good, or null. */
+  failure: string | null = null;
   isStopped = false;
   messageMs: number;
   #busyUntil = 0;
 
-  constructor(messageMs: number, make: (process: MemoryProcess) => Node) {
+  constructor(messageMs: number, disk: MemoryDisk, make: (process: MemoryProcess) => NodeHost) {
     this.messageMs = messageMs;
+    this.disk = disk;
     this.node = make(this);
-    this.network.accept = (stream) => this.queued(this.node.accept(stream));
+    this.network.accept = (stream) => this.queued(this.node.accept(stream, null));
   }
 
   queued(events: StreamEvents): StreamEvents {
@@ -47,6 +56,14 @@ export class MemoryProcess {
       onBytes: (chunk) => this.calls.push(() => events.onBytes(chunk)),
       onClosed: () => this.calls.push(events.onClosed),
     };
+  }
+
+  /** Ends the process at once, and breaks its connections. */
+  kill(): void {
+    this.isStopped = true;
+    this.network.accept = null;
+    this.network.breakAll();
+    for (const stream of this.dialed) stream.close();
   }
 
   run(now: number): void {
@@ -62,10 +79,11 @@ export class MemoryProcess {
 
 export class MemoryCluster {
   readonly topology: Topology;
-  readonly processes: readonly MemoryProcess[];
+  readonly processes: MemoryProcess[];
   readonly load: LoadGenerator;
   readonly #clock = new TestClock();
   readonly #limits: RuntimeLimits;
+  readonly #addresses: readonly Address[];
   readonly #makeEvaluator: EvaluatorFactory | undefined;
 
   constructor(
@@ -74,12 +92,15 @@ export class MemoryCluster {
   ) {
     this.#makeEvaluator = makeEvaluator;
     this.topology = topologyOf(program, { clients, functions: {} });
-    this.#limits = { ...defaultRuntimeLimits, ...limits };
+    // The in-memory disk copies a file for each write, so logs are kept short.
+    this.#limits = { ...defaultRuntimeLimits, logBytesMax: 1 << 15, ...limits };
     const { nodes, members } = this.topology;
     this.processes = nodes.map(
-      (identity) => new MemoryProcess(messageMs, (process) => this.#nodeOf(identity, process)),
+      (identity) =>
+        new MemoryProcess(messageMs, memoryDisk(), (process) => this.#nodeOf(identity, process)),
     );
     const addresses = nodes.map(({ index }): Address => ({ kind: 'tcp', host: '', port: index }));
+    this.#addresses = addresses;
     for (const { node } of this.processes) node.setPeers(addresses);
     const connection = new ClientConnection({
       ...this.#shared(0),
@@ -102,8 +123,19 @@ export class MemoryCluster {
       send: (channel, member, fact) => connection.send(channel, member, fact),
       recorder: null,
     });
-    this.run(20);
-    for (const { node } of this.processes) node.start();
+    const isStarting = ({ node }: MemoryProcess): boolean => !node.status().connected;
+    while (this.processes.some(isStarting) || !connection.isReady) this.run(20);
+  }
+
+  /** Kills a node's process and starts another, by default with the same disk. */
+  restart(name: string, disk: MemoryDisk = this.process(name).disk): void {
+    const before = this.process(name);
+    const index = this.processes.indexOf(before);
+    before.kill();
+    const make = (process: MemoryProcess): NodeHost =>
+      this.#nodeOf(at(this.topology.nodes, index), process);
+    this.processes[index] = new MemoryProcess(before.messageMs, disk, make);
+    this.process(name).node.setPeers(this.#addresses);
   }
 
   process(name: string): MemoryProcess {
@@ -137,11 +169,11 @@ export class MemoryCluster {
     return { topology, plan: 'plan', limits: this.#limits, clock: this.#clock, dial, prng };
   }
 
-  #nodeOf(identity: TopologyNode, process: MemoryProcess): Node {
+  #nodeOf(identity: TopologyNode, process: MemoryProcess): NodeHost {
     const { program, members } = this.topology;
     const role = defined(roleNamed(program, identity.role), 'a role');
     const shared = this.#shared(identity.index);
-    return new Node({
+    return openHost({
       ...shared,
       identity,
       makeEvaluator: this.#makeEvaluator,
@@ -150,10 +182,9 @@ export class MemoryCluster {
         members,
         limits: this.#limits.exec,
       }),
-      incarnation: 0,
-      life: 1,
-      batching: 'tick',
-      log: null,
+      disk: process.disk,
+      durability: 'none',
+      wallClockMs: this.#clock.now,
       clock: {
         now: this.#clock.now,
         after: (delayMs, call) => {
@@ -164,14 +195,16 @@ export class MemoryCluster {
           };
         },
       },
-      dial: (address, events, node) =>
-        shared.dial(address, { ...events, ...process.queued(events) }, node),
-      defer: (call) => void process.calls.push(call),
-      onFatal: (_, message) => {
-        throw new Error(message);
+      dial: (address, events, node) => {
+        const onOpen = (): void => void process.calls.push(events.onOpen);
+        const stream = shared.dial(address, { onOpen, ...process.queued(events) }, node);
+        process.dialed.push(stream);
+        return stream;
       },
-      onConnected: () => undefined,
-      logLine: () => undefined,
+      defer: (call) => void process.calls.push(call),
+      onFailed: (_, message) => {
+        process.failure = message;
+      },
     });
   }
 }

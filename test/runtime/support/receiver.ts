@@ -1,4 +1,5 @@
 /** The receiving side of a node without its evaluator, and links to it, on an in-memory network. */
+
 import { defined } from '../../../src/base/assert.ts';
 import { Prng } from '../../../src/base/prng.ts';
 import { type Topology, topologyOf } from '../../../src/exec/topology.ts';
@@ -8,6 +9,7 @@ import { type Counters, newCounters } from '../../../src/runtime/status.ts';
 import { InboundConnections } from '../../../src/runtime/transport/inbound.ts';
 import { Link, type LinkOptions } from '../../../src/runtime/transport/link.ts';
 import { type ChannelCodec, programCodecs } from '../../../src/wire/program-codecs.ts';
+import { openMembership, silentLogger } from './hosts.ts';
 import type { MemoryNetwork, TestClock } from './memory-network.ts';
 import { programOf } from './values.ts';
 
@@ -17,13 +19,18 @@ import { programOf } from './values.ts';
 export function topologyWith(sink: string): Topology {
   const program = programOf(`
 role client external
-role source[2] { sure@s(x) :~ ask(_, x), sink(s)  maybe@s(x) :~ ask(_, x), sink(s) }
-role ${sink} { answer@c(x) :~ want(c, x)  answer@c(x) :~ sure(x), maybe(x), client(c) }
+role source[2] { sure@s(x) :~ ask(_, x), sink(s)  maybe@s(x) :~ ask(_, x), sink(s)
+  signed@s(me) :~ ask(_, _), sink(s) }
+role other { idle@c() :~ poke(c) }
+role ${sink} { answer@c(x) :~ want(c, x)  answer@c(x) :~ sure(x), maybe(x), signed(_), client(c) }
 channel ask(c: client, x: int): client -> source
 channel sure(x: int): source -> sink reliable ordered
 channel maybe(x: int): source -> sink lossy
 channel want(c: client, x: int): client -> sink
 channel answer(x: int): sink -> client
+channel signed(author: source): source -> sink
+channel poke(c: client): client -> other
+channel idle(): other -> client
 `);
   return topologyOf(program, { clients: 10, functions: {} });
 }
@@ -51,8 +58,9 @@ const identity = defined(
 export class Receiver {
   readonly received: string[] = [];
   readonly counters: Counters = newCounters();
-  readonly logLines: string[] = [];
   readonly inbound: InboundConnections;
+  /** What the next peers have proved about themselves. */
+  identities: readonly string[] | null = null;
 
   constructor(network: MemoryNetwork, clock: TestClock, life = 1) {
     const onMessage = (channel: string, fact: Fact): void =>
@@ -61,8 +69,8 @@ export class Receiver {
       plan,
       topology,
       identity,
-      incarnation: 4,
-      life,
+      membership: openMembership(life),
+      onPeer: () => undefined,
       codecs,
       limits,
       clock,
@@ -70,9 +78,9 @@ export class Receiver {
       onMessage,
       onRequest: onMessage,
       onSignal: () => undefined,
-      logLine: (text) => this.logLines.push(text),
+      logger: silentLogger,
     });
-    network.accept = (stream) => this.inbound.accept(stream);
+    network.accept = (stream) => this.inbound.accept(stream, this.identities);
   }
 }
 
@@ -83,7 +91,7 @@ export function linkOn(
 ): Link {
   const link = new Link({
     plan,
-    from: { kind: 'node', role: 'source', member: 1, part: 0, incarnation: 0, life: 7 },
+    from: () => ({ kind: 'node', role: 'source', member: 1, part: 0, ...openMembership(7).self }),
     to: 'sink',
     limits,
     dial: network.dial,
@@ -92,7 +100,9 @@ export function linkOn(
     prng: Prng.fromSeed(1),
     onChange: () => undefined,
     onReply: () => undefined,
-    logLine: () => undefined,
+    checkWelcome: () => null,
+    onRefused: () => undefined,
+    logger: silentLogger,
     ...options,
   });
   link.connectTo({ kind: 'unix', path: 'anywhere' });

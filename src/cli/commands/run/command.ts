@@ -5,18 +5,14 @@
 import { join } from 'node:path';
 import { counted } from '../../../base/counted.ts';
 import type { Diagnostic } from '../../../base/diagnostic.ts';
-import { compileRole, defaultCompileOptions } from '../../../exec/compile.ts';
-import type { ExternalFunctions } from '../../../exec/functions.ts';
-import { restartsAlone } from '../../../exec/restarts-alone.ts';
 import type { Program } from '../../../ir/program.ts';
 import { machinesOf } from '../../../ir/size.ts';
 import type { DeploymentEvent } from '../../../runtime/supervisor/deployment-options.ts';
-import type { StartProblem } from '../../../runtime/supervisor/state.ts';
 import { Supervisor } from '../../../runtime/supervisor/supervisor.ts';
 import type { Context } from '../../context.ts';
 import { EXIT, type ExitStatus } from '../../exit-status.ts';
 import { errorDocument, inputError, reportFailure } from '../../failure.ts';
-import { readRunnable } from '../../input/read-program.ts';
+import { readDeployable } from '../../input/read-program.ts';
 import { commandMessages } from '../../messages.ts';
 import { describeSystemError } from '../../system-error.ts';
 import { watchShutdown } from '../../terminal/shutdown.ts';
@@ -38,9 +34,9 @@ export async function runCommand(
   if (options.kind === 'err') return reportFailure(terminal, options.error, flags.json);
   const { set, deployment } = options.value;
   const { functions } = deployment;
-  const read = await readRunnable(context, file, { set, functions });
+  const read = await readDeployable(context, file, { set, functions });
   if (read.kind === 'err') return reportFailure(terminal, read.error, flags.json);
-  const program = read.value;
+  const { program } = read.value;
   const ports = checkPorts(program, deployment);
   if (ports !== null) return reportFailure(terminal, inputError(ports), flags.json);
   const folder = options.value.folder ?? freshFolder(program.name);
@@ -50,7 +46,7 @@ export async function runCommand(
     supervisor = new Supervisor(program, {
       ...deployment,
       folder,
-      restartsAlone: independentlyRestartable(program, functions),
+      origin: read.value,
       onEvent: (event) => {
         events.push(event);
         terminal.err.write(`${[event.node, event.kind].join(' ').trim()}: ${event.text}\n`);
@@ -98,7 +94,7 @@ async function deploy(terminal: Terminal, deployed: Deployed): Promise<ExitStatu
       await supervisor.stop();
       return EXIT.interrupted;
     }
-    if (problem !== null) return failed(terminal, problemText(problem), flags.json);
+    if (problem !== null) return failed(terminal, problem.message, flags.json);
     const lines = startedLines(supervisor, folder);
     // With `--json`, stdout is reserved for the final document.
     const stream = flags.json ? terminal.err : terminal.out;
@@ -141,7 +137,7 @@ async function watch(
     interval = setInterval(
       () => {
         show();
-        if (supervisor.nodes.every(({ phase }) => phase === 'failed')) resolve();
+        if (supervisor.hasFailed) resolve();
       },
       stream.isTerminal ? repaintMs : lineMs,
     );
@@ -162,7 +158,12 @@ function finish(
   },
 ): ExitStatus {
   const { load, killed, seconds } = ended;
-  const { failures } = supervisor;
+  const survived = supervisor.nodes.flatMap(({ status }) => {
+    const { faults = 0, lastFault = null } = status?.counters ?? {};
+    const message = `${lastFault}; the node went on after ${counted(faults, 'fault')}`;
+    return lastFault === null ? [] : [{ kind: 'program', message } as const];
+  });
+  const failures = [...supervisor.failures, ...survived];
   const answered = load?.answered() ?? 0;
   if (flags.json) {
     const { transport, durability, batching } = options.deployment;
@@ -196,19 +197,6 @@ function finish(
   return failures.length > 0 ? EXIT.unknown : EXIT.yes;
 }
 
-/** Finds the roles whose processes may restart while the rest of their member keeps running. */
-function independentlyRestartable(
-  program: Program,
-  functions: ExternalFunctions,
-): (role: string) => boolean {
-  const options = { ...defaultCompileOptions, functions, members: () => 1 };
-  const names = program.roles
-    .filter((role) => !role.external)
-    .filter((role) => restartsAlone(program, compileRole(program, role, options)))
-    .map(({ name }) => name);
-  return (role) => names.includes(role);
-}
-
 function freshFolder(program: string): string {
   const time = new Date().toISOString().replace(/[-:]|\.\d+/g, '');
   return join('.compart', 'deployments', `${time}-${program}-${process.pid}`);
@@ -218,11 +206,4 @@ function failed({ out, err }: Terminal, message: string, json: boolean): ExitSta
   err.write(`error: ${message}\n`);
   if (json) out.write(errorDocument([], message));
   return EXIT.environment;
-}
-
-function problemText({ kind, message }: StartProblem): string {
-  if (kind !== 'port') return message;
-  const [, place, code] = /^(.*): (\w+)$/.exec(message) ?? [];
-  const isTaken = code === 'EADDRINUSE';
-  return isTaken ? `${place} is taken by another process (EADDRINUSE)` : message;
 }

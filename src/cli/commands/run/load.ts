@@ -42,7 +42,7 @@ export async function startLoad(
     program,
     functionsFile,
     plan,
-    clientsMax: topology.clients,
+    credentials: supervisor.credentials,
     clients,
     addresses: supervisor.addresses,
     seed,

@@ -1,0 +1,133 @@
+/** The Prometheus metrics and the health checks of a node (docs/operations.md). */
+import { createServer, type Server } from 'node:http';
+import { Counter, exponentialBuckets, Gauge, Histogram, Registry } from 'prom-client';
+import type { Counters, NodeStatus, Timings } from './status.ts';
+
+type Total = Exclude<keyof Counters, 'refused' | 'lastFault'>;
+
+/** The name, without `compart_` and `_total`, and the help text of each counter. */
+const totals: Readonly<Record<Total, readonly [string, string]>> = {
+  received: ['messages_received', 'Messages received from other nodes.'],
+  sent: ['messages_sent', 'Messages sent to other nodes.'],
+  fromClients: ['requests', 'Requests received from clients.'],
+  toClients: ['replies', 'Replies sent to clients.'],
+  dropped: ['messages_dropped', 'Lossy messages dropped because the peer was away or too slow.'],
+  lostWithPeer: ['messages_lost_with_peer', 'Reliable messages that a dead peer may have lost.'],
+  resent: ['messages_resent', 'Reliable messages retransmitted after a reconnection.'],
+  unknownClient: ['replies_dropped', 'Replies dropped because their client was not connected.'],
+  shed: ['requests_shed', 'Requests dropped because they waited too long for admission.'],
+  pauses: ['pauses', 'Times that the node paused because a sibling did not respond.'],
+  faults: ['faults', 'Faults of the program that the node has survived.'],
+  ticks: ['ticks', 'Ticks evaluated.'],
+  batches: ['batches', 'Groups of inputs that were evaluated together.'],
+  timers: ['timer_events', 'Timer and expiry events.'],
+  flushes: ['flushes', 'Completed flushes of the log.'],
+  reconnects: ['reconnects', 'Links that were opened again.'],
+  malformed: ['connections_malformed', 'Connections closed after a violation of the protocol.'],
+  timedOut: ['connections_timed_out', 'Connections closed because a frame took too long.'],
+  cutOff: ['connections_cut_off', 'Connections closed because the peer stopped reading.'],
+};
+
+const gauges: readonly (readonly [string, string, (status: NodeStatus) => number])[] = [
+  ['ready', 'Whether the node can serve.', ({ waitsFor }) => Number(waitsFor === null)],
+  ['incarnation', "The incarnation of the node's member.", ({ incarnation }) => incarnation],
+  ['inbox_messages', 'Inputs that wait for admission or for a tick.', ({ inbox }) => inbox],
+  ['queued_bytes', 'Bytes queued for peers and clients.', ({ queued }) => queued],
+  ['held_messages', 'Messages that wait for a flush of the log.', ({ held }) => held],
+  ['connections', 'Open inbound connections.', ({ connections }) => connections],
+];
+
+const durations: Readonly<Record<keyof Timings, string>> = {
+  batch: 'Time to evaluate one batch of inputs.',
+  flush: 'Time until a write to the log is durable.',
+  quota: 'Time in which the whole deployment finishes the requests that were admitted together.',
+};
+
+export interface NodeMetrics {
+  readonly registry: Registry;
+  readonly timings: Timings;
+  /** Serves `/metrics`, `/healthz` and `/readyz` once it is made to listen. */
+  readonly server: Server;
+}
+
+/** `status` is called for each scrape. Every series has the label `node`. */
+export function nodeMetrics(node: string, status: () => NodeStatus): NodeMetrics {
+  const registry = new Registry();
+  registry.setDefaultLabels({ node });
+  const registers = [registry];
+  const counter = (name: string, help: string, read: () => number): void => {
+    const metric: Counter = new Counter({
+      name,
+      help,
+      registers,
+      collect: () => {
+        metric.reset();
+        metric.inc(read());
+      },
+    });
+  };
+  const gauge = (name: string, help: string, read: () => number): void => {
+    const metric: Gauge = new Gauge({ name, help, registers, collect: () => metric.set(read()) });
+  };
+  for (const [key, [name, help]] of Object.entries(totals)) {
+    counter(`compart_${name}_total`, help, () => status().counters[key as Total]);
+  }
+  for (const [name, help, read] of gauges) gauge(`compart_${name}`, help, () => read(status()));
+  const restarts = 'Restarts with this folder, in a new process or in place.';
+  counter('compart_restarts_total', restarts, () => status().starts - 1);
+  // The library's default metrics would wake an idle process a hundred times a second.
+  counter('process_cpu_seconds_total', 'User and system CPU time.', () => cpuUs() / 1e6);
+  gauge('process_resident_memory_bytes', 'Resident memory.', () => process.memoryUsage.rss());
+  gauge('process_start_time_seconds', 'Start time since 1970.', () => performance.timeOrigin / 1e3);
+  const refused: Counter = new Counter({
+    name: 'compart_connections_refused_total',
+    help: 'Connections refused, by reason.',
+    labelNames: ['reason'],
+    registers,
+    collect: () => {
+      refused.reset();
+      for (const [reason, count] of Object.entries(status().counters.refused)) {
+        refused.inc({ reason }, count);
+      }
+    },
+  });
+  const timing = (name: keyof Timings): ((ms: number) => void) => {
+    const histogram = new Histogram({
+      name: `compart_${name}_duration_seconds`,
+      help: durations[name],
+      buckets: exponentialBuckets(1 / 2 ** 14, 4, 9),
+      registers,
+    });
+    return (ms) => histogram.observe(ms / 1000);
+  };
+  const timings = { batch: timing('batch'), flush: timing('flush'), quota: timing('quota') };
+  return { registry, timings, server: serve(registry, status) };
+}
+
+/** Returns the user and system CPU time of this process, in microseconds. */
+export function cpuUs(): number {
+  const { user, system } = process.cpuUsage();
+  return user + system;
+}
+
+function serve(registry: Registry, status: () => NodeStatus): Server {
+  const limits = { headersTimeout: 5000, requestTimeout: 5000, connectionsCheckingInterval: 5000 };
+  const server = createServer(limits, async ({ url = '' }, response) => {
+    const reply = (code: number, text: string, type = 'text/plain'): void =>
+      void response.writeHead(code, { 'content-type': type }).end(text);
+    const [path] = url.split('?');
+    if (path === '/metrics') reply(200, await registry.metrics(), registry.contentType);
+    else if (path === '/healthz') reply(200, 'ok\n');
+    else if (path !== '/readyz') reply(404, 'the paths are /metrics, /healthz and /readyz\n');
+    else {
+      const { waitsFor } = status();
+      reply(
+        waitsFor === null ? 200 : 503,
+        waitsFor === null ? 'ok\n' : `waiting for ${waitsFor}\n`,
+      );
+    }
+  });
+  // Strangers must not use up the file descriptors that the log and the peers need.
+  server.maxConnections = 256;
+  return server;
+}
