@@ -18,18 +18,20 @@ export function openMembership(life: number): InboundOptions['membership'] {
   };
 }
 
-const defaults = {
+type Optional = 'plan' | 'batching' | 'expectsData' | 'logger' | 'timings' | 'onChange';
+
+const defaults: Pick<HostOptions, Optional> = {
   plan: 'plan',
   batching: 'tick',
   expectsData: false,
   logger: silentLogger,
   timings: { batch: ignore, flush: ignore, quota: ignore },
   onChange: ignore,
-} as const;
+};
 
 /** Throws the message if the folder is refused. */
 export function openHost(
-  options: Omit<HostOptions, keyof typeof defaults> & Partial<HostOptions>,
+  options: Omit<HostOptions, Optional> & Partial<HostOptions>,
 ): NodeHost {
   const opened = NodeHost.open({ ...defaults, ...options });
   if (opened.kind === 'err') throw new Error(opened.error);
