@@ -7,7 +7,7 @@ import { defineMessages, type Messages } from '../base/diagnostic.ts';
 import { didYouMean } from '../base/suggest.ts';
 
 type CommandMessages = {
-  readonly CF0060: {
+  readonly CF0090: {
     readonly what: string;
     readonly problem: string;
     readonly help: readonly string[];
@@ -58,7 +58,7 @@ export const commandMessages: Messages<CommandMessages> = defineMessages<Command
       help: didYouMean(file, candidates),
     }),
   },
-  CF0060: {
+  CF0090: {
     title: 'a peers file or credentials that cannot be used',
     render: ({ what, problem, help }) => ({ message: `${what} cannot be used: ${problem}`, help }),
   },

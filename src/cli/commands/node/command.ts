@@ -154,5 +154,5 @@ function readAddress(flag: string, text: string): Parsed<Address> {
 }
 
 function unusable(what: string, problem: string, help: readonly string[]): Result<never, Failure> {
-  return err(inputError(commandMessages.report('CF0060', undefined, { what, problem, help })));
+  return err(inputError(commandMessages.report('CF0090', undefined, { what, problem, help })));
 }
