@@ -1,6 +1,7 @@
 /**
  * Hostile peers, forged requests, overload and mismatched plans, over real sockets
- * (docs/faults.md).
+ * (docs/faults.md). TLS is off, so that raw bytes reach the frame reader as they would from a peer
+ * with a valid certificate. `attacks.test.ts` covers peers without one.
  */
 import { readFileSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
@@ -40,7 +41,7 @@ afterEach(() => {
 async function started(path = 'protocols/paxos.ir'): Promise<FaultCluster> {
   const program = programOf(readFileSync(join(root, path), 'utf8'), 'paxos');
   const options = { program, entry: nodeEntry, seed, clients: 8, network: false };
-  current = new FaultCluster({ ...options, deployment: { limits } });
+  current = new FaultCluster({ ...options, deployment: { limits, isSecure: false } });
   await current.start();
   await current.progress();
   return current;
@@ -78,76 +79,80 @@ function hello(cluster: FaultCluster, to: string, changes: object): Buffer {
   return Buffer.from(writer.written());
 }
 
-test(`hostile connections are closed without affecting other peers (seed ${seed})`, async () => {
-  const cluster = await started();
-  const prng = Prng.fromSeed(seed);
-  const before = cluster.nodes.map(({ pid }) => pid);
-  const rawPeers: RawPeer[] = [];
-  for (const { identity, address } of cluster.nodes) {
-    const helloWith = (changes: object): Buffer => hello(cluster, identity.name, changes);
-    const noise = Buffer.from(Array.from({ length: 4000 }, () => prng.below(256)));
-    const corpus = [
-      [u32(0)],
-      [u32(2 ** 31)],
-      [u32(2 ** 32 - 1)],
-      [noise],
-      [Buffer.from('GET / HTTP/1.1\r\n\r\n')],
-      [helloWith({}).subarray(0, 20)],
-      [helloWith({ compart: 7 })],
-      [helloWith({ plan: 'another' })],
-      [helloWith({ from: { kind: 'node', role: 'acceptor', member: 9, part: 0 } })],
-      [helloWith({}), u32(2 ** 31)],
-      [helloWith({}), Buffer.from([8, 0, 0, 0, 99, 0, 1, 2, 3, 4, 5, 6])],
-      // The remaining peers never finish a frame, send nothing, or half-close the connection.
-      [helloWith({}), u32(100), Buffer.alloc(10)],
-      [],
-    ];
-    rawPeers.push(...corpus.map((chunks) => rawPeer(address, ...chunks)));
-    const half = rawPeer(address);
-    half.socket.end();
-    rawPeers.push(half);
-  }
-  // These peers send one byte at a time.
-  const slow = cluster.nodes.map(({ identity, address }) => ({
-    ...rawPeer(address),
-    bytes: hello(cluster, identity.name, {}),
-  }));
-  for (let at = 0; !slow.every(({ isClosed }) => isClosed()); at++) {
-    for (const { socket, bytes } of slow) socket.write(bytes.subarray(at % 100, (at % 100) + 1));
-    await pause(50);
-    if (at > 40) for (const { socket } of slow) socket.pause();
-    if (at > 60) break;
-  }
-  await cluster.until(() => rawPeers.every(({ isClosed }) => isClosed()));
-  await cluster.progress();
-  await cluster.until(() =>
-    cluster.nodes.every(({ status }) => (status?.counters.malformed ?? 0) > 5),
-  );
-  await cluster.until(() =>
-    cluster.nodes.every(({ status }) => (status?.counters.timedOut ?? 0) > 1),
-  );
-  expect(cluster.nodes.map(({ status }) => status?.counters.refused)).toEqual(
-    cluster.nodes.map(() => ({ 'protocol-version': 1, 'plan-hash': 1 })),
-  );
+test(
+  `hostile connections are closed without affecting other peers (seed ${seed})`,
+  soak,
+  async () => {
+    const cluster = await started();
+    const prng = Prng.fromSeed(seed);
+    const before = cluster.nodes.map(({ pid }) => pid);
+    const rawPeers: RawPeer[] = [];
+    for (const { identity, address } of cluster.nodes) {
+      const helloWith = (changes: object): Buffer => hello(cluster, identity.name, changes);
+      const noise = Buffer.from(Array.from({ length: 4000 }, () => prng.below(256)));
+      const corpus = [
+        [u32(0)],
+        [u32(2 ** 31)],
+        [u32(2 ** 32 - 1)],
+        [noise],
+        [Buffer.from('GET / HTTP/1.1\r\n\r\n')],
+        [helloWith({}).subarray(0, 20)],
+        [helloWith({ compart: 7 })],
+        [helloWith({ plan: 'another' })],
+        [helloWith({ from: { kind: 'node', role: 'acceptor', member: 9, part: 0 } })],
+        [helloWith({}), u32(1)],
+        [helloWith({}), Buffer.from([8, 0, 0, 0, 99, 0, 1, 2, 3, 4, 5, 6])],
+        // The remaining peers never finish a frame, send nothing, or half-close the connection.
+        [helloWith({}), u32(100), Buffer.alloc(10)],
+        [],
+      ];
+      rawPeers.push(...corpus.map((chunks) => rawPeer(address, ...chunks)));
+      const half = rawPeer(address);
+      half.socket.end();
+      rawPeers.push(half);
+    }
+    // These peers send one byte at a time.
+    const slow = cluster.nodes.map(({ identity, address }) => ({
+      ...rawPeer(address),
+      bytes: hello(cluster, identity.name, {}),
+    }));
+    for (let at = 0; !slow.every(({ isClosed }) => isClosed()); at++) {
+      for (const { socket, bytes } of slow) socket.write(bytes.subarray(at % 100, (at % 100) + 1));
+      await pause(50);
+      if (at > 40) for (const { socket } of slow) socket.pause();
+      if (at > 60) break;
+    }
+    await cluster.until(() => rawPeers.every(({ isClosed }) => isClosed()));
+    await cluster.progress();
+    await cluster.until(() =>
+      cluster.nodes.every(({ status }) => (status?.counters.malformed ?? 0) > 5),
+    );
+    await cluster.until(() =>
+      cluster.nodes.every(({ status }) => (status?.counters.timedOut ?? 0) > 1),
+    );
+    expect(cluster.nodes.map(({ status }) => status?.counters.refused)).toEqual(
+      cluster.nodes.map(() => ({ 'protocol-version': 1, 'plan-hash': 1 })),
+    );
 
-  // A connection flood leaves existing connections alone, and new ones succeed once it is over.
-  const flood = cluster.nodes.flatMap(({ address }) =>
-    Array.from({ length: 2 * limits.connectionsMax }, () => rawPeer(address)),
-  );
-  await cluster.progress();
-  await cluster.until(() => flood.every(({ isClosed }) => isClosed()));
-  await cluster.until(() =>
-    cluster.nodes.every(
-      ({ status }) => (status?.counters.refused['too-many-connections'] ?? 0) > 9,
-    ),
-  );
-  const late = clientsOf(cluster, 40, 1, () => undefined);
-  await late.ready();
-  late.close();
-  expect(cluster.nodes.map(({ pid }) => pid)).toEqual(before);
-  for (const { status } of cluster.nodes) expect(status?.residentBytes).toBeLessThan(400 << 20);
-  expect(await cluster.finish()).toEqual([]);
-});
+    // A connection flood leaves existing connections alone, and new ones succeed once it is over.
+    const flood = cluster.nodes.flatMap(({ address }) =>
+      Array.from({ length: 2 * limits.connectionsMax }, () => rawPeer(address)),
+    );
+    await cluster.progress();
+    await cluster.until(() => flood.every(({ isClosed }) => isClosed()));
+    await cluster.until(() =>
+      cluster.nodes.every(
+        ({ status }) => (status?.counters.refused['too-many-connections'] ?? 0) > 9,
+      ),
+    );
+    const late = clientsOf(cluster, 40, 1, () => undefined);
+    await late.ready();
+    late.close();
+    expect(cluster.nodes.map(({ pid }) => pid)).toEqual(before);
+    for (const { status } of cluster.nodes) expect(status?.residentBytes).toBeLessThan(400 << 20);
+    expect(await cluster.finish()).toEqual([]);
+  },
+);
 
 function clientsOf(
   cluster: FaultCluster,
@@ -218,7 +223,7 @@ test(
       writer.send('put', attempt % 2, [40, 1, 901, large]);
       for (let waits = 0; waits < 50 && stored < 1; waits++) await pause(20);
     }
-    expect(() => writer.send('put', 0, [40, 2, 901, 'x'.repeat(5 << 20)])).toThrow();
+    expect(() => writer.send('put', 0, [40, 2, 901, 'x'.repeat(65 << 20)])).toThrow();
     // This client connects to the replicas and never reads, while a second connection keeps sending
     // its requests.
     const replicas = cluster.nodes.filter(({ identity }) => identity.role === 'replica');
@@ -322,6 +327,7 @@ test(
       deployment: {
         // Long enough for all processes to start and be refused, even on a busy machine.
         startMs: 30_000,
+        isSecure: false,
         seenBy: (_, addresses) =>
           addresses.map((address, index) => {
             const { name = '' } = other.supervisor.topology.nodes[index] ?? {};

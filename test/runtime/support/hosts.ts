@@ -30,9 +30,7 @@ const defaults: Pick<HostOptions, Optional> = {
 };
 
 /** Throws the message if the folder is refused. */
-export function openHost(
-  options: Omit<HostOptions, Optional> & Partial<HostOptions>,
-): NodeHost {
+export function openHost(options: Omit<HostOptions, Optional> & Partial<HostOptions>): NodeHost {
   const opened = NodeHost.open({ ...defaults, ...options });
   if (opened.kind === 'err') throw new Error(opened.error);
   return opened.value;
