@@ -29,7 +29,7 @@ const libraryLayers: Readonly<Record<string, readonly string[]>> = {
   ),
   'src/wire': inSrc('base ir exec'),
   'src/client': inSrc('base ir exec wire'),
-  'src/gateway': inSrc('base exec wire client'),
+  'src/gateway': inSrc('base exec wire client runtime'),
   'src/runtime': inSrc('base ir plan exec wire'),
   'src/migrate': inSrc('base ir syntax plan certify exec wire runtime'),
   'src/measure': inSrc('base ir plan exec sim verify wire client runtime'),

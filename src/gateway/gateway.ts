@@ -6,12 +6,12 @@ import { isUtf8 } from 'node:buffer';
 import { timingSafeEqual } from 'node:crypto';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
-import type { Logger } from 'pino';
 import { err, ok, type Result } from '../base/result.ts';
 import type { CallOptions, Client } from '../client/client.ts';
 import { ClientError } from '../client/errors.ts';
 import { quoted } from '../client/shape.ts';
 import { requestBytesMax } from '../exec/message-limits.ts';
+import type { Logger } from '../runtime/logger.ts';
 import { bind, systemClock } from '../wire/sockets.ts';
 import type { Address } from '../wire/stream.ts';
 import { GatewayMetrics, type MoreMetrics } from './metrics.ts';
@@ -94,7 +94,7 @@ export async function startGateway(
     client.close();
     await within(100, closed);
     server.closeAllConnections();
-    log.info('stopped');
+    log.info({}, 'stopped');
   };
   return ok({ address: bound.value.address, stop });
 }

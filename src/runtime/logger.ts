@@ -13,8 +13,8 @@ export interface Logger {
 /** The limit on warnings, so that hostile peers cannot fill the disk. */
 const warningsPerSecond = 20;
 
-/** Returns a logger whose lines have the field `node`. */
-export function newLogger(node: string, clock: Clock): Logger {
+/** Returns a logger whose lines have the field `node`. With `file`, it appends them there instead. */
+export function newLogger(node: string, clock: Clock, file?: string): Logger {
   const logger = pino(
     {
       base: { node, pid: process.pid },
@@ -22,7 +22,10 @@ export function newLogger(node: string, clock: Clock): Logger {
       formatters: { level: (level) => ({ level }) },
     },
     // A full disk or a closed pipe must not stop the node.
-    destination({ dest: 2, sync: true, maxLength: 1 << 20 }).on('error', () => undefined),
+    destination({ dest: file ?? 2, mode: 0o600, sync: true, maxLength: 1 << 20 }).on(
+      'error',
+      () => undefined,
+    ),
   );
   let secondBegan = Number.NEGATIVE_INFINITY;
   let warnings = 0;

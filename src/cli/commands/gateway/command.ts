@@ -4,7 +4,9 @@ import { missingFunctions } from '../../../api/external-functions.ts';
 import { err, ok, type Result } from '../../../base/result.ts';
 import { describeService } from '../../../client/describe.ts';
 import { declarationsOf } from '../../../client/service.ts';
+import { newLogger } from '../../../runtime/logger.ts';
 import { parseAddress } from '../../../wire/peers.ts';
+import { systemClock } from '../../../wire/sockets.ts';
 import { printAddress } from '../../../wire/stream.ts';
 import type { Context } from '../../context.ts';
 import { EXIT, type ExitStatus } from '../../exit-status.ts';
@@ -21,7 +23,7 @@ import {
 } from '../../options/values.ts';
 import { watchShutdown } from '../../terminal/shutdown.ts';
 import type { GatewayFlags } from './options.ts';
-import { cannotStart, checkToken, gatewayLog, type Serving, serve } from './serve.ts';
+import { cannotStart, checkToken, type Serving, serve } from './serve.ts';
 
 export async function gatewayCommand(
   context: Context,
@@ -88,7 +90,7 @@ async function readServing(
     connect: { peers, credentials, timeoutMs, functions: functions.value, ...ids.value },
     listen: listen.value,
     token: token.value,
-    log: gatewayLog(context.terminal.err),
+    log: newLogger('gateway', systemClock),
     ...tls.value,
   });
 }

@@ -1,6 +1,5 @@
 /** Starts a gateway for `gateway` and for `run --http`, and explains why one cannot start. */
 
-import { type Logger, pino } from 'pino';
 import { err, ok, type Result } from '../../../base/result.ts';
 import type { Client } from '../../../client/client.ts';
 import { type ConnectOptions, createClient } from '../../../client/connect.ts';
@@ -46,14 +45,6 @@ export async function serve(
     log.warn({ channel }, 'no `issue .. until` names a reply, so requests get 202 and no answer');
   }
   return ok({ ...gateway.value, client });
-}
-
-export function gatewayLog(to: { readonly write: (line: string) => void }): Logger {
-  const formatters = { level: (level: string) => ({ level }) };
-  return pino(
-    { base: { node: 'gateway' }, timestamp: pino.stdTimeFunctions.isoTime, formatters },
-    to,
-  );
 }
 
 /** Trims a token and checks that an HTTP header can carry it. `origin` appears in the error. */

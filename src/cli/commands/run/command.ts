@@ -17,6 +17,7 @@ import { commandMessages } from '../../messages.ts';
 import { describeSystemError } from '../../system-error.ts';
 import { watchShutdown } from '../../terminal/shutdown.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
+import type { StartHttp } from './http.ts';
 import { type RunLoad, startLoad } from './load.ts';
 import { type RunFlags, type RunOptions, readRunFlags } from './options.ts';
 import { RunView, repaint, runDocument, startedLines } from './view.ts';
@@ -39,6 +40,11 @@ export async function runCommand(
   const { program } = read.value;
   const ports = checkPorts(program, deployment);
   if (ports !== null) return reportFailure(terminal, inputError(ports), flags.json);
+  const port = options.value.http;
+  const http =
+    port === null ? null : (await import('./http.ts')).prepareHttp(read.value, port, functions);
+  if (http?.kind === 'err') return reportFailure(terminal, http.error, flags.json);
+  const startHttp = http?.value ?? null;
   const folder = options.value.folder ?? freshFolder(program.name);
   const events: DeploymentEvent[] = [];
   let supervisor: Supervisor;
@@ -55,7 +61,15 @@ export async function runCommand(
   } catch (thrown) {
     return failed(terminal, `${folder} can't be used: ${describeSystemError(thrown)}`, flags.json);
   }
-  return deploy(terminal, { supervisor, flags, options: options.value, folder, events, program });
+  return deploy(terminal, {
+    supervisor,
+    flags,
+    options: options.value,
+    folder,
+    events,
+    program,
+    startHttp,
+  });
 }
 
 /** Checks that there are enough consecutive ports above `--port`, one per process. */
@@ -82,6 +96,7 @@ interface Deployed {
   readonly folder: string;
   readonly events: readonly DeploymentEvent[];
   readonly program: Program;
+  readonly startHttp: StartHttp | null;
 }
 
 async function deploy(terminal: Terminal, deployed: Deployed): Promise<ExitStatus> {
@@ -95,7 +110,12 @@ async function deploy(terminal: Terminal, deployed: Deployed): Promise<ExitStatu
       return EXIT.interrupted;
     }
     if (problem !== null) return failed(terminal, problem.message, flags.json);
-    const lines = startedLines(supervisor, folder);
+    const http = await deployed.startHttp?.(supervisor, folder);
+    if (http?.kind === 'err') {
+      await supervisor.stop();
+      return reportFailure(terminal, http.error, flags.json);
+    }
+    const lines = [...startedLines(supervisor, folder), ...(http?.value.lines ?? [])];
     // With `--json`, stdout is reserved for the final document.
     const stream = flags.json ? terminal.err : terminal.out;
     for (const line of lines) stream.write(`${line}\n`);
@@ -107,6 +127,7 @@ async function deploy(terminal: Terminal, deployed: Deployed): Promise<ExitStatu
     const startedAt = terminal.clock();
     await watch(terminal, deployed, { load, until: stop.requested });
     await load?.close();
+    await http?.value.stop();
     const killed = await supervisor.stop();
     return finish(terminal, deployed, {
       load,

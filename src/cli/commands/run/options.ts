@@ -20,7 +20,7 @@ export function defineRun(program: Command): Command {
       `Runs a plan or a program on this machine until Ctrl-C. Each machine of the deployment becomes
 one process, and the processes communicate over loopback.
 
-  optimize run paxos.ir
+  optimize run paxos.ir --http 8080
   optimize run plan.json --load 64 --for 10
   optimize run latest --transport unix --durability each`,
     )
@@ -28,6 +28,7 @@ one process, and the processes communicate over loopback.
     .option('--engine <engine>', 'execution engine: node', 'node')
     .option('--transport <kind>', 'tcp or unix', 'tcp')
     .option('--port <n>', 'first of the consecutive ports to listen on (default: any free ports)')
+    .option('--http <port>', 'also serve requests as HTTP and JSON on this loopback port')
     .option('--for <seconds>', 'stop after this time')
     .option('--load <clients>', "generate the program's workload with this many clients")
     .option('--folder <folder>', 'where to keep logs and data (default: a new folder in .compart)');
@@ -41,6 +42,7 @@ export interface RunFlags extends RuntimeFlags {
   readonly engine: string;
   readonly transport: string;
   readonly port?: string;
+  readonly http?: string;
   readonly for?: string;
   readonly load?: string;
   readonly folder?: string;
@@ -50,6 +52,8 @@ export interface RunFlags extends RuntimeFlags {
 export interface RunOptions {
   readonly deployment: Omit<DeploymentOptions, 'folder' | 'onEvent'>;
   readonly folder: string | null;
+  /** The gateway's port, or null for no gateway. Port 0 is any free one. */
+  readonly http: number | null;
   readonly forMs: number | null;
   /** The number of clients that generate the workload, or 0 for none. */
   readonly load: number;
@@ -60,6 +64,7 @@ export async function readRunFlags(flags: RunFlags): Promise<Result<RunOptions, 
   const engine = oneOf('engine', flags.engine, ['node'] as const);
   const transport = oneOf('transport', flags.transport, ['tcp', 'unix'] as const);
   const port = optional(flags.port, (text) => readInteger('--port', text, 1, 65_535));
+  const http = optional(flags.http, (text) => readInteger('--http', text, 0, 65_535));
   const seconds = optional(flags.for, (text) => readInteger('--for', text, 1, 1_000_000));
   const load = optional(flags.load, (text) => readInteger('--load', text, 1, 100_000));
   const runtime = await readRuntimeFlags(flags);
@@ -67,11 +72,12 @@ export async function readRunFlags(flags: RunFlags): Promise<Result<RunOptions, 
     engine.kind === 'err' ||
     transport.kind === 'err' ||
     port.kind === 'err' ||
+    http.kind === 'err' ||
     seconds.kind === 'err' ||
     load.kind === 'err' ||
     runtime.kind === 'err'
   ) {
-    const read = [engine, transport, port, seconds, load, runtime];
+    const read = [engine, transport, port, http, seconds, load, runtime];
     return err(inputError(...read.flatMap((each) => (each.kind === 'err' ? each.error : []))));
   }
   const { set, ...settings } = runtime.value;
@@ -85,6 +91,7 @@ export async function readRunFlags(flags: RunFlags): Promise<Result<RunOptions, 
       clients: Math.max(settings.clients, 2 * (load.value ?? 0)),
     },
     folder: flags.folder ?? null,
+    http: http.value,
     forMs: seconds.value === null ? null : seconds.value * 1000,
     load: load.value ?? 0,
     set,
