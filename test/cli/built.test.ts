@@ -68,3 +68,10 @@ test.each([
     blockOf(section, 'text'),
   );
 });
+
+test('the package exports the client library', () => {
+  const script = "process.stdout.write(Object.keys(await import('compart/client')).join())";
+  const argv = ['--input-type=module', '--eval', script];
+  const names = execFileSync(process.execPath, argv, { cwd: root, encoding: 'utf8' });
+  expect(names).toBe('ClientError,connect,createClient');
+});
