@@ -40,11 +40,12 @@ function repliesWithout(role: string, options: Partial<MemoryClusterOptions> = {
 
 describe('the processes of a member pause together', () => {
   test.each(['proposer', 'proposerP2a'])('another leader takes over from a stopped %s', (role) => {
-    expect(repliesWithout(role)).toBeGreaterThan(0);
+    expect(repliesWithout(role)).toBeGreaterThan(8);
   });
 
   test('without the lease, a stopped component is an outage', () => {
-    expect(repliesWithout('proposerP2a', { limits: { pongMs: Infinity } })).toBe(0);
+    // The one open command of each client may have been decided already.
+    expect(repliesWithout('proposerP2a', { limits: { pongMs: Infinity } })).toBeLessThanOrEqual(8);
   });
 
   test('another leader takes over from a very slow component', () => {
