@@ -1,6 +1,9 @@
 /** The Prometheus metrics and the health checks of a node (docs/operations.md). */
+
+import { X509Certificate } from 'node:crypto';
 import { createServer, type Server } from 'node:http';
 import { Counter, exponentialBuckets, Gauge, Histogram, Registry } from 'prom-client';
+import type { Credentials } from '../wire/identity.ts';
 import type { Counters, NodeStatus, Timings } from './status.ts';
 
 type Total = Exclude<keyof Counters, 'refused' | 'lastFault'>;
@@ -102,6 +105,13 @@ export function nodeMetrics(node: string, status: () => NodeStatus): NodeMetrics
   };
   const timings = { batch: timing('batch'), flush: timing('flush'), quota: timing('quota') };
   return { registry, timings, server: serve(registry, status) };
+}
+
+/** Adds the time at which the certificate expires, since nothing renews it. */
+export function addExpiry(registry: Registry, { cert }: Credentials): void {
+  const name = 'compart_certificate_expiry_timestamp_seconds';
+  const gauge = new Gauge({ name, help: 'When the certificate expires.', registers: [registry] });
+  gauge.set(Date.parse(new X509Certificate(cert).validTo) / 1000);
 }
 
 /** Returns the user and system CPU time of this process, in microseconds. */

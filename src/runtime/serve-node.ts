@@ -21,7 +21,7 @@ import type { RuntimeLimits } from './limits.ts';
 import { type Disk, folderDisk } from './log/disk.ts';
 import type { Durability } from './log/durable-log.ts';
 import type { Logger } from './logger.ts';
-import { nodeMetrics } from './metrics.ts';
+import { addExpiry, nodeMetrics } from './metrics.ts';
 import type { Batching } from './node/dispatcher.ts';
 import type { EvaluatorFactory } from './node/evaluator.ts';
 import { type HostFailure, NodeHost } from './node/host.ts';
@@ -113,6 +113,7 @@ export async function serveNode(
     return err({ kind: 'log', message: `cannot use ${folder}: ${reason}` });
   }
   const { registry, timings, server } = nodeMetrics(name, () => host.status());
+  if (credentials !== null) addExpiry(registry, credentials);
   const opened = NodeHost.open({
     ...settings,
     ...environment,

@@ -69,6 +69,21 @@ export function dataFolderOf({ program }: Topology, { role, member, part }: Topo
   return join('data', `${baseRole(program, role)}-${member}`, `${role}-${part}`);
 }
 
+/**
+ * The life of a durable node counts its starts in the high bits, and has the clock in the low 20.
+ * Two copies of one folder thus begin different lives, of which neither follows the other.
+ */
+const lifeStep = 2 ** 20;
+
+export function nextLife(life: number, nowMs: number): number {
+  return (Math.floor(life / lifeStep) + 1) * lifeStep + (nowMs % lifeStep);
+}
+
+/** Returns true if a durable node's `life` is `known`, or can have come after it. */
+export function mayFollow(life: number, known: number): boolean {
+  return life === known || life >= nextLife(known, 0);
+}
+
 /** Returns the record of a folder in which no node has started yet. */
 export function newVolume(node: string, plan: string): VolumeRecord {
   const counters = { starts: 0, life: -1, incarnation: -1 };

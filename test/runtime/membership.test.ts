@@ -152,13 +152,11 @@ describe('a folder that is not the latest one', () => {
     expect(cluster.process('store:0').failure).toContain('front:1 knew this node');
   });
 
-  test('a copy from before two restarts is refused for good', () => {
+  test('a copy from before a restart is refused for good', () => {
     const cluster = loaded(replicated);
     const backup = copyOf(cluster.process('store:0').disk);
-    for (const _ of [1, 2]) {
-      cluster.restart('store:0');
-      cluster.run(200);
-    }
+    cluster.restart('store:0');
+    cluster.run(200);
     cluster.restart('store:0', backup);
     cluster.run(2000);
     expect(cluster.process('store:0').failure).toContain('this folder is an old copy');
@@ -173,6 +171,21 @@ describe('a folder that is not the latest one', () => {
     expect(() => cluster.restart('store:1', disk)).toThrow(
       'the durable state of this node is lost',
     );
+  });
+
+  test('a process without durable state cannot displace its successor', () => {
+    const cluster = loaded(replicated);
+    const before = cluster.process('front:1');
+    cluster.restart('front:1');
+    cluster.run(500);
+    before.isStopped = false;
+    cluster.processes.push(before);
+    cluster.run(2000);
+    expect(before.failure).toContain('has seen a later start');
+    expect(statusOf(cluster, 'front:1')).toMatchObject({
+      connected: true,
+      counters: { reconnects: 0 },
+    });
   });
 
   test('a node without durable state may come back with an empty one', () => {

@@ -15,7 +15,7 @@ import { defined } from '../../base/assert.ts';
 import { hubOf, sendsBetween, type Topology, type TopologyNode } from '../../exec/topology.ts';
 import { roleNamed } from '../../ir/schema.ts';
 import type { ProcessIdentity, Refused } from '../../wire/handshake.ts';
-import type { VolumeRecord } from '../volume.ts';
+import { mayFollow, type VolumeRecord } from '../volume.ts';
 
 /** The node's `node.json`. */
 export interface VolumeStore {
@@ -185,7 +185,7 @@ export class Membership {
     // A hello from a dead process can arrive late. Treating it as a new process would reset the
     // count of its successor, whose messages would then be delivered twice.
     const latest = known?.life ?? this.#latest.get(peer.index) ?? 0;
-    if (life < latest) {
+    if (known === undefined ? life < latest : !mayFollow(life, latest)) {
       return { reason: 'stale-process', detail: `${peer.name} is at life ${latest}, not ${life}` };
     }
     this.#latest.set(peer.index, life);

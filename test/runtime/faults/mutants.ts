@@ -202,10 +202,10 @@ const wire: readonly Mutant[] = [
     testFile: unit('hostile-peers'),
   },
   {
-    name: 'an earlier life is accepted',
+    name: 'an old copy of a folder is accepted',
     file: 'src/runtime/node/membership.ts',
-    edits: edit('if (life < latest) {', 'if (life < 0) {'),
-    test: 'a copy from before two restarts',
+    edits: edit('!mayFollow(life, latest)', 'life < latest'),
+    test: 'a copy from before a restart',
     testFile: unit('membership'),
   },
   {
