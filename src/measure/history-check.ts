@@ -51,6 +51,42 @@ export function checkHistory(
 }
 
 /**
+ * Checks a run on a store that may already hold data. A key's earlier value is what a read returned
+ * before the run wrote to it, or else the first value that the run did not write. The returned
+ * history begins with a write of each such value.
+ */
+export function checkLaterHistory(
+  recorded: readonly ClientEvent[],
+  totals: LoadTotals,
+): { readonly events: readonly ClientEvent[]; readonly verdict: HistoryVerdict } {
+  const earlier: ClientEvent[] = [];
+  let problem: string | null = null;
+  for (const [key, group] of groupBy(recorded, (event) => event.key)) {
+    const own = new Set(group.flatMap(({ f, value }) => (f === 'write' ? [value] : [])));
+    const firstWrite = group.find(({ f }) => f === 'write');
+    const unwritten = firstWrite === undefined ? group.length : group.indexOf(firstWrite);
+    const [value = null, ...later] = group.flatMap((event, at) => {
+      const isRead = event.f === 'read' && event.type === 'ok';
+      return isRead && (at < unwritten || !own.has(event.value)) ? [event.value] : [];
+    });
+    const foreign = later.find((each) => each !== null && each !== value);
+    if (foreign !== undefined) {
+      problem ??= `key ${key} changed to ${foreign}, which this run did not write; the check needs its keys to itself`;
+    }
+    if (value === null) continue;
+    const write = { process: 'earlier', f: 'write', key, value } as const;
+    earlier.push({ ...write, type: 'invoke' }, { ...write, type: 'ok' });
+  }
+  const events = [...earlier, ...recorded];
+  const verdict = checkHistory(events, totals);
+  const isUndecided = problem !== null && totals.contradictory === 0;
+  return {
+    events,
+    verdict: isUndecided ? { ...verdict, lost: 0, verdict: 'unknown', problem } : verdict,
+  };
+}
+
+/**
  * Counts the acknowledged writes that a later read missed. A read misses a write if it returns no
  * value, or the value of a write that completed before that write began. Each value must be written
  * at most once.

@@ -12,7 +12,7 @@ import type { Prng } from '../base/prng.ts';
 import { equalValues, type Fact } from '../exec/value.ts';
 import type { Program } from '../ir/program.ts';
 import { channelNamed } from '../ir/schema.ts';
-import { type Command, commandOn, drawCommand } from '../sim/workload.ts';
+import { type Command, commandOn, type DrawContext, drawCommand } from '../sim/workload.ts';
 import { LatencyHistogram } from './latency-histogram.ts';
 import type { Load, LoadReading, RetryPolicy } from './load-protocol.ts';
 import type { Recorder } from './recorder.ts';
@@ -30,6 +30,11 @@ export interface LoadGeneratorOptions {
   /** Returns false if the request could not be sent. */
   readonly send: (channel: string, member: number, fact: Fact) => boolean;
   readonly recorder: Recorder | null;
+  /**
+   * Set for a deployment with a past: the first client's id, and the source of request ids. New
+   * commands then go to the member that last answered a retry, because another may be down.
+   */
+  readonly deployed?: { readonly firstClient: number; readonly nextId: () => number } | undefined;
 }
 
 interface Request {
@@ -45,6 +50,7 @@ interface Request {
 }
 
 interface Client {
+  /** The position among the clients of this generator. */
   readonly number: number;
   open: Request | null;
   /** Closed requests that may still get replies, newest first. */
@@ -143,13 +149,14 @@ export class LoadGenerator {
 
   /** Handles a reply that process `node` sent to client `number`. */
   receive(number: number, channel: string, fact: Fact, node: number): void {
-    const client = this.#clients[number];
+    const client = this.#clients[number - (this.#options.deployed?.firstClient ?? 0)];
     const member = this.#options.memberOf(node);
     const open = client?.open ?? null;
     if (client === undefined) this.#totals.stray += 1;
     else if (open?.command.isAnswer(channel, fact) === true) {
       open.repliedBy.push(member);
       open.answer = fact;
+      if (open.attempts > 1 && this.#options.deployed !== undefined) this.#target = open.member;
       this.#close(client, open, 'ok');
     } else {
       const earlier = client.recent.find(({ command }) => command.isAnswer(channel, fact));
@@ -186,7 +193,7 @@ export class LoadGenerator {
   /**
    * Takes a reading and resets the latency histogram. The caller adds the timestamp and CPU time.
    */
-  read(): Omit<LoadReading, 'atMs' | 'cpuUs'> {
+  read(): Omit<LoadReading, 'atMs' | 'cpuUs' | 'disconnected'> {
     return {
       latency: this.#latency.take(),
       totals: { ...this.#totals },
@@ -236,23 +243,26 @@ export class LoadGenerator {
   }
 
   #draw(client: Client, intended: number): void {
-    const { program, prng, members } = this.#options;
-    const id = this.#totals.issued;
-    const command = drawCommand(program, { client: client.number, id, prng, members });
+    const command = drawCommand(this.#options.program, this.#drawContext(client));
     if (command !== null) this.#issue(client, command, intended);
+  }
+
+  #drawContext({ number }: Client): DrawContext {
+    const { prng, members, deployed } = this.#options;
+    const id = deployed?.nextId() ?? this.#totals.issued;
+    return { client: number + (deployed?.firstClient ?? 0), id, prng, members };
   }
 
   /** Reads all keys concurrently, with one free client per key. Workloads have few keys. */
   #audit(): void {
-    const { program, prng, members, now } = this.#options;
+    const { program, now } = this.#options;
     const reads = (program.history?.operations ?? []).filter(({ kind }) => kind === 'read');
     const channel = reads[0]?.call.relation;
     if (channel === undefined) return;
     const free = this.#clients.filter(({ open }) => open === null);
     const keys = Math.min(program.workload?.keys ?? 0, free.length);
     for (const [key, client] of free.slice(0, keys).entries()) {
-      const draw = { client: client.number, id: this.#totals.issued, prng, members };
-      const command = commandOn(program, channel, key, draw);
+      const command = commandOn(program, channel, key, this.#drawContext(client));
       if (command !== null) this.#issue(client, command, now());
     }
   }

@@ -4,16 +4,19 @@
  */
 
 import { appendFileSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { defined } from '../base/assert.ts';
 import { Prng } from '../base/prng.ts';
+import { idsFromClock } from '../client/connect.ts';
 import { ClientConnection } from '../client/connection.ts';
-import { wireTopology } from '../exec/topology.ts';
+import { type Topology, wireTopology } from '../exec/topology.ts';
 import { importFunctions } from '../runtime/functions-file.ts';
 import { defaultRuntimeLimits } from '../runtime/limits.ts';
+import { makeFolder } from '../runtime/make-folder.ts';
 import { dialer, systemClock, wallClockMs } from '../wire/sockets.ts';
 import type { Address } from '../wire/stream.ts';
-import { checkHistory } from './history-check.ts';
+import { checkHistory, checkLaterHistory } from './history-check.ts';
 import { LoadGenerator } from './load-generator.ts';
 import type { FromLoad, Load, LoadControl, StartLoad, ToLoad } from './load-protocol.ts';
 import { Recorder } from './recorder.ts';
@@ -28,11 +31,14 @@ export const LOAD_ROLE = '--compart-load';
 /** A whole history may exceed the maximum length of a string. */
 const eventsPerWrite = 100_000;
 const progressMs = 250;
+const connectMs = 3000;
 /** The polling intervals for retries and timeouts, and for open-loop arrivals. */
 const pollMs = 5;
 const arrivalMs = 1;
 
 interface Running {
+  readonly topology: Topology;
+  readonly isDeployed: boolean;
   readonly generator: LoadGenerator;
   readonly connection: ClientConnection;
   readonly recorder: Recorder | null;
@@ -49,7 +55,7 @@ function sendToParent(message: FromLoad): void {
 }
 
 async function start(settings: StartLoad): Promise<void> {
-  const { program, retryPolicy, token } = settings;
+  const { program, retryPolicy, token, deployed } = settings;
   const functions = await importFunctions(settings.functionsFile);
   const topology = wireTopology(program, functions);
   const send = program.workload?.commands[0]?.send;
@@ -67,7 +73,7 @@ async function start(settings: StartLoad): Promise<void> {
     plan: settings.plan,
     addresses: () => addresses,
     role,
-    first: 0,
+    first: deployed?.firstClient ?? 0,
     count,
     token,
     onAnswer: (client, channel, fact, node) => generator.receive(client, channel, fact, node),
@@ -87,11 +93,24 @@ async function start(settings: StartLoad): Promise<void> {
     now: systemClock.now,
     send: (channel, member, fact) => connection.send(channel, member, fact),
     recorder,
+    deployed: deployed && { ...deployed, nextId: idsFromClock(() => Math.floor(wallClockMs())) },
   });
-  running = { generator, connection, recorder, load: null, isDraining: false };
+  const isDeployed = deployed !== undefined;
+  running = {
+    topology,
+    isDeployed,
+    generator,
+    connection,
+    recorder,
+    load: null,
+    isDraining: false,
+  };
   poll(running);
   reportProgress(running);
-  await connection.ready();
+  await new Promise<void>((resolve) => {
+    void connection.ready().then(resolve);
+    if (isDeployed) systemClock.after(connectMs, resolve);
+  });
   sendToParent({ kind: 'ready' });
 }
 
@@ -111,9 +130,14 @@ function reportProgress(state: Running): void {
   systemClock.after(progressMs, () => reportProgress(state));
 }
 
-function check({ recorder, generator }: Running, file: string): void {
-  const verdict = checkHistory(recorder?.events ?? null, generator.totals);
-  const kept = verdict.verdict === 'linearizable' ? [] : (recorder?.events ?? []);
+function check({ recorder, generator: { totals }, isDeployed }: Running, file: string): void {
+  const recorded = recorder?.events ?? null;
+  const { events, verdict } =
+    isDeployed && recorded !== null
+      ? checkLaterHistory(recorded, totals)
+      : { events: recorded ?? [], verdict: checkHistory(recorded, totals) };
+  const kept = verdict.verdict === 'linearizable' ? [] : events;
+  if (kept.length > 0) makeFolder(dirname(file));
   for (let at = 0; at < kept.length; at += eventsPerWrite) {
     const lines = kept.slice(at, at + eventsPerWrite).map((each) => `${JSON.stringify(each)}\n`);
     appendFileSync(file, lines.join(''), { flag: at === 0 ? 'w' : 'a' });
@@ -121,10 +145,15 @@ function check({ recorder, generator }: Running, file: string): void {
   sendToParent({ kind: 'checked', verdict });
 }
 
-function sendReading({ generator }: Running): void {
+function sendReading({ generator, connection, topology }: Running): void {
   const { user, system } = process.cpuUsage();
   const atMs = wallClockMs();
-  sendToParent({ kind: 'reading', reading: { ...generator.read(), atMs, cpuUs: user + system } });
+  const problems = topology.nodes.flatMap(({ index, name }) => {
+    const problem = connection.problemOf(index);
+    return problem === null ? [] : [[name, problem]];
+  });
+  const extra = { atMs, cpuUs: user + system, disconnected: Object.fromEntries(problems) };
+  sendToParent({ kind: 'reading', reading: { ...generator.read(), ...extra } });
 }
 
 function stop(): void {

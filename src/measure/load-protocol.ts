@@ -32,7 +32,7 @@ export interface StartLoad {
   readonly plan: string;
   /** Null if the deployment is insecure. */
   readonly credentials: Credentials | null;
-  /** The number of clients that this generator runs, starting at client 0. */
+  /** The number of clients that this generator runs. */
   readonly clients: number;
   readonly addresses: readonly (Address | null)[];
   readonly seed: number;
@@ -43,6 +43,11 @@ export interface StartLoad {
   readonly retryPolicy: RetryPolicy;
   /** True if the generator keeps its reads and writes for a later `check`. */
   readonly records: boolean;
+  /**
+   * Set for a deployment that the benchmark did not start. It may hold data and request ids of
+   * earlier runs, and some of its nodes may be down. Otherwise the clients start at 0.
+   */
+  readonly deployed?: { readonly firstClient: number };
 }
 
 export interface RetryPolicy {
@@ -71,7 +76,10 @@ export type LoadControl =
   | { readonly kind: 'check'; readonly file: string };
 
 export type FromLoad =
-  /** The generator is connected to every node that exchanges messages with clients. */
+  /**
+   * The generator is connected to every node that exchanges messages with clients. With `deployed`,
+   * it waits for that only for a few seconds.
+   */
   | { readonly kind: 'ready' }
   | { readonly kind: 'reading'; readonly reading: LoadReading }
   /** Sent a few times per second, for progress displays. */
@@ -104,6 +112,8 @@ export interface LoadReading {
   readonly waiting: number;
   /** The generator's user and system CPU time so far, in microseconds. */
   readonly cpuUs: number;
+  /** By name of a node that faces clients: why the generator is not connected to it. */
+  readonly disconnected: Readonly<Record<string, string>>;
 }
 
 export interface HistoryVerdict {

@@ -1,6 +1,6 @@
 /** Tests that correct client histories pass the check and that each kind of violation is found. */
 import { expect, test } from 'vitest';
-import { checkHistory } from '../../src/measure/history-check.ts';
+import { checkHistory, checkLaterHistory } from '../../src/measure/history-check.ts';
 import type { ClientEvent } from '../../src/verify/history/client-history.ts';
 
 const none = {
@@ -89,3 +89,15 @@ test.each([
     expect(checkHistory(null, { ...none, ...totals })).toMatchObject(expected);
   },
 );
+
+test.each([
+  ['an earlier value is read', ['r1 old', 'w1 a', 'r2 a'], 'linearizable', 0],
+  ['it is first read during a write', ['w1? a', 'r2 old', 'w1! a', 'r2 a'], 'linearizable', 0],
+  ['the run writes it again', ['r1 a', 'w1 a', 'r2 a'], 'linearizable', 0],
+  ['it comes back after a write', ['r1 old', 'w1 a', 'r2 old'], 'violated', 1],
+  ['it comes back and was never read', ['w1 a', 'r2 old'], 'violated', 1],
+  ['it vanishes', ['r1 old', 'r2'], 'violated', 1],
+  ['someone else writes', ['r1 old', 'w1 a', 'r2 other'], 'unknown', 0],
+])('on a store that holds data, %s', (_, lines, verdict, lost) => {
+  expect(checkLaterHistory(historyOf(lines), none).verdict).toMatchObject({ verdict, lost });
+});

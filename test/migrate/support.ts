@@ -104,7 +104,13 @@ export class Run {
   constructor({ program }: Lineage, options: RunOptions) {
     const { seed, commands, earlier = 0, images = new Map(), functions = {} } = options;
     const deployment = deploy(program, { ...defaultDeployOptions, clients, functions });
-    const faults = { faults: [], keptFaults: null, victim: null, rates: defaultFaultRates };
+    const faults = {
+      faults: [],
+      keptFaults: null,
+      victim: null,
+      incarnations: 'joint' as const,
+      rates: defaultFaultRates,
+    };
     this.#options = options;
     this.simulator = new Simulator(
       deployment,

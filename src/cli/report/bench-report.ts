@@ -29,7 +29,10 @@ export function benchReport(
   const share = `${(100 * measured.share).toFixed(measured.share < 0.1 ? 1 : 0)} % of a core`;
   const rounds = counted(original.measured.rounds.length, 'round');
   const method = `${rounds}; every process had ${share}, and capacity is scaled to a whole core`;
-  const histories = [historyText('original', original), historyText('plan', optimized)];
+  const histories = [
+    `original: ${historyText(original.history)}`,
+    `plan: ${historyText(optimized.history)}`,
+  ];
   return [
     ...verdictLines(verdict, tones[verdict], verdictSentence(document), stream),
     '',
@@ -109,11 +112,11 @@ function roleTable({ original, optimized }: BenchDocument): readonly string[] {
   return table(rows, ['left', 'left', 'right', 'right']);
 }
 
-function historyText(name: string, { history }: BenchSide): string {
-  if (history === undefined) return `${name}: not checked, because the run was interrupted`;
+export function historyText(history: BenchSide['history']): string {
+  if (history === undefined) return 'not checked, because the run was interrupted';
   const { commands, lost, duplicated, verdict, object, problem } = history;
   const isConsistent = verdict === 'linearizable' && object === 'request';
   const counts = `${grouped(commands)} commands, ${lost} lost, ${duplicated} duplicated`;
   const outcome = isConsistent ? 'consistent replies' : verdict;
-  return `${name}: ${outcome}; ${counts}${problem === null ? '' : `; ${problem}`}`;
+  return `${outcome}; ${counts}${problem === null ? '' : `; ${problem}`}`;
 }

@@ -18,6 +18,7 @@ import { reportStream, textOf } from '../../report/common.ts';
 import { describeSystemError } from '../../system-error.ts';
 import { watchInterrupts } from '../../terminal/interrupt.ts';
 import { Countdown, localHost } from '../../terminal/measurement-host.ts';
+import { benchDeployed } from './deployed.ts';
 import { type BenchDocument, benchDocument } from './document.ts';
 import { type BenchFlags, readBenchFlags } from './options.ts';
 
@@ -38,6 +39,14 @@ export async function benchCommand(
   };
   const options = await readBenchFlags(flags);
   if (options.kind === 'err') return reportFailure(terminal, options.error, flags.json);
+  if (flags.peers !== undefined) {
+    const folderOf = (program: string): string => flags.folder ?? freshFolder(program);
+    const run = { file, peersFile: flags.peers, flags, options: options.value, folderOf, fail };
+    return benchDeployed(context, run);
+  }
+  if (flags.credentials !== undefined || flags.insecure) {
+    return fail('--credentials and --insecure need --peers', EXIT.input);
+  }
   const writable = flags.plot === undefined ? null : checkWritable(flags.plot);
   if (writable?.kind === 'err') return reportFailure(terminal, writable.error, flags.json);
   const input = await obtainPlan(context, file, flags);

@@ -1,7 +1,7 @@
 /** The flags of `bench`: their help text, and their validation. */
 
 import { resolve } from 'node:path';
-import type { Command } from 'commander';
+import { type Command, Option } from 'commander';
 import type { Diagnostic } from '../../../base/diagnostic.ts';
 import { err, ok, type Result } from '../../../base/result.ts';
 import type { CapacitySettings } from '../../../measure/capacity.ts';
@@ -29,6 +29,18 @@ import {
 const defaultWindowSeconds = 3;
 const defaultRounds = 8;
 
+/** The flags that mean nothing for a deployment that `bench` does not start. */
+const localOnly = [
+  'machines',
+  'routeClients',
+  'model',
+  'batching',
+  'durability',
+  'cap',
+  'repeats',
+  'plot',
+];
+
 /** Adds the command without its action, which `program.ts` loads on demand. */
 export function defineBench(program: Command): Command {
   return program
@@ -41,7 +53,8 @@ the same share of a core. The default run takes at most 3 minutes.
 
   optimize bench paxos.ir
   optimize bench voting.ir --machines 26 --repeats 20
-  optimize bench latest --plot latest.svg`,
+  optimize bench latest --plot latest.svg
+  optimize bench plan.json --peers peers.json --credentials clients/client`,
     )
     .argument('<plan>', 'a program, a plan, or latest')
     .optionsGroup('When the input is a program:')
@@ -59,6 +72,15 @@ the same share of a core. The default run takes at most 3 minutes.
       defaultDeploymentOptions.durability,
     )
     .option('--cap <percent>', 'share of a core per process (default: the most that fits)')
+    .optionsGroup('A deployment that is already running:')
+    .addOption(
+      new Option(
+        '--peers <file>',
+        'load its nodes instead; this overwrites the keys of the workload',
+      ).conflicts(localOnly),
+    )
+    .option('--credentials <folder>', 'one client identity, which no other process uses')
+    .option('--insecure', 'connect to nodes that run with --insecure', false)
     .optionsGroup('Load:')
     .option('--clients <n>', 'closed-loop clients (default: enough to saturate each side)')
     .option('--duration <seconds>', `length of a window (default: ${defaultWindowSeconds})`)
@@ -76,6 +98,9 @@ export interface BenchFlags extends PlanFlags {
   readonly batching: string;
   readonly durability: string;
   readonly cap?: string;
+  readonly peers?: string;
+  readonly credentials?: string;
+  readonly insecure: boolean;
   readonly clients?: string;
   readonly duration?: string;
   readonly repeats?: string;
