@@ -33,6 +33,8 @@ export interface CapacitySettings {
   readonly measuresLatency: boolean;
   /** The folder receives the logs and data of each program in a subfolder of its name. */
   readonly deployment: DeploymentOptions;
+  /** Returns the options that differ for the program with this name. */
+  readonly overrides?: (name: string) => Partial<DeploymentOptions>;
 }
 
 /** The machine that runs the measurement. */
@@ -166,7 +168,7 @@ class Run {
 
   async #start(name: string, program: Program): Promise<void> {
     this.#step(`start the ${name}`, startMs);
-    const { deployment } = this.#settings;
+    const deployment = { ...this.#settings.deployment, ...this.#settings.overrides?.(name) };
     // The final audit needs one client per key.
     const keys = Math.min(program.workload?.keys ?? 0, deployment.clients);
     const clients = Math.max(this.#settings.clients ?? clientsMax, keys);

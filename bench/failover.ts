@@ -1,0 +1,70 @@
+/**
+ * Measures how long Paxos gives no answer through its gateway after SIGKILL of the leader. `run`
+ * restarts the process, as a cluster would.
+ *
+ *     npm run build && npx tsx bench/failover.ts [PLAN] [--kills 10] [--clients 16]
+ *
+ * The leader is the proposer whose member sent the most messages in the seconds before.
+ */
+import { resolve } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { parseArgs } from 'node:util';
+import { at, defined } from '../src/base/assert.ts';
+import { sampleOf, scrape } from '../src/measure/cpu-meter.ts';
+import { median } from '../src/measure/statistics.ts';
+import { eventually, type HttpStore, Lab, putFor } from './http-service.ts';
+import { headerLines, tableLine } from './markdown-table.ts';
+
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
+  options: {
+    kills: { type: 'string', default: '10' },
+    clients: { type: 'string', default: '16' },
+  },
+});
+
+const load = { clients: Number(values.clients), bytes: 16 };
+const beforeMs = 1000;
+const afterMs = 7000;
+
+/** Puts load on the store, and returns the member of `proposer` that sends the most under it. */
+async function findLeader(lab: Lab, store: HttpStore): Promise<number> {
+  const parts = lab.nodesOf('paxos').filter(({ role }) => role.startsWith('proposer'));
+  const sent: number[] = [];
+  const count = async (sign: number): Promise<void> => {
+    for (const { name, member } of parts) {
+      const page = await scrape(defined(store.metrics.get(name), 'a node has metrics'));
+      if (page.kind === 'err') throw new Error(page.error);
+      const total = sampleOf(page.value, 'compart_messages_sent_total');
+      sent[member] = (sent[member] ?? 0) + sign * defined(total, 'a node counts its messages');
+    }
+  };
+  await count(-1);
+  await putFor(store, { ...load, seconds: 3 });
+  await count(1);
+  return sent.indexOf(Math.max(...sent));
+}
+
+await Lab.run(async (lab) => {
+  const [file] = positionals;
+  const store = await lab.startPaxos('paxos', file === undefined ? 'paxos.ir' : resolve(file));
+  const gaps: number[] = [];
+  console.log(headerLines(['killed', 'longest time without an answer', 'failed requests']));
+  while (gaps.length < Number(values.kills)) {
+    const member = await eventually('the proposers are up', () => findLeader(lab, store));
+    const leader = lab
+      .nodesOf('paxos')
+      .find((node) => node.role === 'proposer' && node.member === member);
+    const { name, pid } = defined(leader, 'the plan keeps a role named `proposer`');
+    const running = putFor(store, { ...load, seconds: (beforeMs + afterMs) / 1000 });
+    await sleep(beforeMs);
+    const killedAt = performance.now();
+    process.kill(pid, 'SIGKILL');
+    const { answeredAt, failed } = await running;
+    const times = [killedAt, ...answeredAt.filter((time) => time > killedAt), performance.now()];
+    const gap = times.slice(1).reduce((most, time, i) => Math.max(most, time - at(times, i)), 0);
+    gaps.push(gap);
+    console.log(tableLine([name, `${gap.toFixed(0)} ms`, failed]));
+  }
+  console.log(`\nmedian ${median(gaps).toFixed(0)} ms, longest ${Math.max(...gaps).toFixed(0)} ms`);
+});

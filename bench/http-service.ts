@@ -1,0 +1,187 @@
+/** What `etcd.ts` and `failover.ts` share: Paxos behind its gateway, and an HTTP load generator. */
+import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
+import { mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs';
+import { Agent, request } from 'node:http';
+import { type AddressInfo, createServer } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
+import { parsePeers } from '../src/wire/peers.ts';
+import type { Address } from '../src/wire/stream.ts';
+
+const cli = fileURLToPath(new URL('../dist/src/cli/main.js', import.meta.url));
+const host = '127.0.0.1';
+const startMs = 90_000;
+
+/** A key-value store that takes puts over HTTP. */
+export interface HttpStore {
+  readonly port: number;
+  readonly path: string;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body: (key: number, value: string) => string;
+  /** Where each process serves `/metrics`, by name. */
+  readonly metrics: ReadonlyMap<string, Address>;
+}
+
+/** The temporary folder and the processes of one run. */
+export class Lab {
+  readonly folder: string = mkdtempSync(join(tmpdir(), 'compart-http-'));
+  readonly #children: ChildProcess[] = [];
+
+  /** Runs `work`, and then stops all processes. The folder with their logs is kept if it fails. */
+  static async run(work: (lab: Lab) => Promise<void>): Promise<void> {
+    const lab = new Lab();
+    for (const signal of ['SIGINT', 'SIGTERM']) {
+      process.once(signal, () => {
+        lab.#signal();
+        process.kill(process.pid, signal);
+      });
+    }
+    try {
+      await work(lab);
+    } catch (thrown) {
+      throw new Error(`the run failed; its logs are in ${lab.folder}`, { cause: thrown });
+    } finally {
+      await Promise.all(lab.#signal().map((child) => once(child, 'exit')));
+    }
+    rmSync(lab.folder, { recursive: true });
+  }
+
+  start(name: string, command: string, args: readonly string[], env: object = {}): void {
+    const log = openSync(join(this.folder, `${name}.log`), 'w');
+    const options = { cwd: this.folder, env: { ...process.env, ...env } };
+    this.#children.push(spawn(command, args, { ...options, stdio: ['ignore', log, log] }));
+  }
+
+  /** Optimizes Paxos with the default settings, and returns the plan's path. */
+  optimizePaxos(): string {
+    const args = [cli, 'paxos.ir', '-o', 'plan.json'];
+    execFileSync(process.execPath, args, { cwd: this.folder, stdio: 'ignore' });
+    return join(this.folder, 'plan.json');
+  }
+
+  /** Starts `run` and `gateway` with their defaults, which include TLS and flushing to disk. */
+  async startPaxos(name: string, file: string): Promise<HttpStore> {
+    const folder = join(this.folder, name);
+    const peersFile = join(folder, 'peers.json');
+    this.start(name, process.execPath, [cli, 'run', file, '--folder', folder]);
+    const peers = await eventually(`${name} starts`, async () => {
+      const names = this.nodesOf(name).map((node) => node.name);
+      const parsed = parsePeers(readFileSync(peersFile, 'utf8'), names);
+      if (parsed.kind === 'err') throw new Error(parsed.error);
+      return parsed.value;
+    });
+    const [port = 0] = await freePorts(1);
+    const token = randomUUID();
+    const identity = join(folder, 'credentials', 'clients', 'gateway-0');
+    const flags = ['--peers', peersFile, '--credentials', identity, '--listen', `${host}:${port}`];
+    const args = [cli, 'gateway', file, ...flags];
+    this.start(`${name}-gateway`, process.execPath, args, { COMPART_TOKEN: token });
+    const nodes = [...peers].flatMap(([node, { metrics }]) =>
+      metrics === null ? [] : [[node, metrics] as const],
+    );
+    const store: HttpStore = {
+      port,
+      path: '/v1/put',
+      headers: { authorization: `Bearer ${token}` },
+      body: (k, v) => JSON.stringify({ k, v }),
+      metrics: new Map([...nodes, ['gateway', loopback(port)]]),
+    };
+    await eventually(`${name} answers`, () => post(store, store.body(0, 'first'), false));
+    return store;
+  }
+
+  /** Returns the nodes of a deployment as they are now. */
+  nodesOf(name: string): readonly { name: string; role: string; member: number; pid: number }[] {
+    return JSON.parse(readFileSync(join(this.folder, name, 'deployment.json'), 'utf8')).nodes;
+  }
+
+  #signal(): readonly ChildProcess[] {
+    return this.#children.filter((child) => child.kill('SIGTERM'));
+  }
+}
+
+export function loopback(port: number): Address {
+  return { kind: 'tcp', host, port };
+}
+
+export async function freePorts(count: number): Promise<readonly number[]> {
+  const servers = Array.from({ length: count }, () => createServer().listen(0, host));
+  await Promise.all(servers.map((server) => once(server, 'listening')));
+  const ports = servers.map((server) => (server.address() as AddressInfo).port);
+  await Promise.all(servers.map((server) => once(server.close(), 'close')));
+  return ports;
+}
+
+/** Repeats `attempt` until it succeeds, and throws if it has not done so in time. */
+export async function eventually<T>(what: string, attempt: () => Promise<T>): Promise<T> {
+  const deadline = performance.now() + startMs;
+  for (;;) {
+    try {
+      return await attempt();
+    } catch (cause) {
+      if (performance.now() > deadline) throw new Error(`gave up waiting until ${what}`, { cause });
+    }
+    await sleep(250);
+  }
+}
+
+/** Sends one request, and returns the response's body. Rejects unless its status is 200. */
+export function post(
+  { port, path, headers }: Pick<HttpStore, 'port' | 'path' | 'headers'>,
+  body: string,
+  agent: Agent | false,
+): Promise<string> {
+  const all = { ...headers, 'content-type': 'application/json' };
+  return new Promise((resolve, reject) => {
+    const sent = request({ host, port, path, method: 'POST', headers: all, agent }, (response) => {
+      let text = '';
+      response.on('data', (chunk) => {
+        text += chunk;
+      });
+      response.on('error', reject);
+      response.on('end', () =>
+        response.statusCode === 200 ? resolve(text) : reject(new Error(text)),
+      );
+    });
+    sent.on('error', reject).end(body);
+  });
+}
+
+export interface PutLoad {
+  readonly clients: number;
+  readonly bytes: number;
+  readonly seconds: number;
+}
+
+/**
+ * Runs closed-loop clients that put to 100 keys, each over a connection of its own. Returns the time
+ * of each answer on the clock of `performance.now`, and the number of failed requests.
+ */
+export async function putFor(
+  store: HttpStore,
+  { clients, bytes, seconds }: PutLoad,
+): Promise<{ readonly answeredAt: readonly number[]; readonly failed: number }> {
+  const agent = new Agent({ keepAlive: true });
+  const end = performance.now() + 1000 * seconds;
+  const answeredAt: number[] = [];
+  let [sent, failed] = [0, 0];
+  const client = async (): Promise<void> => {
+    while (performance.now() < end) {
+      sent += 1;
+      try {
+        await post(store, store.body(sent % 100, String(sent).padStart(bytes, 'v')), agent);
+        answeredAt.push(performance.now());
+      } catch {
+        failed += 1;
+        await sleep(10);
+      }
+    }
+  };
+  await Promise.all(Array.from({ length: clients }, client));
+  agent.destroy();
+  return { answeredAt, failed };
+}
