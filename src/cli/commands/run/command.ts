@@ -17,7 +17,7 @@ import { commandMessages } from '../../messages.ts';
 import { describeSystemError } from '../../system-error.ts';
 import { watchShutdown } from '../../terminal/shutdown.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
-import type { StartHttp } from './http.ts';
+import { prepareHttp, type StartHttp } from './http.ts';
 import { type RunLoad, startLoad } from './load.ts';
 import { type RunFlags, type RunOptions, readRunFlags } from './options.ts';
 import { RunView, repaint, runDocument, startedLines } from './view.ts';
@@ -41,8 +41,7 @@ export async function runCommand(
   const ports = checkPorts(program, deployment);
   if (ports !== null) return reportFailure(terminal, inputError(ports), flags.json);
   const port = options.value.http;
-  const http =
-    port === null ? null : (await import('./http.ts')).prepareHttp(read.value, port, functions);
+  const http = port === null ? null : prepareHttp(read.value, port, functions);
   if (http?.kind === 'err') return reportFailure(terminal, http.error, flags.json);
   const startHttp = http?.value ?? null;
   const folder = options.value.folder ?? freshFolder(program.name);
