@@ -41,7 +41,7 @@ export interface MembershipOptions {
 const notReady: Refused = { reason: 'not-ready', detail: 'the member is starting' };
 
 /** Returns true if the node keeps facts on disk. */
-export function isDurable({ program }: Topology, { role }: TopologyNode): boolean {
+function isDurable({ program }: Topology, { role }: TopologyNode): boolean {
   return roleNamed(program, role)?.relations.some(({ durable }) => durable) === true;
 }
 
