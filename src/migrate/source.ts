@@ -59,7 +59,7 @@ export function openSource(folder: string): Result<Source, Refusal> {
     if (volume.value === null) continue;
     const node = { disk, volume: volume.value, stamp };
     const conflict = [...nodes.values()].map((other) => conflictOf(node, other)).find(Boolean);
-    if (conflict) return refuse('input', `${conflict}; keep only the folders of one deployment`);
+    if (conflict) return refuse('input', `${conflict}; keep only the current folders of one deployment`);
     nodes.set(volume.value.node, node);
   }
   const [first] = nodes.values();
@@ -132,10 +132,19 @@ function conflictOf(one: NodeFolder, other: NodeFolder): string | null {
   const both = `${other.disk.name} and ${one.disk.name}`;
   if (one.volume.plan !== other.volume.plan) return `${both} belong to different plans`;
   if (one.volume.node === other.volume.node) return `${both} both belong to ${one.volume.node}`;
-  const knowsAnother = ({ volume }: NodeFolder, { volume: { node, id } }: NodeFolder): boolean =>
-    (volume.peers[node]?.volume ?? id) !== id;
-  const areStrangers = knowsAnother(one, other) || knowsAnother(other, one);
-  return areStrangers ? `${both} belong to different deployments` : null;
+  return contradiction(one, other) ?? contradiction(other, one);
+}
+
+/** Applies the checks of the handshake, because the new volumes no longer show where they came from. */
+function contradiction({ disk, volume }: NodeFolder, witness: NodeFolder): string | null {
+  const { peers } = witness.volume;
+  const known = Object.hasOwn(peers, volume.node) ? peers[volume.node] : undefined;
+  if (known === undefined) return null;
+  if (known.volume !== volume.id) {
+    return `${witness.disk.name} knew ${volume.node} with another folder than ${disk.name}`;
+  }
+  if (known.life <= volume.life) return null;
+  return `${disk.name} is an old copy, since ${witness.disk.name} has seen a later start of ${volume.node}`;
 }
 
 const programRecord = z.object({

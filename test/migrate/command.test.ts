@@ -39,7 +39,7 @@ function writeDeployment(folder: string): void {
   const peers = Object.fromEntries(volumes.map(({ node, id }) => [node, { volume: id, life: 0 }]));
   for (const node of topology.nodes) {
     const disk = folderDisk(join(folder, dataFolderOf(topology, node)));
-    writeRecord(disk, { ...(volumes[node.index] ?? newVolume('', '')), peers });
+    writeRecord(disk, { ...(volumes[node.index] ?? newVolume('', '')), life: 0, peers });
     writeRecord(disk, programRecord(lineage));
     const [owner, codecs] = [{ plan, node: node.name }, diskCodecs(topology, node)];
     const opened = DurableLog.open({ disk, owner, codecs, durability: 'none', bytesMax: 1e6 });
@@ -133,7 +133,8 @@ test.each<[string, () => unknown, number, RegExp]>([
   ],
   ['a retired node', () => replace(`${first}/node.json`, 'null', '"lost"'), 4, /not be used: lost/],
   ['a node twice', () => fs.cpSync(first, 'old/copy', { recursive: true }), 2, /both belong to/],
-  ['nodes of two deployments', mixDeployments, 2, /belong to different deployments/],
+  ['nodes of two deployments', mixDeployments, 2, /knew server:1 with another folder/],
+  ['an old copy', () => replace(`${first}/node.json`, '"life": 0', '"life": -1'), 2, /old copy/],
   ['another program', () => replace('p.ir', 'persist seen', ''), 2, /ran another program/],
   ['other parameters', () => replace('p.ir', 'n = 2', 'n = 3'), 2, /give the target --set n=2/],
   ['a target with data', () => fs.mkdirSync('new/x', { recursive: true }), 2, /new is not empty/],
