@@ -59,7 +59,8 @@ export function openSource(folder: string): Result<Source, Refusal> {
     if (volume.value === null) continue;
     const node = { disk, volume: volume.value, stamp };
     const conflict = [...nodes.values()].map((other) => conflictOf(node, other)).find(Boolean);
-    if (conflict) return refuse('input', `${conflict}; keep only the current folders of one deployment`);
+    if (conflict)
+      return refuse('input', `${conflict}; keep only the current folders of one deployment`);
     nodes.set(volume.value.node, node);
   }
   const [first] = nodes.values();

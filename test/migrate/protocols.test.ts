@@ -3,10 +3,8 @@ import { afterAll, expect, test } from 'vitest';
 import { shippedText } from '../../bench/shipped.ts';
 import { publishedModel } from '../../cost-models/index.ts';
 import { defaultRules, rules } from '../../rules/index.ts';
-import { loadPlan } from '../../src/api/load.ts';
 import { Prng } from '../../src/base/prng.ts';
 import type { ExternalFunctions } from '../../src/exec/functions.ts';
-import { type OptimizeOptions, optimize } from '../../src/index.ts';
 import { printProgram } from '../../src/ir/print/program.ts';
 import type { Program } from '../../src/ir/program.ts';
 import { type Images, programDifference } from '../../src/migrate/state.ts';
@@ -24,22 +22,13 @@ import { randomProgramFor } from '../rules/support/fuzz.ts';
 import { shipped, shippedNames } from '../support/protocols.ts';
 import { soak } from '../support/tiers.ts';
 import { load } from '../verify/support.ts';
-import { asWritten, canonical, carry, plansBy, Run, withPartitions } from './support.ts';
+import { asWritten, canonical, carry, optimized, plansBy, Run, withPartitions } from './support.ts';
 
 const solver = createSolver({ workersMax: 1 });
 afterAll(() => solver.dispose());
 
 const isDurable = ({ roles }: Program): boolean =>
   roles.some(({ relations }) => relations.some(({ durable }) => durable));
-
-async function optimized(text: string, options: OptimizeOptions = {}): Promise<Lineage> {
-  const result = await optimize({ name: 'program.ir', text }, options);
-  if (result.kind === 'err') throw new Error(result.error[0]?.message);
-  const loaded = loadPlan(result.value.document, 'plan.json');
-  if (loaded.kind === 'err') throw new Error(loaded.error.diagnostics[0]?.message);
-  const { original, program, document } = loaded.value;
-  return { original, program, steps: document.trace };
-}
 
 const commands = 40;
 

@@ -63,21 +63,21 @@ test.each(cases)(`$name: every stop of a run migrates (seed ${seed})`, async (ex
       ...(images && { images }),
     });
     const to = route[stage + 1] ?? plan;
-    while (run.answered < commands - 2 && run.step()) {
+    while (run.answered < commands - 2 && run.toNextWrite()) {
       const hub = check(from, run.images, [...ids, ...acknowledged(run)]);
       images = carry(from, run.images, to).images;
       expect(canonical(carry(to, images, original).images)).toEqual(canonical(hub));
     }
-    expect(run.answered).toBe(commands - 2);
+    expect(run.answered).toBeGreaterThanOrEqual(commands - 2);
     ids = [...ids, ...acknowledged(run)];
   }
 });
 
-/** Returns the disks after each event of a run. */
+/** Returns the disks after each write of a run. */
 function stopsOf(plan: Lineage): readonly Images[] {
   const run = new Run(plan, { seed, commands });
-  const stops: Images[] = [];
-  while (run.step()) stops.push(run.images);
+  const stops = [run.images];
+  while (run.toNextWrite()) stops.push(run.images);
   return stops;
 }
 

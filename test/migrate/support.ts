@@ -1,10 +1,12 @@
 /** Builds plans step by step, and runs them in the simulator from the disks of a migration. */
+import { loadPlan } from '../../src/api/load.ts';
 import { at, defined } from '../../src/base/assert.ts';
 import { FactSet } from '../../src/exec/fact-set.ts';
 import type { ExternalFunctions } from '../../src/exec/functions.ts';
 import { initialState } from '../../src/exec/node.ts';
 import { defaultExecLimits } from '../../src/exec/node-code.ts';
 import { compareFacts, type Fact } from '../../src/exec/value.ts';
+import { type OptimizeOptions, optimize } from '../../src/index.ts';
 import { int } from '../../src/ir/expression.ts';
 import { printProgram } from '../../src/ir/print/program.ts';
 import type { Program } from '../../src/ir/program.ts';
@@ -28,6 +30,16 @@ const clients = 4;
 
 export function asWritten(original: Program): Lineage {
   return { original, program: original, steps: [] };
+}
+
+/** Returns the optimizer's plan, as read from its document. */
+export async function optimized(text: string, options: OptimizeOptions = {}): Promise<Lineage> {
+  const result = await optimize({ name: 'program.ir', text }, options);
+  if (result.kind === 'err') throw new Error(result.error[0]?.message);
+  const loaded = loadPlan(result.value.document, 'plan.json');
+  if (loaded.kind === 'err') throw new Error(loaded.error.diagnostics[0]?.message);
+  const { original, program, document } = loaded.value;
+  return { original, program, steps: document.trace };
 }
 
 /** Returns the plans that one application of a rule makes of a plan. */
@@ -136,6 +148,14 @@ export class Run {
     if (simulator.fault !== null) throw new Error(simulator.fault.message);
     const isDone = this.answered === this.#options.commands && simulator.isQuiescent;
     return !isDone && simulator.idleUs < 5_000_000 && simulator.advance();
+  }
+
+  /** Runs until a disk changes or a command is answered. Returns false if neither happens. */
+  toNextWrite(): boolean {
+    const mark = (): string => JSON.stringify([this.answered, ...this.images]);
+    const before = mark();
+    while (mark() === before) if (!this.step()) return false;
+    return true;
   }
 
   /** Runs until this many commands are answered, or to the end. */
