@@ -1,27 +1,21 @@
 /** `optimize migrate --from DIR --to DIR PLAN`: carries durable state to another plan. */
 
-import { missingFunctions } from '../../api/external-functions.ts';
-import { loadBounded } from '../../api/load.ts';
 import { sum } from '../../base/collections.ts';
 import { counted, grouped } from '../../base/counted.ts';
-import { err, ok, type Result } from '../../base/result.ts';
 import { findEdit } from '../../certify/chain.ts';
 import { defaultExecLimits } from '../../exec/node-code.ts';
 import { type Migration, migrate } from '../../migrate/migrate.ts';
 import type { Refusal } from '../../migrate/source.ts';
 import type { Holder } from '../../migrate/state.ts';
-import type { Lineage } from '../../runtime/volume.ts';
 import type { Context } from '../context.ts';
 import { EXIT, type ExitStatus } from '../exit-status.ts';
-import { errorDocument, type Failure, inputError, loadFailure, reportFailure } from '../failure.ts';
-import { noteShipped } from '../input/files.ts';
-import { rejectPlanFlags } from '../input/obtain-plan.ts';
-import { readPlanOrProgram } from '../input/read-plan.ts';
+import { errorDocument, type Failure, inputError, reportFailure } from '../failure.ts';
+import { readDeployable } from '../input/read-program.ts';
 import { readFunctionsFlag, readInteger, readSettings } from '../options/values.ts';
 import { field, nameList, reportStream, textOf, verdictLines } from '../report/common.ts';
 import { describeSystemError } from '../system-error.ts';
 import { table } from '../terminal/layout.ts';
-import type { Stream, Terminal } from '../terminal/terminal.ts';
+import type { Stream } from '../terminal/terminal.ts';
 
 export interface MigrateFlags {
   readonly from: string;
@@ -35,10 +29,11 @@ export interface MigrateFlags {
 const MIGRATION_SCHEMA = 'compart/migration@1';
 
 export async function migrateCommand(
-  { terminal }: Context,
+  context: Context,
   file: string,
   flags: MigrateFlags,
 ): Promise<ExitStatus> {
+  const { terminal } = context;
   const { from, to, json } = flags;
   const fail = (failure: Failure): ExitStatus => reportFailure(terminal, failure, json);
   const refused = ({ kind, message }: Refusal): ExitStatus => {
@@ -50,17 +45,19 @@ export async function migrateCommand(
   if (clients.kind === 'err') return fail(inputError(...clients.error));
   const functions = await readFunctionsFlag(flags.functions);
   if (functions.kind === 'err') return fail(inputError(...functions.error));
-  const read = await readTarget(terminal, file, flags);
+  const set = readSettings(flags.set);
+  if (set.kind === 'err') return fail(inputError(...set.error));
+  const read = await readDeployable(context, file, { set: set.value, functions: functions.value });
   if (read.kind === 'err') return fail(read.error);
-  const { edit, ...target } = read.value;
+  const target = read.value;
+  // An edited witness could send facts to partitions that never get their messages.
+  const edit = target.document === undefined ? null : findEdit(target.document);
   if (edit !== null) {
     return refused({
       kind: 'input',
       message: `${file} was edited: ${edit}; optimize the program again`,
     });
   }
-  const missing = missingFunctions(target.program, functions.value);
-  if (missing !== null) return fail(inputError(missing));
   const options = { clients: clients.value, functions: functions.value, limits: defaultExecLimits };
   let result: ReturnType<typeof migrate>;
   try {
@@ -79,29 +76,6 @@ export async function migrateCommand(
       : report(result.value, file, flags, terminal.out),
   );
   return EXIT.yes;
-}
-
-/** Reads a plan or an original. `edit` says why the witnesses of a plan cannot be relied on. */
-async function readTarget(
-  terminal: Terminal,
-  file: string,
-  flags: MigrateFlags,
-): Promise<Result<Lineage & { readonly edit: string | null }, Failure>> {
-  const read = await readPlanOrProgram(file);
-  if (read.kind === 'err') return read;
-  if (read.value.kind === 'plan') {
-    const { document, original, program } = read.value.plan;
-    const fixed = rejectPlanFlags(file, flags.set);
-    if (fixed !== null) return err(fixed);
-    return ok({ original, program, steps: document.trace, edit: findEdit(document) });
-  }
-  const set = readSettings(flags.set);
-  if (set.kind === 'err') return err(inputError(...set.error));
-  if (read.value.isShipped) noteShipped(terminal, file);
-  const loaded = loadBounded(read.value.source, set.value);
-  if (loaded.kind === 'err') return err(loadFailure(loaded.error));
-  const { program } = loaded.value;
-  return ok({ original: program, program, steps: [], edit: null });
 }
 
 function report(migration: Migration, file: string, flags: MigrateFlags, output: Stream): string {

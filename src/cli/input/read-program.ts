@@ -6,6 +6,7 @@ import { err, map, ok, type Result } from '../../base/result.ts';
 import type { ExternalFunctions } from '../../exec/functions.ts';
 import type { Program } from '../../ir/program.ts';
 import type { SourceTypes } from '../../ir/type.ts';
+import type { PlanDocument } from '../../plan/document.ts';
 import type { Lineage } from '../../runtime/volume.ts';
 import type { Context } from '../context.ts';
 import { type Failure, inputError, loadFailure, showDiagnostics } from '../failure.ts';
@@ -16,6 +17,8 @@ import { readPlanOrProgram } from './read-plan.ts';
 /** A program with its lineage, and with the records and enums of its source. */
 interface Loaded extends Lineage {
   readonly types: SourceTypes;
+  /** Present if the input was a plan. */
+  readonly document?: PlanDocument;
 }
 
 export interface RunnableOptions {
