@@ -19,8 +19,8 @@ import {
 } from '../../src/migrate/state.ts';
 import type { Lineage } from '../../src/runtime/volume.ts';
 import { defaultDeployOptions, deploy } from '../../src/sim/deployment.ts';
-import { defaultFaultRates } from '../../src/sim/faults.ts';
 import type { History } from '../../src/sim/history.ts';
+import { defaultSimulationOptions } from '../../src/sim/simulate.ts';
 import { Simulator } from '../../src/sim/simulator.ts';
 import type { Solver } from '../../src/smt/solver.ts';
 import { ruleNamed, stepsOf } from '../certify/support/steps.ts';
@@ -116,17 +116,17 @@ export class Run {
   constructor({ program }: Lineage, options: RunOptions) {
     const { seed, commands, earlier = 0, images = new Map(), functions = {} } = options;
     const deployment = deploy(program, { ...defaultDeployOptions, clients, functions });
-    const faults = {
-      faults: [],
-      keptFaults: null,
-      victim: null,
-      incarnations: 'joint' as const,
-      rates: defaultFaultRates,
-    };
     this.#options = options;
     this.simulator = new Simulator(
       deployment,
-      { seed, clients, commands: earlier + commands, ...faults, batchUs: 500, traceMax: 0 },
+      {
+        ...defaultSimulationOptions,
+        seed,
+        clients,
+        commands: earlier + commands,
+        batchUs: 500,
+        traceMax: 0,
+      },
       { onTick: () => undefined, onSend: () => undefined },
     );
     for (const { index, name, code, member } of deployment.processes) {
