@@ -24,8 +24,9 @@ test('Paxos keeps every acknowledged write through its plan and back', soak, asy
 
   const serve = async (origin: Lineage, folder: string, stage: number): Promise<void> => {
     const entry = compiledPath('src/runtime/node-process.ts');
-    // Up to 23 processes start at once, perhaps on two cores.
-    const cluster = new TestCluster(origin.program, entry, { folder, origin, startMs: 300_000 });
+    // Up to 23 processes start at once, perhaps on two cores, so they are spared the TLS handshakes.
+    const options = { folder, origin, startMs: 300_000, isSecure: false };
+    const cluster = new TestCluster(origin.program, entry, options);
     onTestFinished(() => cluster.remove());
     await cluster.start();
     const call = async (client: number, channel: string, ...args: (number | string)[]) => {
