@@ -65,7 +65,11 @@ function textOf(value: Value): string {
 }
 
 function sizeOf(of: Value): number {
-  return typeof of === 'string' ? [...of].length : elementsOf(of).length;
+  if (typeof of !== 'string') return elementsOf(of).length;
+  // Strings are well-formed, so each low surrogate is the second half of a character.
+  let size = of.length;
+  for (let at = 0; at < of.length; at++) if (of.charCodeAt(at) >> 10 === 0x37) size -= 1;
+  return size;
 }
 
 /** The elements of a list or set, or the keys of a map. */

@@ -12,7 +12,7 @@ import { wireTopology } from '../exec/topology.ts';
 import { lockFolder, lockHolder } from '../runtime/folder-lock.ts';
 import { folderDisk } from '../runtime/log/disk.ts';
 import { encodeSnapshot } from '../runtime/log/durable-log.ts';
-import { fileName } from '../runtime/log/log-files.ts';
+import { fileName, writeFileHeader } from '../runtime/log/log-files.ts';
 import { makeFolder } from '../runtime/make-folder.ts';
 import type { Lineage } from '../runtime/volume.ts';
 import {
@@ -23,6 +23,7 @@ import {
   recordBytes,
   VOLUME_FILE,
 } from '../runtime/volume.ts';
+import { ByteWriter } from '../wire/byte-writer.ts';
 import { planHash } from '../wire/plan-hash.ts';
 import { type Refusal, refuse, type Source } from './source.ts';
 import type { Images } from './state.ts';
@@ -68,6 +69,9 @@ export function targetFiles(
     if (image === undefined) continue;
     const log = { owner: { plan, node: name }, codecs: diskCodecs(topology, node) };
     add(fileName('snapshot', 1), encodeSnapshot(log, image));
+    const header = new ByteWriter();
+    writeFileHeader(header, log.owner);
+    add(fileName('log', 1), header.written());
   }
   return files;
 }

@@ -30,7 +30,7 @@ export interface VolumeRecord {
   /** The latest values of `ProcessIdentity.life` and `.incarnation`; -1 before the first start. */
   readonly life: number;
   readonly incarnation: number;
-  /** True once a majority of the node's peers have recorded `id`. */
+  /** True once a majority of the node's peers have recorded `id`. Some nodes need none. */
   readonly hasJoined: boolean;
   /** Why this folder must never be used again, or null. */
   readonly retired: string | null;

@@ -252,4 +252,12 @@ describe('a damaged log', () => {
     gap.files.set('log-0000000000000002', { safe: good, all: good });
     expect(openError(gap)).not.toBe('opened');
   });
+
+  test.each(['log', 'snapshot'])('a folder without its %s is refused', async (kind) => {
+    const disk = diskWith(await written());
+    expect(openError(disk)).toBe('opened');
+    const file = disk.list().find((name) => name.startsWith(kind)) ?? '';
+    disk.remove(file);
+    expect(openError(disk)).toContain(`${file} is missing`);
+  });
 });

@@ -9,6 +9,7 @@ import type { FactCodec } from '../../wire/fact-codec.ts';
 import { WireFault } from '../../wire/wire-fault.ts';
 import type { Disk } from './disk.ts';
 import {
+  fileName,
   LOG_MAGIC,
   type LogFile,
   type LogOwner,
@@ -43,6 +44,14 @@ export function recover(
     .sort((a, b) => a.tick - b.tick);
   const snapshot = files.findLast(({ kind }) => kind === 'snapshot') ?? null;
   const logs = files.filter(({ kind }) => kind === 'log');
+  // A log is created after its snapshot, and is removed only once the next log exists.
+  const [oldest] = logs;
+  if (oldest === undefined ? snapshot !== null : oldest.tick > (snapshot?.tick ?? 0)) {
+    const missing = oldest
+      ? fileName('snapshot', oldest.tick)
+      : fileName('log', snapshot?.tick ?? 0);
+    return err(`${disk.name}/${missing} is missing; restore the folder from a copy`);
+  }
   const recovery: Recovery = { disk, owner, codecs, image: codecs.map(() => new Map()), tick: 0 };
   if (snapshot !== null) {
     const read = readSnapshot(recovery, snapshot);
