@@ -62,6 +62,12 @@ const sweepMs = 20;
  */
 const silenceMs = 4000;
 
+/**
+ * A call waits one more retry interval for each this many bytes that it has sent. A large request
+ * is slow in itself, and its copies would make it slower.
+ */
+const bytesPerRetry = 256 << 10;
+
 const refusalCodes: Readonly<Record<string, ClientErrorCode>> = {
   forbidden: 'forbidden',
   'unknown-sender': 'forbidden',
@@ -215,7 +221,8 @@ export class Caller {
       call.attempts += 1;
       call.member = member;
       call.node = node;
-      call.dueAt = retryMs === null ? Number.POSITIVE_INFINITY : this.#clock.now() + retryMs;
+      const slowness = 1 + Math.floor((call.attempts * call.request.bytes) / bytesPerRetry);
+      call.dueAt = this.#clock.now() + (retryMs ?? Number.POSITIVE_INFINITY) * slowness;
       if (until.length === 0) this.#succeed(call, undefined);
       else this.#silentSince ??= this.#clock.now();
       return;
