@@ -136,7 +136,8 @@ export async function serveNode(
     refused.unauthenticated = (refused.unauthenticated ?? 0) + 1;
     logger.warn({ reason }, 'a TLS handshake failed');
   };
-  const listening = { ...limits, credentials, handshakesMax: limits.connectionsMax };
+  // The wait can be long, because a new connection displaces one that is stuck in its handshake.
+  const listening = { credentials, handshakeMs: 30_000, handshakesMax: limits.connectionsMax };
   const listener = await listenAt(
     settings.address,
     { ...listening, onUnauthenticated },

@@ -33,6 +33,8 @@ export interface NodeRecord {
   address: Address | null;
   metricsAddress: Address | null;
   status: ProcessStatus | null;
+  /** True once the node has been connected and ready. On a busy machine, not all are at once. */
+  wasReady: boolean;
   /** The callers that wait for the metrics of the current process. */
   onMetrics: ((metrics: readonly MetricObject[]) => void)[];
   lastMessageAt: number;
@@ -60,6 +62,7 @@ export function newNodeRecord(identity: TopologyNode, hasData: boolean): NodeRec
     address: null,
     metricsAddress: null,
     status: null,
+    wasReady: false,
     onMetrics: [],
     lastMessageAt: 0,
     upSince: null,

@@ -108,7 +108,7 @@ export class Supervisor {
     if (this.#options.isSecure) await this.#issueCredentials();
     if (this.#problem === null) for (const record of this.#records) this.#spawn(record);
     const missing = (): readonly NodeRecord[] =>
-      this.#records.filter(({ status }) => status?.connected !== true || status.waitsFor !== null);
+      this.#records.filter(({ wasReady }) => !wasReady);
     this.#schedule(this.#options.startMs, () => {
       if (this.#phase !== 'starting') return;
       const names = missing().map(({ identity }) => identity.name);
@@ -302,6 +302,7 @@ export class Supervisor {
         const isFirst = (record.status?.counters.lastFault ?? null) === null;
         if (lastFault !== null && isFirst) this.#emit('fault', record, lastFault);
         record.status = message.status;
+        record.wasReady ||= message.status.connected && message.status.waitsFor === null;
         if (flushes > 0) this.#markHasData(record);
         break;
       }

@@ -62,6 +62,9 @@ export interface LinkOptions {
  */
 type LinkState = 'waiting' | 'greeting' | 'open' | 'closed';
 
+/** On a starved machine, handshakes would keep missing a fixed deadline and repeat their work. */
+const patienceMax = 4;
+
 export class Link {
   readonly #options: LinkOptions;
   readonly #out = new ByteWriter();
@@ -72,6 +75,8 @@ export class Link {
   /** Incremented for each connection, so that late events of an earlier one are ignored. */
   #generation = 0;
   #attempts = 0;
+  /** The multiple of `handshakeMs` that the next handshake may take. */
+  #patience = 1;
   #cancel: (() => void) | null = null;
   /** The reason that was last logged for the link being down. */
   #problem: string | null = null;
@@ -238,7 +243,8 @@ export class Link {
     );
     this.#stream = stream;
     this.#written = 0;
-    this.#cancel = clock.after(limits.handshakeMs, () => {
+    this.#cancel = clock.after(limits.handshakeMs * this.#patience, () => {
+      this.#patience = Math.min(2 * this.#patience, patienceMax);
       this.#options.counters.timedOut += 1;
       stream.close();
     });
@@ -318,6 +324,7 @@ export class Link {
     if (this.#peerLife !== null) counters.reconnects += 1;
     this.#peerLife = life;
     this.#attempts = 0;
+    this.#patience = 1;
     this.#state = 'open';
     const { first, pieces } = this.#unacked.contents();
     counters.resent += Math.max(0, this.#lastSent - first + 1);
