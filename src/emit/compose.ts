@@ -6,7 +6,6 @@ import {
   type Deployment,
   type Files,
   gatewayArguments,
-  gatewayIdentities,
   nodeArguments,
   paths,
   peersFile,
@@ -17,7 +16,7 @@ import {
 
 /** `user` is the `UID:GID` that owns the credentials, which nobody else can read. */
 export function composeFiles(deployment: Deployment, user: string): Files {
-  const { name, image, gateway } = deployment;
+  const { name, image, gateway, gatewayIdentities } = deployment;
   const containers = containersOf(deployment);
   const service = (command: readonly string[], port: number) => ({
     image,
@@ -40,7 +39,7 @@ export function composeFiles(deployment: Deployment, user: string): Files {
       ],
     },
   ]);
-  const gateways = (gateway === null ? [] : gatewayIdentities).map((identity, index) => [
+  const gateways = gatewayIdentities.map((identity, index) => [
     `${gateway}-${index}`,
     {
       ...service(gatewayArguments(deployment), ports.gateway),

@@ -28,9 +28,6 @@ const nodeFolder = `${paths.volume}/node`;
 /** The user and group of the image. */
 export const USER_ID = 1000;
 
-/** The gateways' client identities, which `optimize credentials` issues by default. */
-export const gatewayIdentities: readonly string[] = ['gateway-0', 'gateway-1'];
-
 /** The nodes that run one partition of one role: one for each member. */
 export interface Group {
   /** A DNS label. The container of member 2 is `NAME-2`. */
@@ -52,8 +49,10 @@ export interface Deployment {
   readonly image: string;
   readonly topology: Topology;
   readonly groups: readonly Group[];
-  /** The name of the gateways' group, or null if the program has no clients. */
+  /** The name of the gateways' group, or null if there are none. */
   readonly gateway: string | null;
+  /** The client identity of each gateway. */
+  readonly gatewayIdentities: readonly string[];
   /** The file name of the external functions in the image, or null. */
   readonly functions: string | null;
 }
@@ -71,7 +70,7 @@ export function dnsLabel(name: string, lengthMax: number = 20): string {
 export function describeDeployment(
   { plan }: PlanDocument,
   topology: Topology,
-  options: Pick<Deployment, 'name' | 'image' | 'functions'>,
+  options: Pick<Deployment, 'name' | 'image' | 'functions' | 'gatewayIdentities'>,
 ): Deployment {
   const gateway = `${options.name}-gateway`;
   const namer = () => {
@@ -105,7 +104,8 @@ export function describeDeployment(
       isClientFacing: clientFacing.has(first),
     };
   });
-  return { ...options, topology, groups, gateway: clientFacing.size > 0 ? gateway : null };
+  const hasGateway = options.gatewayIdentities.length > 0;
+  return { ...options, topology, groups, gateway: hasGateway ? gateway : null };
 }
 
 /** Returns the base roles that have one member, or all of whose members some clause waits for. */

@@ -23,7 +23,6 @@ import {
   type Files,
   type Group,
   gatewayArguments,
-  gatewayIdentities,
   nodeArguments,
   paths,
   peersFile,
@@ -109,7 +108,8 @@ function millicores(secondsPerCommand: number, rate: number): number {
  * Kustomize reads the secrets when the folder is applied, so that no manifest holds one. It names
  * them after their contents, so that new credentials roll the pods.
  */
-function kustomization({ groups, gateway, namespace }: Settings, resources: string[]): object {
+function kustomization(settings: Settings, resources: string[]): object {
+  const { groups, gateway, gatewayIdentities, namespace } = settings;
   const secret = (name: string, folders: readonly string[], ...more: readonly string[]) => ({
     name,
     files: [
@@ -343,7 +343,7 @@ function maintenanceSet(settings: Settings, group: Group): StatefulSet {
 
 /** The gateways are a StatefulSet, because two of them must never share a range of client ids. */
 function printGateway(settings: Settings, name: string): string {
-  const replicas = gatewayIdentities.length;
+  const replicas = settings.gatewayIdentities.length;
   const { pod, container } = serving(name, 'http');
   const token = { name: 'credentials', mountPath: paths.token, subPath: 'token', readOnly: true };
   const set = statefulSet(settings, { name, base: name }, replicas, pod, {

@@ -21,6 +21,7 @@ import {
 import { kubernetesFiles } from '../../emit/kubernetes.ts';
 import { wireTopology } from '../../exec/topology.ts';
 import { writePlan } from '../../plan/codec.ts';
+import { defaultClients } from '../../runtime/authority.ts';
 import { makeFolder } from '../../runtime/make-folder.ts';
 import { collectorFlags } from '../../runtime/supervisor/child.ts';
 import { EXIT } from '../exit-status.ts';
@@ -85,7 +86,11 @@ export async function emitDeployment(
   const name = dnsLabel(document.program.name);
   // The names of the bundle's chunks contain their hashes, so a new image gets a new tag.
   const contents = [target, app, readdirSync(bundle, { recursive: true }).sort()];
-  const deployment = describeDeployment(document, wireTopology(program, functions), {
+  const topology = wireTopology(program, functions);
+  // `optimize credentials` issues fewer than two of these if the program declares very few clients.
+  const identities = [...defaultClients(topology, topology.clients).keys()];
+  const deployment = describeDeployment(document, topology, {
+    gatewayIdentities: identities.filter((identity) => identity.startsWith('gateway-')),
     name,
     image: flags.image ?? `${name}:${sha256(JSON.stringify(contents)).slice(0, 12)}`,
     functions: functionsFile,
@@ -188,7 +193,7 @@ function report(deployment: Deployment, { out, plan, sizedFor }: Summary, stream
   const { topology, gateway, image } = deployment;
   const { columns } = stream;
   const nodes = counted(topology.nodes.length, 'node');
-  const verdict = `${out} deploys ${nodes}${gateway === null ? '' : ' and 2 gateways'}`;
+  const verdict = `${out} deploys ${nodes} and ${counted(deployment.gatewayIdentities.length, 'gateway')}`;
   const essential = rolesWithoutSpare(topology);
   const next = [
     `optimize credentials ${plan} --out ${join(out, 'credentials')}`,

@@ -21,7 +21,7 @@ ln -s "$TOOLS/bin/docker-compose" ~/.docker/cli-plugins
 mkdir -p /run/image/bin
 cd /run/image
 cp "$TOOLS/debian/bin/busybox" bin
-for command in sh ls mkdir sleep tar cat find; do ln -s busybox bin/$command; done
+for command in sh ls mkdir sleep sync tar cat find; do ln -s busybox bin/$command; done
 until docker info >/dev/null 2>&1; do sleep 0.2; done
 tar -c . | docker import --change 'CMD ["/bin/sleep", "infinity"]' - localhost/pause:1
 node=$(node -p process.execPath)

@@ -1,0 +1,168 @@
+/**
+ * Runs the commands of docs/operations.md on a real Docker engine and a real Kubernetes cluster.
+ * Both are in one file, so that they never compete for the cores.
+ */
+
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { groupBy } from '../../src/base/collections.ts';
+import { integration } from '../support/tiers.ts';
+import { Clients } from './support/clients.ts';
+import { follow, PaxosOnKubernetes, startWithPlan } from './support/guide.ts';
+import type { Sandbox } from './support/sandbox.ts';
+
+const intact = { verdict: 'linearizable', lost: 0, problem: null };
+
+describe('the optimized Paxos plan', integration, () => {
+  let sandbox: Sandbox;
+  beforeAll(async () => {
+    sandbox = await startWithPlan();
+  }, 900_000);
+  afterAll(() => sandbox?.stop());
+
+  test('serves on Docker Compose, and keeps its data through kills and a restore', async ({
+    onTestFailed,
+    onTestFinished,
+  }) => {
+    const compose = (command: string) =>
+      sandbox.run(`docker compose --project-directory local ${command}`);
+    let logs = '';
+    onTestFinished(async () => {
+      logs = await compose('logs --tail 5');
+      await compose('down --timeout 0');
+    });
+    onTestFailed(() => void process.stderr.write(logs));
+
+    expect(await follow(sandbox, 'compose')).toContain('"v":"hello"');
+    const clients = new Clients(sandbox, 'http://127.0.0.1:8081', 'local/credentials/token', 4);
+    await clients.progress(200);
+    await compose('kill paxos-proposer-0 paxos-acceptor-p1b-log-p0-1 paxos-replica-2');
+    await clients.progress(200);
+    await expect(sandbox.run('local/volumes.sh save hot')).rejects.toThrow('stop the deployment');
+    await compose('stop');
+    await sandbox.run('local/volumes.sh save cold');
+    await expect(sandbox.run('local/volumes.sh load cold')).rejects.toThrow('is not empty');
+    await compose('down --volumes');
+    await sandbox.run('local/volumes.sh load cold');
+    await compose('up --detach');
+    await clients.progress(200);
+    expect(await clients.finish()).toMatchObject(intact);
+  });
+
+  describe('on Kubernetes', () => {
+    let paxos: PaxosOnKubernetes;
+    let clients: Clients;
+    // Each test starts where the previous one ended, so a failure must not cost every time limit.
+    let hasFailed = true;
+    beforeAll(async () => {
+      paxos = new PaxosOnKubernetes(sandbox);
+      await paxos.deploy().catch(async (thrown) => {
+        throw new Error(`${thrown}\n${await paxos.diagnosis()}`);
+      });
+      clients = paxos.clients(4);
+      hasFailed = false;
+    }, 900_000);
+    beforeEach(({ onTestFailed }) => {
+      if (hasFailed) throw new Error('an earlier step failed');
+      onTestFailed(async () => {
+        hasFailed = true;
+        process.stderr.write(await paxos.diagnosis());
+      });
+    });
+
+    test('answers curl', async () => {
+      expect(await follow(sandbox, 'curl')).toContain('"v":"hello"');
+    });
+
+    test('runs restricted, and each container sees only its own key', async () => {
+      await expect(paxos.kubectl('run unrestricted --image none')).rejects.toThrow('PodSecurity');
+      const inside = (script: string) =>
+        paxos.kubectl(`exec paxos-acceptor-1 -- sh -c '${script}'`);
+      expect(await inside('find /app /credentials -name "*.key"')).toBe('/credentials/tls.key\n');
+      expect(await inside('cat /credentials/tls.key')).toBe(
+        await sandbox.run('cat deploy/credentials/nodes/acceptor-1/tls.key'),
+      );
+      await expect(inside('mkdir /app/new')).rejects.toThrow('Read-only file system');
+    });
+
+    test('has metrics that promtool accepts', async () => {
+      await clients.progress(200);
+      for (const host of ['paxos-replica-0.paxos-replica', 'paxos-gateway']) {
+        const url = `${host}.paxos.svc.cluster.local:${host === 'paxos-gateway' ? 8080 : 9000}`;
+        const text = await sandbox.run(`curl -fsS ${url}/metrics | tee metrics.txt`);
+        expect(text).toContain('process_cpu_seconds_total{');
+        await sandbox.run('promtool check metrics <metrics.txt');
+      }
+    });
+
+    test('refuses to evict a second member of a role', async () => {
+      const evict = (name: string) => {
+        const eviction = { apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name } };
+        const path = `/api/v1/namespaces/paxos/pods/${name}/eviction`;
+        return paxos.kubectl(`create --raw ${path} -f - <<<'${JSON.stringify(eviction)}'`);
+      };
+      // On a cordoned node, the evicted pod stays down however slow this test is.
+      await paxos.kubectl('cordon sandbox');
+      const allowed = "jsonpath='{.status.disruptionsAllowed}'=1";
+      await paxos.kubectl(`wait pdb/paxos-acceptor --for ${allowed} --timeout 5m`);
+      await evict('paxos-acceptor-p1b-log-p1-0');
+      await expect(evict('paxos-acceptor-1')).rejects.toThrow('disruption budget');
+      await clients.progress(500);
+      await paxos.kubectl('uncordon sandbox');
+      await paxos.recovery('paxos-acceptor-p1b-log-p1-0');
+    });
+
+    test('serves after the loss of a partition, each proposer, a replica and a gateway', async () => {
+      await paxos.crash('paxos-acceptor-p1b-log-p0-2');
+      // One of the two proposers leads when it is deleted.
+      await paxos.deletePods('paxos-proposer-0', 'paxos-replica-0');
+      await clients.progress(200);
+      await paxos.deletePods('paxos-proposer-1', 'paxos-gateway-0');
+      await clients.progress(200);
+    });
+
+    test('serves after new certificates have rolled every pod', async () => {
+      const pods = async () =>
+        (await paxos.kubectl("get pods -o jsonpath='{.items[*].metadata.uid}'")).split(' ');
+      const before = await pods();
+      await follow(sandbox, 'rotate');
+      expect((await pods()).filter((uid) => before.includes(uid))).toEqual([]);
+      await clients.progress(200);
+    });
+
+    test('has lost no command after a migration to another plan', async () => {
+      await follow(sandbox, 'migrate');
+      await clients.progress(200);
+      expect(await clients.finish()).toMatchObject(intact);
+    });
+
+    test('places each member in a zone of its own', async () => {
+      // These nodes have no kubelet, so their pods are scheduled and never start.
+      const nodes = ['a1', 'a2', 'b1', 'b2', 'c1', 'c2'].map((name) => ({
+        apiVersion: 'v1',
+        kind: 'Node',
+        metadata: {
+          name,
+          labels: { 'kubernetes.io/hostname': name, 'topology.kubernetes.io/zone': name[0] },
+        },
+        status: { capacity: { cpu: '4', memory: '8Gi', pods: '110' } },
+      }));
+      await sandbox.run(`kubectl cordon sandbox; kubectl create namespace zones
+        kubectl create -f - <<<'${nodes.map((node) => JSON.stringify(node)).join('\n')}'
+        npx optimize emit plan.json --target kubernetes --out zones
+        kubectl -n zones apply -f zones/manifests/nodes.yaml
+        until [ $(kubectl -n zones get pods -o name --field-selector spec.nodeName!= | wc -l) = 18 ]
+        do sleep 1; done`);
+      const columns = `'{range .items[*]}{.metadata.labels.compart/role} {.metadata.name} {.spec.nodeName}{"\\n"}{end}'`;
+      const placed = (await sandbox.run(`kubectl -n zones get pods -o jsonpath=${columns}`))
+        .trim()
+        .split('\n')
+        .map((line) => line.split(' '))
+        .map(([role, pod, host]) => ({ zone: `${role} ${host?.[0]}`, member: pod?.at(-1) }));
+      const zones = [...groupBy(placed, ({ zone }) => zone).values()];
+      // The 8 members each fill one zone of their role.
+      expect(zones.map((pods) => new Set(pods.map(({ member }) => member)).size)).toEqual(
+        Array(8).fill(1),
+      );
+    });
+  });
+});
