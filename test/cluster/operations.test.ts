@@ -3,7 +3,9 @@
  * Both are in one file, so that they never compete for the cores.
  */
 
-import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { groupBy } from '../../src/base/collections.ts';
 import { integration } from '../support/tiers.ts';
 import { Clients } from './support/clients.ts';
@@ -12,6 +14,29 @@ import type { Sandbox } from './support/sandbox.ts';
 
 const intact = { verdict: 'linearizable', lost: 0, problem: null };
 
+const adder = `
+function twice(x: int): int extern
+role client external
+role box {
+  durable relation kept(x: int)
+  relation waits(c: client, id: int, y: int)
+  kept(twice(x)) :- add(_, _, x)
+  persist kept
+  waits(c, id, twice(x)) :- add(c, id, x)
+  persist waits(c, id, _) until saved(c, id)
+  saved(c, id) :- waits(c, id, y), stable kept(y)
+  total(sum<x>) :- kept(x)
+  done@c(id, n) :~ saved(c, id), total(n)
+}
+channel add(c: client, id: int, x: int): client -> box
+channel done(id: int, n: int): box -> client
+workload {
+  issue add(me, id, key) to box until done(id, _)
+  keys 10
+  retry 500
+}
+`;
+
 describe('the optimized Paxos plan', integration, () => {
   let sandbox: Sandbox;
   beforeAll(async () => {
@@ -19,33 +44,48 @@ describe('the optimized Paxos plan', integration, () => {
   }, 900_000);
   afterAll(() => sandbox?.stop());
 
-  test('serves on Docker Compose, and keeps its data through kills and a restore', async ({
-    onTestFailed,
-    onTestFinished,
-  }) => {
+  describe('on Docker Compose', () => {
     const compose = (command: string) =>
       sandbox.run(`docker compose --project-directory local ${command}`);
-    let logs = '';
-    onTestFinished(async () => {
-      logs = await compose('logs --tail 5');
+    afterEach(async ({ task }) => {
+      if (task.result?.state === 'fail') process.stderr.write(await compose('logs --tail 3'));
       await compose('down --timeout 0');
     });
-    onTestFailed(() => void process.stderr.write(logs));
 
-    expect(await follow(sandbox, 'compose')).toContain('"v":"hello"');
-    const clients = new Clients(sandbox, 'http://127.0.0.1:8081', 'local/credentials/token', 4);
-    await clients.progress(200);
-    await compose('kill paxos-proposer-0 paxos-acceptor-p1b-log-p0-1 paxos-replica-2');
-    await clients.progress(200);
-    await expect(sandbox.run('local/volumes.sh save hot')).rejects.toThrow('stop the deployment');
-    await compose('stop');
-    await sandbox.run('local/volumes.sh save cold');
-    await expect(sandbox.run('local/volumes.sh load cold')).rejects.toThrow('is not empty');
-    await compose('down --volumes');
-    await sandbox.run('local/volumes.sh load cold');
-    await compose('up --detach');
-    await clients.progress(200);
-    expect(await clients.finish()).toMatchObject(intact);
+    test('serves while a member of each role is killed', async () => {
+      expect(await follow(sandbox, 'compose')).toContain('"v":"hello"');
+      const clients = new Clients(sandbox, 'http://127.0.0.1:8081', 'local/credentials/token', 4);
+      await clients.progress(200);
+      await compose('kill paxos-proposer-0 paxos-acceptor-p1b-log-p0-1 paxos-replica-2');
+      await clients.progress(200);
+      expect(await clients.finish()).toMatchObject(intact);
+    });
+
+    test('another program with external functions is backed up and restored', async () => {
+      writeFileSync(join(sandbox.folder, 'adder.ir'), adder);
+      writeFileSync(join(sandbox.folder, 'twice.mjs'), 'export const twice = (x) => 2 * x;');
+      // The credentials belong to a user who is neither root nor the user of the image.
+      await sandbox.run(`rm -rf local; umask 077
+        npx optimize adder.ir --functions twice.mjs --machines 1 --out adder.json
+        npx optimize emit adder.json -t compose --functions twice.mjs --image adder:1 --out local
+        npx optimize credentials adder.json --out local/credentials
+        echo secret >local/credentials/token
+        chown -R 1234:1234 local/credentials; echo COMPART_USER=1234:1234 >local/.env
+        docker build --tag adder:1 local`);
+      const add = async (x: number) => {
+        await compose('up --detach');
+        return sandbox.run(`curl -fsS --retry 120 --retry-delay 1 --retry-all-errors \\
+          localhost:8080/v1/add --json '{"x": ${x}}' --oauth2-bearer secret`);
+      };
+      expect(await add(1)).toBe('{"n":2}\n');
+      await expect(sandbox.run('local/volumes.sh save hot')).rejects.toThrow('stop the deployment');
+      await compose('stop');
+      await sandbox.run('local/volumes.sh save cold');
+      await expect(sandbox.run('local/volumes.sh load cold')).rejects.toThrow('is not empty');
+      await compose('down --volumes');
+      await sandbox.run('local/volumes.sh load cold');
+      expect(await add(10)).toBe('{"n":22}\n');
+    });
   });
 
   describe('on Kubernetes', () => {
@@ -98,14 +138,12 @@ describe('the optimized Paxos plan', integration, () => {
       const evict = (name: string) => {
         const eviction = { apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name } };
         const path = `/api/v1/namespaces/paxos/pods/${name}/eviction`;
-        return paxos.kubectl(`create --raw ${path} -f - <<<'${JSON.stringify(eviction)}'`);
+        return `kubectl create --raw ${path} -f - <<<'${JSON.stringify(eviction)}'`;
       };
       // On a cordoned node, the evicted pod stays down however slow this test is.
       await paxos.kubectl('cordon sandbox');
-      const allowed = "jsonpath='{.status.disruptionsAllowed}'=1";
-      await paxos.kubectl(`wait pdb/paxos-acceptor --for ${allowed} --timeout 5m`);
-      await evict('paxos-acceptor-p1b-log-p1-0');
-      await expect(evict('paxos-acceptor-1')).rejects.toThrow('disruption budget');
+      await sandbox.run(`until ${evict('paxos-acceptor-p1b-log-p1-0')}; do sleep 1; done`);
+      await expect(sandbox.run(evict('paxos-acceptor-1'))).rejects.toThrow('disruption budget');
       await clients.progress(500);
       await paxos.kubectl('uncordon sandbox');
       await paxos.recovery('paxos-acceptor-p1b-log-p1-0');

@@ -92,6 +92,6 @@ export class PaxosOnKubernetes {
     return this.#sandbox.run(`set +e; exec 2>&1
       kubectl --namespace paxos get pods
       kubectl --namespace paxos get events --field-selector type=Warning | tail -n 20
-      kubectl --namespace paxos logs --selector app.kubernetes.io/name --prefix --tail 5; true`);
+      kubectl --namespace paxos logs --selector app.kubernetes.io/name --prefix --tail 2; true`);
   }
 }

@@ -52,6 +52,7 @@ cluster.local {
 }
 END
 start coredns -conf Corefile
+echo "nameserver $host" >/etc/resolv.conf
 cat >kubelet.yaml <<END
 apiVersion: kubelet.config.k8s.io/v1beta1
 kind: KubeletConfiguration
