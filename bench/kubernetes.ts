@@ -2,7 +2,7 @@
  * Runs the optimized Paxos plan on a real Kubernetes cluster under faults, and checks that no
  * acknowledged command is lost. It needs root and `.ci/install-tools`.
  *
- *     npx tsx bench/kubernetes.ts [--commands 100000] [--clients 16]
+ *     npx tsx bench/kubernetes.ts [--commands 100000] [--clients 64]
  *
  * The commands are spread evenly over the faults. Reading every key back comes on top.
  */
@@ -15,7 +15,7 @@ import { headerLines, tableLine } from './markdown-table.ts';
 const { values } = parseArgs({
   options: {
     commands: { type: 'string', default: '100000' },
-    clients: { type: 'string', default: '16' },
+    clients: { type: 'string', default: '64' },
   },
 });
 
@@ -40,7 +40,7 @@ const faults: Readonly<Record<string, () => Promise<unknown>>> = {
 
 try {
   await paxos.deploy();
-  const clients = paxos.clients(Number(values.clients));
+  const clients = paxos.clients({ count: Number(values.clients), pauseMs: 0 });
   await clients.progress(100);
   let lastAnswerMs = performance.now();
   let outageMs = 0;

@@ -90,7 +90,7 @@ export function kubernetesFiles(deployment: Deployment, options: KubernetesOptio
 running() { kube get statefulsets ${selected} --output name; }
 attach() {
   kube wait pods ${selected} --for delete --timeout 10m >/dev/null
-  trap 'kube delete --filename "$here/maintenance.yaml" --cascade foreground >/dev/null' EXIT
+  trap 'kube delete --filename "$here/maintenance.yaml" --cascade=foreground >/dev/null' EXIT
   kube create --filename "$here/maintenance.yaml" >/dev/null
   kube rollout status statefulsets ${selected} --timeout 10m >/dev/null
 }

@@ -38,7 +38,14 @@ test('the built command verifies a plan in worker processes', soak, () => {
 test('the built command emits a deployment whose bundle needs no packages', () => {
   const emit = ['emit', 'latest', '--target', 'kubernetes', '--out'];
   expect(built(...emit, 'deploy')).toMatch(/^\[ok\] deploy deploys \d nodes and 2 gateways/);
-  const argv = ['compart/src/cli/main.js', 'node', 'plan.json', '--name=none', '--peers=peers.json', '--folder=data'];
+  const argv = [
+    'compart/src/cli/main.js',
+    'node',
+    'plan.json',
+    '--name=none',
+    '--peers=peers.json',
+    '--folder=data',
+  ];
   const cwd = join(folder, 'deploy/app');
   expect(() => execFileSync(process.execPath, argv, { cwd, stdio: 'pipe' })).toThrow('`none`');
   expect(() => built(...emit, 'deploy', '--rate', '900M')).toThrow('at most');

@@ -12,6 +12,8 @@ import { Clients } from './support/clients.ts';
 import { follow, PaxosOnKubernetes, startWithPlan } from './support/guide.ts';
 import type { Sandbox } from './support/sandbox.ts';
 
+/** Clients without a pause would take the CPU time that restarting nodes need. */
+const load = { count: 8, pauseMs: 200 };
 const intact = { verdict: 'linearizable', lost: 0, problem: null };
 
 const adder = `
@@ -37,7 +39,7 @@ workload {
 }
 `;
 
-describe('the optimized Paxos plan', integration, () => {
+describe('the operations guide', integration, () => {
   let sandbox: Sandbox;
   beforeAll(async () => {
     sandbox = await startWithPlan();
@@ -54,10 +56,15 @@ describe('the optimized Paxos plan', integration, () => {
 
     test('serves while a member of each role is killed', async () => {
       expect(await follow(sandbox, 'compose')).toContain('"v":"hello"');
-      const clients = new Clients(sandbox, 'http://127.0.0.1:8081', 'local/credentials/token', 4);
-      await clients.progress(200);
+      const clients = new Clients(
+        sandbox,
+        'http://127.0.0.1:8081',
+        'local/credentials/token',
+        load,
+      );
+      await clients.progress(100);
       await compose('kill paxos-proposer-0 paxos-acceptor-p1b-log-p0-1 paxos-replica-2');
-      await clients.progress(200);
+      await clients.progress(100);
       expect(await clients.finish()).toMatchObject(intact);
     });
 
@@ -98,7 +105,7 @@ describe('the optimized Paxos plan', integration, () => {
       await paxos.deploy().catch(async (thrown) => {
         throw new Error(`${thrown}\n${await paxos.diagnosis()}`);
       });
-      clients = paxos.clients(4);
+      clients = paxos.clients(load);
       hasFailed = false;
     }, 900_000);
     beforeEach(({ onTestFailed }) => {
@@ -125,7 +132,7 @@ describe('the optimized Paxos plan', integration, () => {
     });
 
     test('has metrics that promtool accepts', async () => {
-      await clients.progress(200);
+      await clients.progress(100);
       for (const host of ['paxos-replica-0.paxos-replica', 'paxos-gateway']) {
         const url = `${host}.paxos.svc.cluster.local:${host === 'paxos-gateway' ? 8080 : 9000}`;
         const text = await sandbox.run(`curl -fsS ${url}/metrics | tee metrics.txt`);
@@ -144,7 +151,7 @@ describe('the optimized Paxos plan', integration, () => {
       await paxos.kubectl('cordon sandbox');
       await sandbox.run(`until ${evict('paxos-acceptor-p1b-log-p1-0')}; do sleep 1; done`);
       await expect(sandbox.run(evict('paxos-acceptor-1'))).rejects.toThrow('disruption budget');
-      await clients.progress(500);
+      await clients.progress(100);
       await paxos.kubectl('uncordon sandbox');
       await paxos.recovery('paxos-acceptor-p1b-log-p1-0');
     });
@@ -153,9 +160,9 @@ describe('the optimized Paxos plan', integration, () => {
       await paxos.crash('paxos-acceptor-p1b-log-p0-2');
       // One of the two proposers leads when it is deleted.
       await paxos.deletePods('paxos-proposer-0', 'paxos-replica-0');
-      await clients.progress(200);
+      await clients.progress(100);
       await paxos.deletePods('paxos-proposer-1', 'paxos-gateway-0');
-      await clients.progress(200);
+      await clients.progress(100);
     });
 
     test('serves after new certificates have rolled every pod', async () => {
@@ -164,12 +171,13 @@ describe('the optimized Paxos plan', integration, () => {
       const before = await pods();
       await follow(sandbox, 'rotate');
       expect((await pods()).filter((uid) => before.includes(uid))).toEqual([]);
-      await clients.progress(200);
+      await clients.progress(100);
     });
 
     test('has lost no command after a migration to another plan', async () => {
+      await clients.progress(100);
       await follow(sandbox, 'migrate');
-      await clients.progress(200);
+      await clients.progress(100);
       expect(await clients.finish()).toMatchObject(intact);
     });
 

@@ -49,7 +49,12 @@ const predicted = { throughput: 10_000, bottleneck: 'gateway' };
 const deployment = describeDeployment(
   { ...samplePlan, plan: { ...samplePlan.plan, roles, predicted } },
   topology,
-  { name: 'no', image: 'no:1', functions: 'functions.mjs', gatewayIdentities: ['gateway-0', 'gateway-1'] },
+  {
+    name: 'no',
+    image: 'no:1',
+    functions: 'functions.mjs',
+    gatewayIdentities: ['gateway-0', 'gateway-1'],
+  },
 );
 const files = kubernetesFiles(deployment, { namespace: null, rate: 4000, storage: '1Gi' });
 

@@ -8,6 +8,12 @@ import type { HistoryVerdict } from '../../../src/measure/load-protocol.ts';
 import type { ClientEvent } from '../../../src/verify/history/client-history.ts';
 import { outputOf, type Sandbox, scriptsFolder } from './sandbox.ts';
 
+export interface Load {
+  readonly count: number;
+  /** The time between a client's commands. */
+  readonly pauseMs: number;
+}
+
 /** Emits `answer` for each acknowledged command. */
 export class Clients extends EventEmitter {
   answered = 0;
@@ -15,9 +21,9 @@ export class Clients extends EventEmitter {
   readonly #child: ChildProcessWithoutNullStreams;
   readonly #ended: Promise<unknown>;
 
-  constructor(sandbox: Sandbox, url: string, tokenFile: string, count: number) {
+  constructor(sandbox: Sandbox, url: string, tokenFile: string, { count, pauseMs }: Load) {
     super();
-    const script = `TOKEN=$(cat ${tokenFile}) node ${scriptsFolder}/http-clients.mjs ${url} ${count}`;
+    const script = `TOKEN=$(cat ${tokenFile}) node ${scriptsFolder}/http-clients.mjs ${url} ${count} ${pauseMs}`;
     this.#child = sandbox.spawn(script, 0);
     // A test that fails stops the sandbox, and nobody then waits for the clients.
     this.#ended = outputOf(this.#child, script);

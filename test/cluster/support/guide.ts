@@ -3,7 +3,7 @@
 import { defined } from '../../../src/base/assert.ts';
 import { root } from '../../support/files.ts';
 import { codeBlocks } from '../../support/markdown.ts';
-import { Clients } from './clients.ts';
+import { Clients, type Load } from './clients.ts';
 import { Sandbox, scriptsFolder } from './sandbox.ts';
 
 /** The sandbox reaches no registry. These are the only changes to the commands of the guide. */
@@ -57,9 +57,9 @@ export class PaxosOnKubernetes {
   }
 
   /** Starts clients that reach the gateways through their Service. */
-  clients(count: number): Clients {
+  clients(load: Load): Clients {
     const url = 'http://paxos-gateway.paxos.svc.cluster.local:8080';
-    return new Clients(this.#sandbox, url, 'deploy/credentials/token', count);
+    return new Clients(this.#sandbox, url, 'deploy/credentials/token', load);
   }
 
   /** Deletes pods, and waits until their successors and all other pods are ready. */

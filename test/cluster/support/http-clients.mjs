@@ -1,6 +1,6 @@
 /**
- * Closed-loop clients of the Paxos store, which run inside a sandbox: `http-clients.mjs URL COUNT`.
- * They print their history as JSON lines (docs/histories.md).
+ * Closed-loop clients of the Paxos store, which run inside a sandbox and print their history as JSON
+ * lines (docs/histories.md): `http-clients.mjs URL COUNT PAUSE_MS`.
  *
  * A third of the commands are gets of a few shared keys, and a third are puts to these keys. The
  * other puts each have a key of their own, so that no later put hides their loss. When the standard
@@ -12,7 +12,7 @@ import { Agent, request } from 'node:http';
 import { json } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-const [url, count] = process.argv.slice(2);
+const [url, count, pauseMs] = process.argv.slice(2);
 const sharedKeys = 16;
 // The commands of the operations guide use small keys.
 const firstKey = 1000;
@@ -64,6 +64,7 @@ async function load(client) {
     const key = step % 3 === 0 ? nextKey++ : firstKey + (step % sharedKeys);
     const isAnswered = await call(client, key, step % 3 === 1 ? null : `${client}.${step}`);
     if (isAnswered && step % 3 === 0) unread.push(key);
+    if (pauseMs > 0) await sleep(Number(pauseMs));
   }
 }
 
