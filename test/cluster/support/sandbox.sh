@@ -9,6 +9,11 @@ name=${folder##*/}
 hierarchies=$(awk '$3 ~ /^cgroup2?$/ { print $2, $3, $4 }' /proc/mounts)
 
 if [ $$ -ne 1 ]; then
+  if [ "$(id -u)" -ne 0 ] || [ ! -x "$TOOLS/bin/kubelet" ] || [ ! -d /sys/fs/cgroup/cpu ]; then
+    rmdir "$folder"
+    echo 'the sandbox needs root, cgroup v1, and the programs of .ci/install-tools' >&2
+    exit 1
+  fi
   groups=()
   clean_up() {
     set +e
