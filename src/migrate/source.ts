@@ -11,7 +11,13 @@ import { lockHolder } from '../runtime/folder-lock.ts';
 import { type Disk, folderDisk } from '../runtime/log/disk.ts';
 import { recover } from '../runtime/log/recovery.ts';
 import type { Lineage } from '../runtime/volume.ts';
-import { PROGRAM_FILE, readVolume, VOLUME_FILE, type VolumeRecord } from '../runtime/volume.ts';
+import {
+  lacksLife,
+  PROGRAM_FILE,
+  readVolume,
+  VOLUME_FILE,
+  type VolumeRecord,
+} from '../runtime/volume.ts';
 import { loadProgram } from '../syntax/load.ts';
 import { planHash } from '../wire/plan-hash.ts';
 import type { Image } from './restart.ts';
@@ -144,7 +150,7 @@ function contradiction({ disk, volume }: NodeFolder, witness: NodeFolder): strin
   if (known.volume !== volume.id) {
     return `${witness.disk.name} knew ${volume.node} with another folder than ${disk.name}`;
   }
-  if (known.life <= volume.life) return null;
+  if (!lacksLife(volume, known.life)) return null;
   return `${disk.name} is an old copy, since ${witness.disk.name} has seen a later start of ${volume.node}`;
 }
 

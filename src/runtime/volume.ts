@@ -30,6 +30,8 @@ export interface VolumeRecord {
   /** The latest values of `ProcessIdentity.life` and `.incarnation`; -1 before the first start. */
   readonly life: number;
   readonly incarnation: number;
+  /** The latest lives before `life`, oldest first. */
+  readonly earlierLives: readonly number[];
   /** True once a majority of the node's peers have recorded `id`. Some nodes need none. */
   readonly hasJoined: boolean;
   /** Why this folder must never be used again, or null. */
@@ -69,24 +71,36 @@ export function dataFolderOf({ program }: Topology, { role, member, part }: Topo
   return join('data', `${baseRole(program, role)}-${member}`, `${role}-${part}`);
 }
 
-/**
- * The life of a durable node counts its starts in the high bits, and has the clock in the low 20.
- * Two copies of one folder thus begin different lives, of which neither follows the other.
- */
-const lifeStep = 2 ** 20;
+/** A folder remembers this many earlier lives, which must fit in a handshake. */
+const earlierLivesMax = 100;
 
-export function nextLife(life: number, nowMs: number): number {
-  return (Math.floor(life / lifeStep) + 1) * lifeStep + (nowMs % lifeStep);
+/**
+ * Returns the record for a node's next start. Lives follow the clock, so that two copies of one folder
+ * begin different ones, and so that they increase even if a node returns with an empty folder.
+ */
+export function withNextLife(record: VolumeRecord, nowMs: number): VolumeRecord {
+  const { life, earlierLives, starts, incarnation } = record;
+  return {
+    ...record,
+    life: Math.max(life + 1, nowMs),
+    earlierLives: life < 0 ? [] : [...earlierLives, life].slice(-earlierLivesMax),
+    starts: starts + 1,
+    incarnation: incarnation + 1,
+  };
 }
 
-/** Returns true if a durable node's `life` is `known`, or can have come after it. */
-export function mayFollow(life: number, known: number): boolean {
-  return life === known || life >= nextLife(known, 0);
+/** Returns true if a folder with these lives has never had the life `known`, which a peer has seen. */
+export function lacksLife(
+  { life, earlierLives }: Pick<VolumeRecord, 'life' | 'earlierLives'>,
+  known: number,
+): boolean {
+  const isForgotten = earlierLives.length >= earlierLivesMax && known < Math.min(...earlierLives);
+  return known >= 0 && known !== life && !earlierLives.includes(known) && !isForgotten;
 }
 
 /** Returns the record of a folder in which no node has started yet. */
 export function newVolume(node: string, plan: string): VolumeRecord {
-  const counters = { starts: 0, life: -1, incarnation: -1 };
+  const counters = { starts: 0, life: -1, earlierLives: [], incarnation: -1 };
   const joining = { hasJoined: false, retired: null, peers: {} };
   return { schema: VOLUME_SCHEMA, node, plan, id: randomUUID(), ...counters, ...joining };
 }

@@ -33,6 +33,8 @@ export interface ProcessIdentity {
   readonly incarnation: number;
   /** Increases whenever this node restarts, even if it does so alone. */
   readonly life: number;
+  /** The latest lives that the node's folder had before. An old copy lacks some. */
+  readonly earlierLives: readonly number[];
   /** The id of the node's folder. */
   readonly volume: string;
   /** True if the node may restart without the rest of its member. */
@@ -160,7 +162,12 @@ export function readRefused(payload: ByteReader): Refused {
 }
 
 function processOf(body: JsonObject): ProcessIdentity {
+  const earlierLives = fieldOf(body, 'earlierLives') ?? [];
+  if (!Array.isArray(earlierLives) || !earlierLives.every(Number.isSafeInteger)) {
+    throw new WireFault('bad-value');
+  }
   return {
+    earlierLives,
     incarnation: naturalField(body, 'incarnation'),
     life: naturalField(body, 'life'),
     volume: stringField(body, 'volume'),

@@ -149,6 +149,7 @@ export class ScriptedNodes {
         incarnation: 0,
         life: 1,
         volume: '',
+        earlierLives: [],
         restartsAlone: false,
         received: 0,
       });

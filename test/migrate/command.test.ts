@@ -134,7 +134,7 @@ test.each<[string, () => unknown, number, RegExp]>([
   ['a retired node', () => replace(`${first}/node.json`, 'null', '"lost"'), 4, /not be used: lost/],
   ['a node twice', () => fs.cpSync(first, 'old/copy', { recursive: true }), 2, /both belong to/],
   ['nodes of two deployments', mixDeployments, 2, /knew server:1 with another folder/],
-  ['an old copy', () => replace(`${first}/node.json`, '"life": 0', '"life": -1'), 2, /old copy/],
+  ['an old copy', () => replace(`${first}/node.json`, '"life": 0', '"life": 7'), 2, /old copy/],
   ['another program', () => replace('p.ir', 'persist seen', ''), 2, /ran another program/],
   ['other parameters', () => replace('p.ir', 'n = 2', 'n = 3'), 2, /give the target --set n=2/],
   ['a target with data', () => fs.mkdirSync('new/x', { recursive: true }), 2, /new is not empty/],

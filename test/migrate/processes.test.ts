@@ -24,8 +24,7 @@ test('Paxos keeps every acknowledged write through its plan and back', soak, asy
 
   const serve = async (origin: Lineage, folder: string, stage: number): Promise<void> => {
     const entry = compiledPath('src/runtime/node-process.ts');
-    // Up to 23 processes start at once, perhaps on two cores, so they are spared the TLS handshakes.
-    const options = { folder, origin, startMs: 300_000, isSecure: false };
+    const options = { folder, origin, startMs: 300_000 };
     const cluster = new TestCluster(origin.program, entry, options);
     onTestFinished(() => cluster.remove());
     await cluster.start();

@@ -157,6 +157,12 @@ describe('a folder that is not the latest one', () => {
     const backup = copyOf(cluster.process('store:0').disk);
     cluster.restart('store:0');
     cluster.run(200);
+    // These starts, which no peer sees, must not make the copy look new.
+    for (const _ of [1, 2, 3]) {
+      cluster.restart('store:0', backup);
+      cluster.process('store:0').kill();
+      cluster.run(10);
+    }
     cluster.restart('store:0', backup);
     cluster.run(2000);
     expect(cluster.process('store:0').failure).toContain('this folder is an old copy');

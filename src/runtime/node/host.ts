@@ -13,7 +13,7 @@ import type { Disk } from '../log/disk.ts';
 import { type Durability, DurableLog, type OpenLog } from '../log/durable-log.ts';
 import { parseFileName } from '../log/log-files.ts';
 import { type NodeStatus, newCounters } from '../status.ts';
-import { newVolume, nextLife, readVolume, type VolumeRecord, writeRecord } from '../volume.ts';
+import { newVolume, readVolume, type VolumeRecord, withNextLife, writeRecord } from '../volume.ts';
 import { type EndReason, Node, type NodeOptions } from './node.ts';
 
 /** The reasons for which a node stays down: a restart would fail again, or do harm. */
@@ -190,16 +190,7 @@ function beginLife(options: HostOptions, before: VolumeRecord): Result<Life, str
   const opened = openLog(options);
   if (opened.kind === 'err') return opened;
   const log = opened.value;
-  // A node without durable state may come back with an empty or older folder. The clock then keeps
-  // its lives in order. For other nodes, a life that goes back reveals such a folder.
-  const nowMs = options.wallClockMs();
-  const life = log === null ? Math.max(before.life + 1, nowMs) : nextLife(before.life, nowMs);
-  const record = {
-    ...before,
-    life,
-    starts: before.starts + 1,
-    incarnation: before.incarnation + 1,
-  };
+  const record = withNextLife(before, options.wallClockMs());
   writeRecord(options.disk, record);
   return ok({ record, log });
 }

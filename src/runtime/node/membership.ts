@@ -15,7 +15,7 @@ import { defined } from '../../base/assert.ts';
 import { hubOf, sendsBetween, type Topology, type TopologyNode } from '../../exec/topology.ts';
 import { roleNamed } from '../../ir/schema.ts';
 import type { ProcessIdentity, Refused } from '../../wire/handshake.ts';
-import { mayFollow, type VolumeRecord } from '../volume.ts';
+import { lacksLife, type VolumeRecord } from '../volume.ts';
 
 /** The node's `node.json`. */
 export interface VolumeStore {
@@ -78,8 +78,8 @@ export class Membership {
   /** What this process tells its peers about itself. */
   get self(): ProcessIdentity {
     const { volume, restartsAlone } = this.#options;
-    const { id, life } = volume.read();
-    return { incarnation: this.#incarnation, life, volume: id, restartsAlone };
+    const { id, life, earlierLives } = volume.read();
+    return { incarnation: this.#incarnation, life, earlierLives, volume: id, restartsAlone };
   }
 
   /** True once all processes of the member have agreed on this incarnation. */
@@ -175,7 +175,8 @@ export class Membership {
     this.#options.onChange();
   }
 
-  #checkVolume(peer: TopologyNode, { volume: id, life }: ProcessIdentity): Refused | null {
+  #checkVolume(peer: TopologyNode, process: ProcessIdentity): Refused | null {
+    const { volume: id, life } = process;
     const { topology, volume } = this.#options;
     const { peers } = volume.read();
     const known = Object.hasOwn(peers, peer.name) ? peers[peer.name] : undefined;
@@ -185,7 +186,7 @@ export class Membership {
     // A hello from a dead process can arrive late. Treating it as a new process would reset the
     // count of its successor, whose messages would then be delivered twice.
     const latest = known?.life ?? this.#latest.get(peer.index) ?? 0;
-    if (known === undefined ? life < latest : !mayFollow(life, latest)) {
+    if (life < latest || lacksLife(process, known?.life ?? -1)) {
       return { reason: 'stale-process', detail: `${peer.name} is at life ${latest}, not ${life}` };
     }
     this.#latest.set(peer.index, life);

@@ -107,8 +107,7 @@ export class Supervisor {
   async start(): Promise<StartProblem | null> {
     if (this.#options.isSecure) await this.#issueCredentials();
     if (this.#problem === null) for (const record of this.#records) this.#spawn(record);
-    const missing = (): readonly NodeRecord[] =>
-      this.#records.filter(({ wasReady }) => !wasReady);
+    const missing = (): readonly NodeRecord[] => this.#records.filter(({ wasReady }) => !wasReady);
     this.#schedule(this.#options.startMs, () => {
       if (this.#phase !== 'starting') return;
       const names = missing().map(({ identity }) => identity.name);

@@ -204,7 +204,7 @@ const wire: readonly Mutant[] = [
   {
     name: 'an old copy of a folder is accepted',
     file: 'src/runtime/node/membership.ts',
-    edits: edit('!mayFollow(life, latest)', 'life < latest'),
+    edits: edit(' || lacksLife(process, known?.life ?? -1)', ''),
     test: 'a copy from before a restart',
     testFile: unit('membership'),
   },

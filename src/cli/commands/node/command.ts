@@ -112,7 +112,9 @@ async function readNode(
   const folder = flags.credentials ?? join(dirname(flags.peers), 'credentials');
   const credentials = flags.insecure ? ok(null) : readNodeCredentials(folder, name.value);
   if (credentials.kind === 'err') {
-    const help = `make them once with \`optimize credentials ${file} --out ${folder}\`, or use --insecure`;
+    const help = exists(folder)
+      ? `use nodes/${fileNameOf(name.value)} in the output of \`optimize credentials\`, or issue it again`
+      : `make them once with \`optimize credentials ${file} --out ${folder}\`, or use --insecure`;
     return unusable(`the credentials in ${folder}`, credentials.error, [help]);
   }
   const own = defined(peers.value.get(name.value), 'the peers file lists every node');
