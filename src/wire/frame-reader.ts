@@ -60,7 +60,8 @@ export class FrameReader {
     let start = 0;
     while (bytes.length - start >= FRAME_HEADER) {
       const length = view.getUint32(start, true);
-      if (length < 2 || length > this.bytesMax) throw new WireFault('frame-length');
+      if (length < 2) throw new WireFault('truncated');
+      if (length > this.bytesMax) throw new WireFault('frame-length');
       const end = start + FRAME_HEADER + length;
       if (end > bytes.length) {
         this.#bufferRest(bytes, start, FRAME_HEADER + length);

@@ -1,7 +1,7 @@
 /** The errors of decoding and encoding. */
 
 export type WireProblem =
-  /** The length is too small for a tag, or exceeds the limit. */
+  /** A frame or a message exceeds its limit. */
   | 'frame-length'
   | 'unknown-tag'
   /** The frame ends in the middle of a field. */

@@ -55,7 +55,7 @@ test.each([0, 1, bytesMax + 1, 2 ** 31, 2 ** 32 - 1])(
   (length) => {
     const header = Buffer.alloc(4);
     header.writeUInt32LE(length);
-    expect(() => read([header])).toThrow(new WireFault('frame-length'));
+    expect(() => read([header])).toThrow(new WireFault(length < 2 ? 'truncated' : 'frame-length'));
     // The same holds if the header arrives one byte at a time.
     expect(() => read([...header].map((byte) => Buffer.from([byte])))).toThrow(WireFault);
   },

@@ -135,7 +135,7 @@ const wire: readonly Mutant[] = [
   {
     name: 'the length of a frame is not bounded',
     file: 'src/wire/frame-reader.ts',
-    edits: edit('length < 2 || length > this.bytesMax', 'length < 2'),
+    edits: edit('if (length > this.bytesMax) throw', 'if (length < 0) throw'),
     test: 'closes only that connection',
     testFile: unit('hostile-peers'),
   },
