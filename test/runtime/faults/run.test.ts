@@ -74,7 +74,7 @@ test(
     process.kill(victim, 'SIGKILL');
     await run.until(() => run.err.includes('participant:0 up: after 1 restart'));
     expect(run.err).toContain('participant:0 exited: SIGKILL');
-    expect(run.err).toMatch(/participant:0 restarting: with its whole member, in \d+ ms/);
+    expect(run.err).toMatch(/participant:0 restarting: in \d+ ms/);
     const after = run.err.length;
     await run.until(() => run.err.slice(after).includes('2 of 2 up'));
     run.child.kill('SIGINT');
