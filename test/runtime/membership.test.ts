@@ -1,11 +1,17 @@
 /** Nodes without a supervisor, in virtual time: shared fate, lost disks and readiness (ADR 31). */
+
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { at } from '../../src/base/assert.ts';
 import { Prng } from '../../src/base/prng.ts';
+import { topologyOf } from '../../src/exec/topology.ts';
+import { defaultRuntimeLimits } from '../../src/runtime/limits.ts';
+import { MemberLease } from '../../src/runtime/node/member-lease.ts';
 import { root } from '../support/files.ts';
 import { MemoryCluster } from './support/memory-cluster.ts';
 import { type MemoryDisk, memoryDisk } from './support/memory-disk.ts';
+import { TestClock } from './support/memory-network.ts';
 import { programOf } from './support/values.ts';
 
 function loaded(text: string): MemoryCluster {
@@ -91,6 +97,24 @@ describe('the processes of a member share their fate', () => {
     cluster.run(1000);
     const reasons = ['server', 'middle'].map((name) => statusOf(cluster, name).waitsFor);
     expect(reasons).toEqual(['the rest of its member', 'the rest of its member']);
+  });
+
+  test("the answer to a probe does not renew a sibling's lease", () => {
+    const topology = topologyOf(programOf(threeParts), { clients: 1, functions: {} });
+    const clock = new TestClock();
+    const lease = new MemberLease({
+      topology,
+      identity: at(topology.nodes, 1),
+      limits: defaultRuntimeLimits,
+      clock,
+      send: () => undefined,
+      isStalled: () => false,
+      onRenewed: () => undefined,
+    });
+    lease.start();
+    lease.handlePong(2);
+    clock.advance(1000);
+    expect(lease.isPaused).toBe(true);
   });
 
   test('a process without state restarts alone', () => {

@@ -74,6 +74,8 @@ export class MemberLease {
   }
 
   handlePong(node: number): void {
+    // Probes are answered with pongs too, and those say nothing about the member.
+    if (!this.#pinged.includes(node)) return;
     const wasPaused = this.isPaused;
     this.#unanswered.delete(node);
     this.#updateExpiry();
