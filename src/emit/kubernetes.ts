@@ -298,8 +298,9 @@ function serving(secretName: string, port: string) {
     // Recovery from a long log may take minutes.
     startupProbe: { ...get('/healthz'), periodSeconds: 1, failureThreshold: 600 },
     livenessProbe: { ...get('/healthz'), periodSeconds: 10, failureThreshold: 6 },
-    // Three successes keep the StatefulSets of a base role in step during a rolling update.
-    readinessProbe: { ...get('/readyz'), periodSeconds: 1, successThreshold: 3 },
+    // Five successes leave time for a state transfer to begin, during which a node is not ready.
+    // They also keep the StatefulSets of a base role in step during a rolling update.
+    readinessProbe: { ...get('/readyz'), periodSeconds: 1, successThreshold: 5 },
     terminationMessagePolicy: 'FallbackToLogsOnError',
   } satisfies Partial<Container>;
   return { pod, container };

@@ -17,7 +17,7 @@ export interface RuntimeLimits extends WireLimits {
   readonly connectMs: number;
   /** Maximum number of inbound connections. */
   readonly connectionsMax: number;
-  /** Maximum number of inputs in one batch. */
+  /** Maximum number of inputs in one batch, unless the node has a backlog (`batch-sizer.ts`). */
   readonly batchMax: number;
   /**
    * Batches of expensive inputs shrink until they take this long. Otherwise all requests could travel
@@ -29,6 +29,8 @@ export interface RuntimeLimits extends WireLimits {
    * reading from clients; above four times as much, from all peers.
    */
   readonly inboxHigh: number;
+  /** A node is not ready for this long after its inbox was above `inboxHigh`. */
+  readonly behindMs: number;
   /** Backlog for one peer above which the node stops reading from clients. */
   readonly queueHighBytes: number;
   /**
@@ -85,6 +87,7 @@ export const defaultRuntimeLimits: RuntimeLimits = {
   batchMax: 1024,
   batchMs: 20,
   inboxHigh: 16_384,
+  behindMs: 2_000,
   queueHighBytes: 1 << 20,
   queueLossyBytes: 8 << 20,
   queueMaxBytes: 128 << 20,

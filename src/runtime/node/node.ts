@@ -21,6 +21,7 @@ import type { Counters, NodeStatus, Timings } from '../status.ts';
 import { InboundConnections } from '../transport/inbound.ts';
 import { Link } from '../transport/link.ts';
 import { Admission } from './admission.ts';
+import { BatchSizer } from './batch-sizer.ts';
 import { type Batching, Dispatcher } from './dispatcher.ts';
 import {
   type ArmedFact,
@@ -91,9 +92,6 @@ interface Marker {
 /** With `batching: none`, the number of inputs evaluated before yielding to the network. */
 const unbatchedMax = 64;
 
-/** A slow batch, perhaps one with a garbage collection, does not shrink the next below this size. */
-const batchMin = 16;
-
 export class Node {
   readonly #options: NodeOptions;
   readonly #counters: Counters;
@@ -110,13 +108,12 @@ export class Node {
   readonly #lease: MemberLease;
   readonly #waves: Waves;
   readonly #admission: Admission;
+  readonly #sizer: BatchSizer;
   readonly #sharesMember: boolean;
   #expired: ArmedFact[] = [];
   #held: HeldMessages[] = [];
   #isScheduled = false;
   #phase: 'waiting' | 'running' | 'stopping' | 'ended' = 'waiting';
-  /** The number of inputs that take `batchMs`, at the speed of the last batch. */
-  #affordable = Number.POSITIVE_INFINITY;
   #idleRounds = 0;
   #isPolling = false;
   #wasPaused = false;
@@ -136,6 +133,7 @@ export class Node {
     const { topology, identity, code, log, clock } = options;
     this.#options = options;
     this.#counters = options.counters;
+    this.#sizer = new BatchSizer(options.limits);
     this.#membership = new Membership({
       ...options,
       onChange: () => this.#advance(),
@@ -290,12 +288,12 @@ export class Node {
    * the members of each role that it sends to.
    */
   #waitsFor(): string | null {
-    const { topology, limits } = this.#options;
+    const { topology, clock } = this.#options;
     if (this.#phase === 'stopping' || this.#phase === 'ended') return 'a restart';
     if (!this.#membership.isAssembled || this.#lease.isPaused) return 'the rest of its member';
     if (!this.#membership.hasJoined) return 'a majority of its peers to record its new folder';
     if (this.#phase === 'waiting') return 'its links to open';
-    if (this.#inbox.size > limits.inboxHigh) return 'its inbox to drain';
+    if (this.#sizer.isBehind(this.#inbox.size, clock.now())) return 'its backlog to clear';
     const away = topology.nodes.filter(({ index }) => this.#links[index]?.isOpen === false);
     const scarce = away.find(({ role }) => {
       const members = new Set(
@@ -427,8 +425,8 @@ export class Node {
     if (this.#expired.length > 0) this.#expire();
     if (this.#isEnded()) return;
     const isUnbatched = this.#options.batching === 'none';
-    const { clock, limits, timings } = this.#options;
-    const size = isUnbatched ? 1 : Math.min(limits.batchMax, this.#affordable);
+    const { clock, timings } = this.#options;
+    const size = isUnbatched ? 1 : this.#sizer.next(this.#inbox.size);
     for (
       let batches = isUnbatched ? unbatchedMax : 1;
       batches > 0 && this.#inbox.size > 0;
@@ -441,8 +439,7 @@ export class Node {
       if (this.#isEnded()) return;
       const tookMs = clock.now() - began;
       timings.batch(tookMs);
-      const inputsPerMs = batch.length / tookMs;
-      this.#affordable = Math.max(batchMin, Math.ceil(limits.batchMs * inputsPerMs));
+      this.#sizer.record(batch.length, tookMs, began + tookMs);
     }
     this.#passMarkers();
     this.#flush();
