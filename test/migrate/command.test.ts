@@ -200,8 +200,11 @@ describe('at each file operation', () => {
       migrateWith((count) => {
         if (count >= fatal) throw injected;
       });
-      const lock = '.new.migrating/lock';
-      if (fs.existsSync(lock)) replace(lock, ' ', ' 1');
+      // Another start time turns this process's lock into that of a dead process.
+      const workshop = '.new.migrating';
+      for (const name of fs.existsSync(workshop) ? fs.readdirSync(workshop) : []) {
+        if (name.startsWith('lock-')) fs.renameSync(`${workshop}/${name}`, `${workshop}/${name}1`);
+      }
       outcomes.add(fs.existsSync('new'));
       if (fs.existsSync('new')) expect(contents('new'), `operation ${fatal}`).toEqual(whole);
       expect(migrateWith(() => undefined)?.kind, `operation ${fatal}`).toBe('ok');
