@@ -272,9 +272,11 @@ export class Machine {
   }
 
   /**
-   * Whether a runaway recursion is skipped, and does not fail the tick. A failed tick lets the caller
-   * separate its inputs, or discard a client's request. Any other input may be a replicated
-   * command, which must have the same effect in the tick of its arrival as in a later one.
+   * Returns true if a runaway recursion should derive nothing, and false if it should fail the tick.
+   *
+   * A tick with several inputs fails, so that the caller can repeat it with one input at a time. A
+   * tick with one client request fails, so that the caller can discard the request. Any other input
+   * may be a replicated command, which cannot be discarded (ADR 32).
    */
   #skipsRecursion(inbox: readonly NodeInput[]): boolean {
     const [input] = inbox;

@@ -38,8 +38,7 @@ export class Authority {
 
   private constructor(options: AuthorityOptions, trusted: string, key: webcrypto.CryptoKey) {
     this.#options = options;
-    // While an authority is replaced, the file holds the new certificate and then the old one.
-    this.#certificate = new x509.X509Certificate(x509.PemConverter.decodeFirst(trusted));
+    this.#certificate = new x509.X509Certificate(trusted);
     this.#trusted = trusted;
     this.#key = key;
   }

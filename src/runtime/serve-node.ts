@@ -24,7 +24,7 @@ import type { Logger } from './logger.ts';
 import { addExpiry, nodeMetrics } from './metrics.ts';
 import type { Batching } from './node/dispatcher.ts';
 import type { EvaluatorFactory } from './node/evaluator.ts';
-import { type HostFailure, NodeHost } from './node/host.ts';
+import { type HostFailure, NodeHost, orSystemError } from './node/host.ts';
 import { type ProgramRecord, writeRecord } from './volume.ts';
 
 /**
@@ -129,7 +129,8 @@ export async function serveNode(
   });
   if (opened.kind === 'err') return err({ kind: 'log', message: opened.error });
   const host: NodeHost = opened.value;
-  writeRecord(disk, settings.texts);
+  const recorded = orSystemError(disk, () => ok(writeRecord(disk, settings.texts)));
+  if (recorded.kind === 'err') return err({ kind: 'disk', message: recorded.error });
   if (host.truncated !== null) logger.warn({ at: host.truncated }, 'discarded a torn write');
   const onUnauthenticated = (reason: string): void => {
     const { refused } = host.status().counters;

@@ -32,7 +32,10 @@ export interface VolumeRecord {
   readonly incarnation: number;
   /** The latest lives before `life`, oldest first. */
   readonly earlierLives: readonly number[];
-  /** True once a majority of the node's peers have recorded `id`. Some nodes need none. */
+  /**
+   * True once a majority of the node's peers have recorded `id`, and would thus notice the loss of
+   * this folder. It stays false for a node without peers or without durable relations.
+   */
   readonly hasJoined: boolean;
   /** Why this folder must never be used again, or null. */
   readonly retired: string | null;
@@ -89,7 +92,11 @@ export function withNextLife(record: VolumeRecord, nowMs: number): VolumeRecord 
   };
 }
 
-/** Returns true if a folder with these lives has never had the life `known`, which a peer has seen. */
+/**
+ * Returns true if the folder is an old copy: a peer has seen the node start with the life number
+ * `known`, and the folder has no record of that start. The record keeps only the latest starts, so a
+ * number from before them proves nothing.
+ */
 export function lacksLife(
   { life, earlierLives }: Pick<VolumeRecord, 'life' | 'earlierLives'>,
   known: number,

@@ -75,6 +75,15 @@ test('a late reply sends the same request to the next member, which is then reme
   ]);
 });
 
+test('a large request waits longer before it is repeated', async () => {
+  const { nodes, pass, call } = setUp(retrying);
+  call('put', { v: 'x'.repeat(600_000) });
+  await pass(1400);
+  expect(nodes.received).toHaveLength(1);
+  await pass(200);
+  expect(nodes.received).toHaveLength(2);
+});
+
 test('a broken connection fails over at once, and a member that is down is skipped', async () => {
   const { nodes, pass, call, sent } = setUp(retrying);
   nodes.kill('server:1');

@@ -146,3 +146,15 @@ test('a node that stops reading loses lossy messages and is then disconnected', 
   const sure = receiver.received.filter((text) => text.startsWith('sure'));
   expect(sure).toEqual(Array.from({ length: 200 }, (_, at) => `sure ${at}`));
 });
+
+test('a handshake that missed its deadline gets more time at the next attempt', () => {
+  const clock = new TestClock();
+  const network = new MemoryNetwork(Prng.fromSeed(1));
+  new Receiver(network, clock);
+  const counters = newCounters();
+  const link = linkOn(network, clock, { counters });
+  // The first attempt may take one deadline, and the second takes one and a half.
+  clock.advance(2.5 * limits.handshakeMs);
+  network.settle();
+  expect([counters.timedOut, link.isOpen]).toEqual([1, true]);
+});

@@ -182,6 +182,21 @@ test('if so configured, a program fault stops its process for good', async () =>
   await cluster.stop();
 });
 
+test('the faults that a node has survived are remembered after its process restarts', async () => {
+  const cluster = await started(store);
+  const divide = (id: number) =>
+    cluster.request(
+      { channel: 'divide', fact: [0, id, 0], members: 1 },
+      { channel: 'half', client: 0, id },
+    );
+  void divide(1);
+  await cluster.until(([server]) => server?.faults != null);
+  process.kill(cluster.pidOf('server'), 'SIGKILL');
+  await cluster.until(([server]) => server?.restarts === 1);
+  expect(cluster.supervisor.nodes[0]?.faults?.latest).toMatch(/zero/);
+  await cluster.stop();
+});
+
 test('acknowledged writes survive a restart of the deployment, and a corrupt log is refused', async () => {
   const cluster = await started(store);
   await cluster.request(

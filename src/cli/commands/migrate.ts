@@ -3,10 +3,10 @@
 import { sum } from '../../base/collections.ts';
 import { counted, grouped } from '../../base/counted.ts';
 import { findEdit } from '../../certify/chain.ts';
-import { defaultExecLimits } from '../../exec/node-code.ts';
 import { type Migration, migrate } from '../../migrate/migrate.ts';
 import type { Refusal } from '../../migrate/source.ts';
 import type { Holder } from '../../migrate/state.ts';
+import { defaultRuntimeLimits } from '../../runtime/limits.ts';
 import type { Context } from '../context.ts';
 import { EXIT, type ExitStatus } from '../exit-status.ts';
 import { errorDocument, type Failure, inputError, reportFailure } from '../failure.ts';
@@ -58,7 +58,9 @@ export async function migrateCommand(
       message: `${file} was edited: ${edit}; optimize the program again`,
     });
   }
-  const options = { clients: clients.value, functions: functions.value, limits: defaultExecLimits };
+  // A journal may hold a command that faults. The deployment would have skipped that, too (ADR 32).
+  const limits = defaultRuntimeLimits.exec;
+  const options = { clients: clients.value, functions: functions.value, limits };
   let result: ReturnType<typeof migrate>;
   try {
     result = migrate({ ...options, from, to, target });

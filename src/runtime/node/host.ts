@@ -1,7 +1,7 @@
 /**
  * Runs the successive lives of one node inside one process (ADR 31). When the node's member begins a
- * new incarnation, the host discards the node and recovers another from the folder. That takes
- * milliseconds, where an orchestrator would delay the restart of a process for seconds or minutes.
+ * new incarnation, the host discards the node and recovers another from the folder. That takes only
+ * the time to read the log. An orchestrator would delay the restart of a process by up to minutes.
  */
 import { defined } from '../../base/assert.ts';
 import { err, ok, type Result } from '../../base/result.ts';
@@ -207,7 +207,8 @@ function openLog(options: HostOptions): Result<OpenLog | null, string> {
   return DurableLog.open({ disk, owner, codecs, durability, bytesMax: limits.logBytesMax });
 }
 
-function orSystemError<T>(disk: Disk, call: () => Result<T, string>): Result<T, string> {
+/** Turns an error of the operating system that `call` throws into a message for the user. */
+export function orSystemError<T>(disk: Disk, call: () => Result<T, string>): Result<T, string> {
   try {
     return call();
   } catch (thrown) {

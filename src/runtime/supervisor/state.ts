@@ -20,6 +20,13 @@ export interface NodeView {
   readonly restarts: number;
   /** The latest status report, or null if the current process has not sent one. */
   readonly status: ProcessStatus | null;
+  /** The faults that all processes of this node have survived. Null if there was none. */
+  readonly faults: SurvivedFaults | null;
+}
+
+export interface SurvivedFaults {
+  readonly count: number;
+  readonly latest: string;
 }
 
 /** The mutable state of a node, across all processes that run it. */
@@ -33,6 +40,7 @@ export interface NodeRecord {
   address: Address | null;
   metricsAddress: Address | null;
   status: ProcessStatus | null;
+  faults: SurvivedFaults | null;
   /** True once the node has been connected and ready. On a busy machine, not all are at once. */
   wasReady: boolean;
   /** The callers that wait for the metrics of the current process. */
@@ -62,6 +70,7 @@ export function newNodeRecord(identity: TopologyNode, hasData: boolean): NodeRec
     address: null,
     metricsAddress: null,
     status: null,
+    faults: null,
     wasReady: false,
     onMetrics: [],
     lastMessageAt: 0,

@@ -45,6 +45,7 @@ export class Supervisor {
   /** The generated code, by role. */
   readonly #sources = new Map<string, RoleSource>();
   #credentials: Credentials | null = null;
+  #dial = dialer(null);
   /** A throttled process takes this many times as long to report. */
   #timeFactor = 1;
   #phase: 'starting' | 'running' | 'stopping' = 'starting';
@@ -67,9 +68,10 @@ export class Supervisor {
   }
 
   get nodes(): readonly NodeView[] {
-    return this.#records.map(({ identity, phase, child, address, restarts, status }) => {
+    return this.#records.map(({ identity, phase, child, address, restarts, status, faults }) => {
       const incarnation = status?.incarnation ?? 0;
-      return { identity, phase, pid: child?.pid ?? null, address, incarnation, restarts, status };
+      const pid = child?.pid ?? null;
+      return { identity, phase, pid, address, incarnation, restarts, status, faults };
     });
   }
 
@@ -84,7 +86,7 @@ export class Supervisor {
   }
 
   /** Connects to a node with `credentials`. */
-  readonly dial: Dial = (...target) => dialer(this.#credentials)(...target);
+  readonly dial: Dial = (...target) => this.#dial(...target);
 
   /** The failures that stopped nodes for good, in node order. */
   get failures(): readonly NodeFailure[] {
@@ -204,6 +206,7 @@ export class Supervisor {
           count: memberCount(topology.program, name, clients),
         }));
       if (all.length > 0) this.#credentials = await authority.issueClient(null, all);
+      this.#dial = dialer(this.#credentials);
     } catch (thrown) {
       const reason = thrown instanceof Error ? thrown.message : String(thrown);
       this.#problem ??= { kind: 'disk', message: `cannot use ${folder}: ${reason}` };
@@ -297,9 +300,12 @@ export class Supervisor {
         this.#handleListening(record, message);
         break;
       case 'status': {
-        const { lastFault, flushes } = message.status.counters;
-        const isFirst = (record.status?.counters.lastFault ?? null) === null;
-        if (lastFault !== null && isFirst) this.#emit('fault', record, lastFault);
+        const { faults, lastFault: latest, flushes } = message.status.counters;
+        const known = record.status?.counters.faults ?? 0;
+        if (latest !== null && known === 0) this.#emit('fault', record, latest);
+        if (latest !== null) {
+          record.faults = { count: (record.faults?.count ?? 0) + faults - known, latest };
+        }
         record.status = message.status;
         record.wasReady ||= message.status.connected && message.status.waitsFor === null;
         if (flushes > 0) this.#markHasData(record);

@@ -178,10 +178,10 @@ function finish(
   },
 ): ExitStatus {
   const { load, killed, seconds } = ended;
-  const survived = supervisor.nodes.flatMap(({ status }) => {
-    const { faults = 0, lastFault = null } = status?.counters ?? {};
-    const message = `${lastFault}; the node went on after ${counted(faults, 'fault')}`;
-    return lastFault === null ? [] : [{ kind: 'program', message } as const];
+  const survived = supervisor.nodes.flatMap(({ faults }) => {
+    if (faults === null) return [];
+    const message = `${faults.latest}; the node went on after ${counted(faults.count, 'fault')}`;
+    return [{ kind: 'program', message } as const];
   });
   const failures = [...supervisor.failures, ...survived];
   const answered = load?.answered() ?? 0;
