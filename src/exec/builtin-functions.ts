@@ -41,14 +41,25 @@ const implementations: Readonly<Record<BuiltinName, Implementation>> = {
   toList: (of) =>
     typeof of === 'object' && !isTuple(of) && of.kind === 'map' ? of.entries : itemsOf(of),
   union: (a, b) => makeSet([...itemsOf(a), ...itemsOf(b)]),
-  concat: (a, b) =>
-    typeof a === 'string' && typeof b === 'string' ? a + b : [...listOf(a), ...listOf(b)],
+  concat: concatenation,
   str: (value) => textOf(value),
   abs: (value) => Math.abs(integerOf(value)),
   min: (a, b) => (compareValues(a, b) <= 0 ? a : b),
   max: (a, b) => (compareValues(a, b) >= 0 ? a : b),
   ordinal: (member) => member,
 };
+
+/** Repeated doubling would otherwise exhaust the memory long before any limit on facts. */
+const lengthMax = { string: 2 ** 26, list: 2 ** 22 };
+
+function concatenation(a: Value, b: Value): Value {
+  if (typeof a === 'string' && typeof b === 'string') {
+    if (a.length + b.length <= lengthMax.string) return a + b;
+  } else if (listOf(a).length + listOf(b).length <= lengthMax.list) {
+    return [...listOf(a), ...listOf(b)];
+  }
+  throw new EvaluationAbort('expression', 'a value is too large');
+}
 
 /**
  * A symbolic signature. It is injective, so it cannot be forged unless a program builds the string

@@ -105,7 +105,7 @@ export class Authority {
         new x509.KeyUsagesExtension(x509.KeyUsageFlags.digitalSignature, true),
         new x509.ExtendedKeyUsageExtension(usages),
         new x509.SubjectAlternativeNameExtension(
-          identities.map((value) => ({ type: 'url', value })),
+          identities.map((value) => ({ type: 'url' as const, value })),
         ),
         await x509.AuthorityKeyIdentifierExtension.create(this.#certificate.publicKey),
       ],

@@ -39,7 +39,7 @@ export interface RuntimeLimits extends WireLimits {
    */
   readonly queueLossyBytes: number;
   /**
-   * Backlog for a peer that is not reading above which the node restarts. Protocols tolerate a
+   * Backlog for a disconnected peer above which the node restarts. Protocols tolerate a
    * crash, but not a dropped reliable message.
    */
   readonly queueMaxBytes: number;

@@ -25,6 +25,7 @@ import { addExpiry, nodeMetrics } from './metrics.ts';
 import type { Batching } from './node/dispatcher.ts';
 import type { EvaluatorFactory } from './node/evaluator.ts';
 import { type HostFailure, NodeHost, orSystemError } from './node/host.ts';
+import { lacksDurableWitness } from './node/membership.ts';
 import { type ProgramRecord, writeRecord } from './volume.ts';
 
 /**
@@ -82,6 +83,8 @@ export interface ServedNode {
   readonly address: Address;
   readonly metricsAddress: Address | null;
   readonly registry: Registry;
+  /** See `lacksDurableWitness`. */
+  readonly isUnwitnessed: boolean;
 }
 
 /** Recovers the node and starts to listen. The folder stays locked until the process exits. */
@@ -154,7 +157,8 @@ export async function serveNode(
   const { address } = listener.value;
   const metrics = metricsAddress && printAddress(metricsAddress);
   logger.info({ address: printAddress(address), metrics, tls: credentials !== null }, 'listening');
-  return ok({ host, address, metricsAddress, registry });
+  const isUnwitnessed = lacksDurableWitness(topology, identity);
+  return ok({ host, address, metricsAddress, registry, isUnwitnessed });
 }
 
 function portFailure(address: Address, code: string): Result<never, NodeFailure> {

@@ -7,8 +7,8 @@ export interface WireLimits {
   /** Maximum size of a frame, including its tag. A longer message is split into fragments. */
   readonly frameBytesMax: number;
   /**
-   * Maximum backlog of a client connection in either direction. Above it, a node closes the
-   * connection and a client drops new requests.
+   * Maximum backlog of a client connection in either direction. Above it, a client drops
+   * new requests, and a node closes the connection unless the client keeps reading.
    */
   readonly clientQueueBytes: number;
   /** Backoff before the first attempt to reconnect. It doubles after each failure. */

@@ -316,6 +316,11 @@ describe('hostile and misconfigured peers', () => {
     receiver.inbound.flush();
     receiver.inbound.sendToClient(codec('answer'), 0, [0]);
     receiver.inbound.flush();
+    receiver.inbound.housekeep();
+    // One connection of a gateway may carry a large reply for each of its callers.
+    expect(greedy.isClosed()).toBe(false);
+    clock.advance(limits.frameMs + 1);
+    receiver.inbound.housekeep();
     expect(greedy.isClosed()).toBe(true);
     expect(receiver.counters.cutOff).toBe(1);
     expectGoodLinkWorks();

@@ -68,6 +68,17 @@ test('a string that is too long is skipped like any undefined value', () => {
   });
 });
 
+test('a list that doubles in a recursion is cut short before it exhausts the memory', () => {
+  const program = roleOf(`relation grow(i: int, s: list<int>)
+    grow(0, [x]) :- ping(x)
+    grow(i + 1, concat(concat(s, s), concat(s, s))) :- grow(i, s), i < 20
+    out@p(i, 0) :~ grow(i, _), i > 10, left(p)`);
+  expect(started(program)(ping(1))).toMatchObject({
+    sent: ['out@0(11, 0)'],
+    skipped: ['a value is too large'],
+  });
+});
+
 test('a merge that faults keeps the greater fact, in either order', () => {
   const program = roleOf(
     `relation top(x: Picky)

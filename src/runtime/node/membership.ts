@@ -45,6 +45,19 @@ function isDurable({ program }: Topology, { role }: TopologyNode): boolean {
   return roleNamed(program, role)?.relations.some(({ durable }) => durable) === true;
 }
 
+/** Returns the peers outside a node's member, which record the identity of its folder. */
+function witnessesOf(topology: Topology, node: TopologyNode): readonly TopologyNode[] {
+  const areLinked = (other: TopologyNode): boolean =>
+    sendsBetween(topology, node, other).length + sendsBetween(topology, other, node).length > 0;
+  return topology.nodes.filter((each) => each.domain !== node.domain && areLinked(each));
+}
+
+/** Returns true if the node keeps facts on disk, and no peer that does so knows its folder. */
+export function lacksDurableWitness(topology: Topology, node: TopologyNode): boolean {
+  const witnesses = witnessesOf(topology, node);
+  return isDurable(topology, node) && !witnesses.some((each) => isDurable(topology, each));
+}
+
 export class Membership {
   readonly #options: MembershipOptions;
   readonly #hub: number;
@@ -66,13 +79,7 @@ export class Membership {
     this.#isAssembled = this.#siblings === 0;
     this.#incarnation = volume.read().incarnation;
     // Siblings tend to lose their disks together, so they are not witnesses.
-    this.#witnesses = topology.nodes.filter(
-      (each) =>
-        each.domain !== identity.domain &&
-        sendsBetween(topology, identity, each).length +
-          sendsBetween(topology, each, identity).length >
-          0,
-    );
+    this.#witnesses = witnessesOf(topology, identity);
   }
 
   /** What this process tells its peers about itself. */

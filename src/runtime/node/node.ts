@@ -164,6 +164,7 @@ export class Node {
       membership: this.#membership,
       // The peer is evidently back, so the link to it need not wait for its backoff.
       onPeer: (peer) => this.#dial(peer),
+      isSwamped: ({ index }) => this.#links[index]?.isSwamped === true,
       onMessage,
       onRequest: (channel, fact, bytes) =>
         this.#admission.offer({ kind: 'message', channel, fact }, bytes),

@@ -1,4 +1,5 @@
 /** The reply path of one client connection, which serves a range of logical clients. */
+import { requestBytesMax } from '../../exec/message-limits.ts';
 import type { Fact } from '../../exec/value.ts';
 import { ByteWriter } from '../../wire/byte-writer.ts';
 import type { ClientSender } from '../../wire/handshake.ts';
@@ -8,9 +9,10 @@ import type { Stream } from '../../wire/stream.ts';
 export interface ClientPortOptions {
   /** Maximum size of a frame. */
   readonly bytesMax: number;
-  /** Maximum backlog, in bytes, of replies that the client has not read. */
-  readonly queueMax: number;
-  /** Called when the backlog exceeds `queueMax`, so that a slow client cannot exhaust memory. */
+  /** A backlog of replies above this size must shrink at least once every `stallMs`. */
+  readonly queueHighBytes: number;
+  readonly stallMs: number;
+  /** Called if it does not, or if it outgrows one large reply for each client id. */
   readonly onSlow: () => void;
 }
 
@@ -20,6 +22,10 @@ export class ClientPort {
   readonly #stream: Stream;
   readonly #options: ClientPortOptions;
   readonly #out = new ByteWriter();
+  /** The bytes written, how many of them had left at the last progress, and its time. */
+  #written = 0;
+  #drained = -1;
+  #drainedAt = 0;
 
   constructor(sender: ClientSender, stream: Stream, options: ClientPortOptions) {
     this.sender = sender;
@@ -49,9 +55,21 @@ export class ClientPort {
   flush(): void {
     if (this.#out.at === 0) return;
     // Only the earlier backlog counts, since one reply may be larger than the limit.
-    if (this.#stream.queued() > this.#options.queueMax) this.#options.onSlow();
+    const queueMax = this.#options.queueHighBytes + this.sender.count * requestBytesMax;
+    this.#written += this.#out.at;
+    if (this.#stream.queued() > queueMax) this.#options.onSlow();
     else if (this.#stream.write(this.#out.written())) this.#out.reset();
     else this.#out.detach();
+  }
+
+  /** Reports a client that has stopped reading. It must be called regularly. */
+  housekeep(nowMs: number): void {
+    const { queueHighBytes, stallMs, onSlow } = this.#options;
+    const queued = this.#stream.queued();
+    if (queued <= queueHighBytes || this.#written - queued !== this.#drained) {
+      this.#drained = this.#written - queued;
+      this.#drainedAt = nowMs;
+    } else if (nowMs - this.#drainedAt > stallMs) onSlow();
   }
 }
 

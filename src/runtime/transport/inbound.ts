@@ -59,6 +59,11 @@ export interface InboundOptions {
   readonly onSignal: (signal: Ping | Probe, reply: (reply: Reply) => void) => void;
   /** Called when another node has connected. */
   readonly onPeer: (peer: TopologyNode) => void;
+  /**
+   * Returns true if lossy messages from a peer should be dropped. A peer that repeats its request for
+   * a state transfer would otherwise get one copy for each repetition.
+   */
+  readonly isSwamped?: (peer: TopologyNode) => boolean;
   readonly logger: Logger;
 }
 
@@ -191,6 +196,7 @@ export class InboundConnections {
     for (const connection of this.#connections) {
       const { peer, frames } = connection;
       if (peer.kind === 'node') this.#acknowledge(connection, peer.sender);
+      if (peer.kind === 'client') peer.port.housekeep(now);
       const isExempt = !frames.hasPartialFrame || connection.isPaused;
       if (isExempt || frames.frames !== connection.framesAtProgress) {
         connection.progressAt = now;
@@ -332,8 +338,11 @@ export class InboundConnections {
       this.#refuse(connection, { reason: 'forbidden', detail });
       return null;
     }
-    if (connection.peer.kind === 'node') this.#options.onMessage(name, fact);
-    else this.#options.onRequest(name, fact, bytes);
+    const { peer } = connection;
+    const { isSwamped, counters, onMessage, onRequest } = this.#options;
+    if (peer.kind !== 'node') onRequest(name, fact, bytes);
+    else if (!info.sequenced && isSwamped?.(peer.sender.node)) counters.dropped += 1;
+    else onMessage(name, fact);
     return info;
   }
 
@@ -428,7 +437,8 @@ export class InboundConnections {
     }
     const port = new ClientPort(from, connection.stream, {
       bytesMax: limits.frameBytesMax,
-      queueMax: limits.clientQueueBytes,
+      queueHighBytes: limits.clientQueueBytes,
+      stallMs: limits.frameMs,
       onSlow: () => {
         counters.cutOff += 1;
         this.#drop(connection);

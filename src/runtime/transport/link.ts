@@ -94,6 +94,8 @@ export class Link {
   #drainedAt = 0;
   /** True if the peer read nothing between the last two housekeeping rounds. */
   #isStuck = false;
+  /** A large write completes only as a whole, so acknowledgements show progress within it. */
+  #wasAcknowledged = false;
   /** The total size of the messages sent. */
   sentBytes = 0;
 
@@ -118,9 +120,17 @@ export class Link {
     return this.#isStuck ? this.#unacked.bytes : this.queued;
   }
 
-  /** The backlog of a peer that is away or has stopped reading, which nothing else limits. */
+  /**
+   * The backlog of a peer that is away, which nothing else limits. A peer that has stopped reading
+   * is soon disconnected, and then counts too.
+   */
   get stranded(): number {
-    return this.isOpen && !this.#isStuck ? 0 : this.queued;
+    return this.isOpen ? 0 : this.queued;
+  }
+
+  /** True if the peer has yet to read so many reliable messages that it should not ask for more. */
+  get isSwamped(): boolean {
+    return this.#unacked.bytes > this.#options.limits.queueLossyBytes;
   }
 
   /**
@@ -179,7 +189,8 @@ export class Link {
     const stream = this.#stream;
     const queued = stream?.queued() ?? 0;
     const drained = this.#written - queued;
-    this.#isStuck = queued > 0 && drained === this.#drained;
+    this.#isStuck = queued > 0 && drained === this.#drained && !this.#wasAcknowledged;
+    this.#wasAcknowledged = false;
     if (stream === null || queued <= limits.queueLossyBytes || !this.#isStuck) {
       this.#drained = drained;
       this.#drainedAt = clock.now();
@@ -273,6 +284,7 @@ export class Link {
         }
         if (tag === TAG.ack && this.#state === 'open') {
           this.#unacked.discard(this.#checkSent(readSequence(payload)));
+          this.#wasAcknowledged = true;
         } else if (this.#state === 'open') this.#options.onReply(readReply(tag, payload));
         else throw new WireFault('out-of-turn');
         return true;

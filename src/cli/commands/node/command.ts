@@ -70,7 +70,11 @@ export async function nodeCommand(
     onFailed: fail,
   });
   if (served.kind === 'err') return fail(served.error);
-  const { host } = served.value;
+  const { host, isUnwitnessed } = served.value;
+  if (isUnwitnessed && host.status().starts === 1) {
+    const advice = 'no durable peer would notice if it replaced a lost one (docs/operations.md)';
+    logger.warn({ folder: settings.folder }, `starting with an empty folder; ${advice}`);
+  }
   host.setPeers(Array.from(peers.values(), ({ address }) => address));
   await stop.requested;
   await new Promise<void>((resolve) => host.stop(resolve));
