@@ -10,6 +10,7 @@ import { existsSync } from 'node:fs';
 import { chmod, cp, mkdir, readdir, rm, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { build } from 'esbuild';
+import { buildPage } from './build-page.mjs';
 
 // The folder for shared chunks. It is as deep as the modules that resolve paths relative to their
 // own location, so those paths stay valid.
@@ -38,6 +39,7 @@ const options = {
   logLevel: 'warning',
 };
 await build(options);
+buildPage('dist');
 
 // `emit` copies this bundle into container images, which then need no package registry. It leaves
 // out the large packages that only the optimizer and the diagrams load.

@@ -92,6 +92,7 @@ export type OptimizeEvent =
 export interface Optimized {
   readonly document: PlanDocument;
   readonly saturated: Saturated;
+  readonly extracted: Extracted;
   /** False if no plan within the machine limit reaches the target throughput. */
   readonly reached: boolean;
   /** The checker's results, with the queries that `document` only names. */
@@ -213,8 +214,8 @@ async function bestCheckedPlan(
       search: signal?.aborted === true ? { ...stopped, stop: 'interrupted' } : stopped,
     };
     const document = withCertificate(plan, results, solver.engine, assumedBy(best, results));
-    const { saturated, reached } = best;
-    return ok({ document, saturated, reached, certificates: results });
+    const { saturated, extracted, reached } = best;
+    return ok({ document, saturated, extracted, reached, certificates: results });
   }
 }
 

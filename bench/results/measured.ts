@@ -5,7 +5,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { BenchDocument, BenchSide } from '../../src/cli/commands/bench/document.ts';
+import type { BenchDocument, BenchSide } from '../../src/measure/bench-document.ts';
 import type { PlanDocument } from '../../src/plan/document.ts';
 import { headerLines, tableLine } from '../markdown-table.ts';
 

@@ -28,13 +28,6 @@ export interface AppliedEdit {
   readonly replacements: readonly Replacement[];
 }
 
-export function applyReplacements(text: string, replacements: readonly Replacement[]): string {
-  return replacements.reduce(
-    (edited, each) => edited.slice(0, each.start) + each.text + edited.slice(each.end),
-    text,
-  );
-}
-
 const astOf = memoized((checked: Checked) => parse(checked.source));
 
 const flagEffects: Readonly<Record<BlockingFlag['flag'], string>> = {

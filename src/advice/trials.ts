@@ -6,6 +6,7 @@
 
 import type { ExternalFunctions } from '../exec/functions.ts';
 import type { Program } from '../ir/program.ts';
+import { applyReplacements } from '../plan/changes.ts';
 import type { UncheckedPlan } from '../plan/document.ts';
 import type { FaultName } from '../sim/faults.ts';
 import { defaultSimulationOptions, simulate } from '../sim/simulate.ts';
@@ -17,7 +18,7 @@ import {
 import { observedOperations } from '../verify/random/observed-history.ts';
 import type { Cause } from './cause.ts';
 import { blockingFlags } from './diagnose.ts';
-import { type AppliedEdit, applyReplacements, type Edit } from './edits.ts';
+import type { AppliedEdit, Edit } from './edits.ts';
 
 export interface TrialContext {
   readonly checked: Checked;

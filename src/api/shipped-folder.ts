@@ -18,3 +18,6 @@ export const calibrationFolder: string = fileURLToPath(
 export const imageBundleFolders: readonly string[] = ['../../image', '../../dist/image'].map(
   (path) => fileURLToPath(new URL(path, import.meta.url)),
 );
+
+/** The compiled command line. */
+export const cliEntry: string = fileURLToPath(new URL('../cli/main.js', import.meta.url));

@@ -4,6 +4,9 @@
 
 import { runTimeSliced } from '../base/time-slice.ts';
 import type { Program } from '../ir/program.ts';
+import type { BrokenDependencyText } from '../plan/document.ts';
+import { describeBrokenDependency } from '../sim/dependency-monitor.ts';
+import type { RunRecord } from '../sim/run-record.ts';
 import {
   defaultSimulationLimits,
   defaultSimulationOptions,
@@ -79,6 +82,45 @@ export async function simulateAndCheck(
   const result = await runTimeSliced(run, signal);
   const linearizable = linearizability(program, result);
   return { ...result, verdict: verdictOf(result, options.faults, linearizable), linearizable };
+}
+
+/** The document that `sim --json` prints. */
+export interface SimulationDocument
+  extends Pick<
+    Simulation,
+    'verdict' | 'seed' | 'stop' | 'figures' | 'invariants' | 'unanswered' | 'fault' | 'history'
+  > {
+  readonly schema: 'compart/simulation@1';
+  readonly faults: readonly string[];
+  readonly brokenDependencies: readonly BrokenDependencyText[];
+  readonly linearizable?: LinearizabilityVerdict['kind'];
+  /** Present with `--events`. */
+  readonly events?: Simulation['lastEvents'];
+  readonly run?: RunRecord;
+}
+
+/** `faults` are the kinds of fault that the run could inject. */
+export function simulationDocument(
+  result: Simulation,
+  faults: readonly string[],
+): SimulationDocument {
+  const { verdict, seed, stop, figures, invariants, linearizable, unanswered, fault, run } = result;
+  const isUnchecked = linearizable?.kind === 'linearizable' && linearizable.operations === 0;
+  return {
+    schema: 'compart/simulation@1',
+    verdict,
+    seed,
+    faults,
+    stop,
+    figures,
+    invariants,
+    brokenDependencies: result.brokenDependencies.map(describeBrokenDependency),
+    ...(linearizable && { linearizable: isUnchecked ? 'unknown' : linearizable.kind }),
+    unanswered,
+    fault,
+    history: result.history,
+    ...(run && { run }),
+  };
 }
 
 /** Under faults a protocol may block indefinitely, so unanswered commands are no violation. */

@@ -1,5 +1,4 @@
 /** Canonical JSON and SHA-256, from which stable content-based ids are computed. */
-import { createHash } from 'node:crypto';
 import { invariant } from './assert.ts';
 
 /**
@@ -37,6 +36,8 @@ export function canonicalJson(value: unknown): string {
 
 /** Returns the SHA-256 digest of the UTF-8 encoding of `text`, in lowercase hexadecimal. */
 export function sha256(text: string): string {
+  // An import would keep the explorer's page from using `canonicalJson`.
+  const { createHash } = process.getBuiltinModule('node:crypto');
   return createHash('sha256').update(text, 'utf8').digest('hex');
 }
 

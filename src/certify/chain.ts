@@ -104,12 +104,13 @@ export function withCertificate(
   assumed: readonly string[],
 ): PlanDocument {
   const trace = plan.trace.map((step, index): TraceStep => {
-    const { status, problems, checks } = at(results, index);
+    const { status, problems, checks, assumptions } = at(results, index);
     const obligations = checks.map(({ obligation: { id, lemma, title }, verdict }) => {
       return { id, kind: 'instance', lemma, verdict, claim: title, solver } as const;
     });
     const recorded = status === 'certified' ? status : 'uncertified';
-    return { ...step, status: recorded, open: problems, obligations };
+    const used = assumptions.length === 0 ? {} : { assumptions };
+    return { ...step, status: recorded, open: problems, obligations, ...used };
   });
   const certificate = {
     verdict: results.every(({ status }) => status === 'certified') ? 'certified' : 'partial',

@@ -30,6 +30,8 @@ type CommandMessages = {
   readonly CF0012: { readonly steps: number; readonly step: string };
 
   readonly CF0060: { readonly problem: string; readonly help: readonly string[] };
+  readonly CF0061: { readonly file: string; readonly problem: string };
+  readonly CF0062: { readonly address: string; readonly code: string };
   readonly CF0016: { readonly flag: string };
 
   readonly CF0018: { readonly file: string; readonly what: string; readonly flag: string };
@@ -144,6 +146,22 @@ export const commandMessages: Messages<CommandMessages> = defineMessages<Command
   CF0060: {
     title: 'a gateway that cannot start',
     render: ({ problem, help }) => ({ message: `the gateway cannot start: ${problem}`, help }),
+  },
+  CF0061: {
+    title: 'a document that the explorer cannot show',
+    render: ({ file, problem }) => ({
+      message: `${file} cannot be shown: ${problem}`,
+      help: [
+        '`--with` takes the output of `verify --json`, `bench --json` or `sim --events --json`',
+      ],
+    }),
+  },
+  CF0062: {
+    title: 'an explorer that cannot listen',
+    render: ({ address, code }) => ({
+      message: `the explorer cannot listen on ${address} (${code})`,
+      help: ['choose another `--port`, or leave it out to get any free one'],
+    }),
   },
   CF0016: {
     title: 'a flag that is given twice',

@@ -62,6 +62,7 @@ export function commandProgram(context: Context, outcome: Outcome): Command {
   };
   program.commandsGroup('Optimize and deploy:');
   defineOptimize(program, context, record);
+  defineExplore(program, context, record);
   defineTrace(program, context, record);
   defineEmit(program, context, record);
   defineRun(program).action(async (file, flags) => {
@@ -157,6 +158,40 @@ only where its side conditions hold.
       const { optimizeCommand } = await import('./commands/optimize.ts');
       delayJitCompilation();
       await record(optimizeCommand(context, file, flags));
+    });
+}
+
+function defineExplore(program: Command, context: Context, record: RecordStatus): void {
+  program
+    .command('explore')
+    .summary('look at a plan, its rewrites and its runs in a browser')
+    .description(
+      `Serves a page on loopback with the plan, its rewrites, the e-graph, simulated runs and a
+playground. Without an argument, it opens the latest saved run, if there is one.
+
+  optimize explore paxos.ir
+  optimize explore latest --out paxos.html
+  optimize verify plan.json --json > verdict.json; optimize explore plan.json --with verdict.json`,
+    )
+    .argument('[plan]', 'a plan, a program, or latest')
+    .option('-o, --out <file>', 'write the page as one file that works offline, and do not serve')
+    .option('--json', "print the page's data as JSON, and do not serve", false)
+    .option('--port <n>', 'the port on 127.0.0.1 (default: any free one)')
+    .option(
+      '--with <file>',
+      'also show the JSON output of `verify`, `bench` or `sim --events`; may be repeated',
+      repeatable,
+      [],
+    )
+    .addOption(functionsOption())
+    .optionsGroup('When the input is a program:')
+    .addOption(machinesOption())
+    .addOption(routeClientsOption())
+    .addOption(setOption())
+    .addOption(modelOption())
+    .action(async (file, flags) => {
+      const { exploreCommand } = await import('./commands/explore/command.ts');
+      await record(exploreCommand(context, file, flags));
     });
 }
 
@@ -406,6 +441,7 @@ Given a program, it checks the program's own invariants and declarations.
     .option('--seed <n>', 'seed of the first simulated run', '0')
     .option('--workers <n>', 'worker processes (default: one per core)')
     .addOption(functionsOption())
+    .option('--svg <file>', 'write the counterexample as a sequence diagram')
     .addOption(verboseOption('caveats and the whole counterexample'))
     .option('--json', 'print JSON', false)
     .action(async (file, flags) => {
@@ -443,6 +479,7 @@ stay unanswered without a fault. Commands that a fault leaves unanswered are not
     .addOption(functionsOption())
     .option('--history', 'print the client history', false)
     .option('--events', 'print every message sent and received (the last 10000)', false)
+    .option('--svg <file>', 'write the run as a sequence diagram')
     .option('--json', 'print JSON', false)
     .action(async (file, flags) => {
       const { simCommand } = await import('./commands/sim.ts');

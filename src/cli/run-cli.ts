@@ -11,7 +11,7 @@ import { commandProgram, isSuccessExit, type Outcome } from './program.ts';
 import type { Terminal } from './terminal/terminal.ts';
 
 /** Commands whose names are reserved but which are not implemented yet. */
-const plannedCommands = ['explore', 'import'];
+const plannedCommands = ['import'];
 
 export async function runCli(argv: readonly string[], terminal: Terminal): Promise<ExitStatus> {
   const outcome: Outcome = { status: EXIT.yes };

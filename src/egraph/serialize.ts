@@ -23,15 +23,18 @@ export type SerializedNode = {
   readonly eclass: string;
   readonly cost: number;
   readonly isSubsumed: boolean;
+  /** Further fields, which are written for our own viewer. Other readers ignore them. */
+  readonly extra?: object;
 };
 
 export type SerializeOptions<P> = {
   readonly roots?: readonly ClassId[];
   /** Prints the operator and payload. The default is `op` or `op[payload key]`. */
-  readonly opText?: (node: ENode<P>) => string;
+  readonly opText?: (node: ENode<P>, id: NodeId) => string;
   /** Returns the cost of an e-node, which must be finite. The default is 1. */
   readonly costOf?: (node: ENode<P>) => number;
   readonly typeOf?: (id: ClassId) => string | undefined;
+  readonly extraOf?: (id: NodeId) => object;
 };
 
 /**
@@ -56,11 +59,12 @@ export function serialize<P>(
     for (const [position, member] of egraph.nodesOf(id).entries()) {
       const node = egraph.node(member);
       nodes.set(`${eclass}.${position}`, {
-        op: opText(node),
+        op: opText(node, member),
         children: node.children.map((child) => `${nameOf(child)}.0`),
         eclass,
         cost: options.costOf?.(node) ?? 1,
         isSubsumed: false,
+        ...(options.extraOf && { extra: options.extraOf(member) }),
       });
     }
   }
@@ -70,8 +74,8 @@ export function serialize<P>(
 /** Prints the JSON document, one e-node per line. */
 export function printSerialized(serialized: SerializedEGraph): string {
   const nodes = [...serialized.nodes].map(([id, node]) => {
-    const { op, children, eclass, cost, isSubsumed } = node;
-    const data = { op, children, eclass, cost, ...(isSubsumed ? { subsumed: true } : {}) };
+    const { op, children, eclass, cost, isSubsumed, extra } = node;
+    const data = { op, children, eclass, cost, ...(isSubsumed && { subsumed: true }), ...extra };
     return `${JSON.stringify(id)}:${JSON.stringify(data)}`;
   });
   const types = [...serialized.classTypes].map(

@@ -3,18 +3,19 @@
  * front, and the trace of rewrites with their witnesses.
  */
 
-import { defined } from '../base/assert.ts';
+import { at, defined } from '../base/assert.ts';
 import { canonicalJson, sha256 } from '../base/digest.ts';
 import type { Source } from '../base/source.ts';
 import { runToCompletion } from '../base/time-slice.ts';
 import { printProgram } from '../ir/print/program.ts';
 import type { Program } from '../ir/program.ts';
 import { roleNamed } from '../ir/schema.ts';
-import { describeChannels, describeRoles } from '../plan/describe.ts';
+import { describeChannels, describeRoles, summarize } from '../plan/describe.ts';
 import {
   type BrokenDependencyText,
   type CostRequest,
   type Deployment,
+  type DeploymentSummary,
   type FrontierPoint,
   PLAN_SCHEMA,
   type PlanDocument,
@@ -30,13 +31,15 @@ import { splitsOf } from '../rewrite/clause-splits.ts';
 import type { PassStep } from '../rewrite/normalize.ts';
 import type { Application, Saturated } from '../rewrite/saturate.ts';
 import { baselineOf } from './baseline.ts';
-import type { PlanForest } from './cheapest-plan.ts';
+import { leavesOfTree, type PlanForest } from './cheapest-plan.ts';
 import type { Measured } from './component-load.ts';
 import type { CostModel } from './cost-model.ts';
 import type { Extracted } from './extract.ts';
 import { forestAfterSteps, originalForest, placeForest, respelled, stepsOf } from './place.ts';
+import type { Leaf } from './plan-table.ts';
 import { type Forecast, predictPlacement } from './predict.ts';
 import { passWitness, refinementWitness } from './step-witness.ts';
+import { trafficOf } from './traffic.ts';
 
 export interface DocumentContext {
   readonly source: Source;
@@ -162,28 +165,28 @@ function runnerUpOf(
   );
   const next = extracted.runnerUp ?? (cost.target === undefined ? slower.at(-1) : undefined);
   if (next === undefined || !extracted.reached) return {};
-  const { machines, roles, predicted } = deploymentOf(lowerForest(extracted, next));
-  return {
-    runnerUp: {
-      machines,
-      roles: roles.map(({ clauses: _, ...role }) => role),
-      predicted,
-      lost: explainRunnerUp(deploymentOf(plan), { machines, roles, predicted }, cost),
-    },
-  };
+  const second = lowerForest(extracted, next);
+  const lost = explainRunnerUp(deploymentOf(plan), deploymentOf(second), cost);
+  return { runnerUp: { ...summaryOfPlan(second), lost } };
 }
 
-function frontierPoint({ forecast }: LoweredPlan): FrontierPoint {
+function frontierPoint(plan: LoweredPlan): FrontierPoint {
+  const { forecast } = plan;
   const { throughput, latencyMs, dollarsPerHour } = forecast.prediction;
   return {
     machines: forecast.machines,
     throughput,
     ...(latencyMs === undefined ? {} : { latencyMs }),
     ...(dollarsPerHour === undefined ? {} : { dollarsPerHour }),
+    deployment: summaryOfPlan(plan),
   };
 }
 
-function deploymentOf({ program, forecast, by }: LoweredPlan): Deployment {
+function summaryOfPlan(plan: LoweredPlan): DeploymentSummary {
+  return summarize(deploymentOf(plan), describeChannels(plan.base, plan.program));
+}
+
+function deploymentOf({ program, forecast, by, leaves }: LoweredPlan): Deployment {
   const predicted = new Map(forecast.roles.map((each) => [each.role, each]));
   const roles = describeRoles(program).map((role): PlanRole => {
     const { name, origin, ...facts } = role;
@@ -196,7 +199,8 @@ function deploymentOf({ program, forecast, by }: LoweredPlan): Deployment {
       ...(prediction === undefined ? {} : { utilization: prediction.utilization }),
     };
   });
-  return { machines: forecast.machines, roles, predicted: forecast.prediction };
+  const traffic = trafficOf(program, leaves);
+  return { machines: forecast.machines, roles, predicted: forecast.prediction, traffic };
 }
 
 interface LoweredPlan {
@@ -205,6 +209,9 @@ interface LoweredPlan {
   /** The name of each component's role, in placement order. */
   readonly roles: readonly string[];
   readonly by: ReadonlyMap<string, string>;
+  readonly leaves: ReadonlyMap<string, Leaf>;
+  /** The program before any refinement. */
+  readonly base: Program;
 }
 
 /**
@@ -224,7 +231,9 @@ function lowerForest(
     ]),
   );
   const forecast = predictPlacement(base, placed, path, table.model);
-  return { program, forecast, roles, by };
+  const inOrder = forest.trees.flatMap(leavesOfTree);
+  const leaves = new Map(roles.map((role, index) => [role, at(inOrder, index).leaf]));
+  return { program, forecast, roles, by, leaves, base };
 }
 
 function lowerBaseline(measured: Measured, model: CostModel): LoweredPlan {
@@ -249,6 +258,7 @@ function passSteps(
       witness: passWitness(step),
       before: figures(before),
       after: figures(after),
+      deployment: summaryOfPlan(after),
       ir: printProgram(step.match.after),
     };
   });
@@ -278,7 +288,8 @@ function traceOf(extracted: Extracted, saturated: Saturated): readonly Unchecked
       const program = { ...lowerPlacement(base, placement).program, invariants };
       before = { ...before, program };
       const same = figures(before);
-      return { ...equation, at, before: same, after: same, ir: printProgram(program) };
+      const deployment = summaryOfPlan(before);
+      return { ...equation, at, before: same, after: same, deployment, ir: printProgram(program) };
     });
     const traceStep: UncheckedStep = {
       rule: application.rule.name,
@@ -287,6 +298,7 @@ function traceOf(extracted: Extracted, saturated: Saturated): readonly Unchecked
       witness: refinementWitness(application, before, after.roles, step.position),
       before: figures(before),
       after: figures(after),
+      deployment: summaryOfPlan(after),
       ir: printProgram(after.program),
     };
     before = after;

@@ -15,7 +15,7 @@
 
 import { at } from '../base/assert.ts';
 import { compareNumbers, compareStrings, sorted } from '../base/order.ts';
-import { bestTrees, type TreeCosts } from '../egraph/extract/best-trees.ts';
+import { bestTrees, bestTreesByClass, type TreeCosts } from '../egraph/extract/best-trees.ts';
 import type { ClassId } from '../egraph/ids.ts';
 import { type Cut, type Leaf, type PlanTable, periodOf, type RoleTable } from './plan-table.ts';
 
@@ -75,7 +75,32 @@ export const processesMax = 4_096;
  * `period`, in picoseconds per command.
  */
 export function bestOfRole(role: RoleTable, period: number, width: number): readonly Choice[] {
-  const costs: TreeCosts<ClassId, Leaf | Cut, Choice> = {
+  return bestTrees(role, costsAt(period), width);
+}
+
+/**
+ * Returns the machines of the cheapest plan that meets `period` and starts with each node of a
+ * role. Null means that no such plan exists.
+ */
+export function machinesByNode(
+  role: RoleTable,
+  period: number,
+): ReadonlyMap<Leaf | Cut, number | null> {
+  const costs = costsAt(period);
+  const best = bestTreesByClass(role, costs, 1);
+  const machinesOf = (node: Leaf | Cut, plan: ClassId): number | null => {
+    const ids = costs.childrenOf(node);
+    const children = ids.flatMap((id) => best.get(id) ?? []);
+    if (children.length < ids.length) return null;
+    return costs.treeOf(node, children, plan)?.cost.machines ?? null;
+  };
+  return new Map(
+    role.classes.flatMap(({ id, nodes }) => nodes.map((node) => [node, machinesOf(node, id)])),
+  );
+}
+
+function costsAt(period: number): TreeCosts<ClassId, Leaf | Cut, Choice> {
+  return {
     childrenOf: (node) => (node.kind === 'leaf' ? [] : [node.stay, node.move]),
     treeOf: (node, children, plan) =>
       node.kind === 'leaf'
@@ -83,7 +108,6 @@ export function bestOfRole(role: RoleTable, period: number, width: number): read
         : joinChoices(node, plan, at(children, 0), at(children, 1)),
     compare: (a, b) => compareCosts(a.cost, b.cost),
   };
-  return bestTrees(role, costs, width);
 }
 
 /** Returns the cheapest plan that meets `period`, or null if some role has none. */

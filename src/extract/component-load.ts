@@ -37,6 +37,8 @@ export interface ComponentLoad {
   /** Microseconds per command in functions with a declared cost. No cost model scales it. */
   readonly functionTime: number;
   readonly arrivals: readonly Arrival[];
+  /** The traffic of the role's send clauses, by clause id. */
+  readonly sent?: RoleLoad['sent'];
 }
 
 /** The traffic on a channel that the component reads. */
@@ -97,7 +99,8 @@ export function componentLoad(view: ComponentView, measured: Measured): Componen
       measured.profile.keys[observedKey(channel.name, of)]?.at(-1);
     return { channel: channel.name, messages: traffic.messages, keys, functions };
   });
-  return { work, functionTime: functionTime(view, load, measured.routeTimes), arrivals };
+  const time = functionTime(view, load, measured.routeTimes);
+  return { work, functionTime: time, arrivals, sent: load.sent };
 }
 
 /** Returns the load of each role of the profiled program itself, except for the clients. */

@@ -59,6 +59,8 @@ export interface LeafView extends Pick<ComponentView, 'component' | 'role'> {
 /** A leaf of a plan: a component that runs on its own processes. */
 export interface Leaf {
   readonly kind: 'leaf';
+  /** The e-node of the component. */
+  readonly component: NodeId;
   readonly view: LeafView;
   /** The partitioning rewrite. If null, the component keeps the process count of its role. */
   readonly partitioning: {
@@ -199,6 +201,7 @@ function unpartitionedLeaf(component: NodeId, context: Context): Leaf {
   const load = componentLoad(view, measured);
   const leaf: Leaf = {
     kind: 'leaf',
+    component,
     view: { component: view.component, role: view.role, channels: view.program.channels },
     partitioning: null,
     load,

@@ -1,6 +1,6 @@
 /** Compares a plan with its original, role by role, for reports and diagrams. */
 
-import type { PlanChannel, PlanDocument, PlanRole } from './document.ts';
+import type { PlanChannel, PlanDocument, PlanRole, Replacement } from './document.ts';
 
 export type RoleChange =
   | { readonly kind: 'new'; readonly role: PlanRole }
@@ -86,4 +86,12 @@ export function arrowsOf(channels: readonly PlanChannel[]): readonly Arrow[] {
     const [first] = group;
     return first === undefined ? [] : [{ from: first.from, to: first.to, channels: group }];
   });
+}
+
+/** Applies the `edits` of a blocked rewrite, one after the other. */
+export function applyReplacements(text: string, replacements: readonly Replacement[]): string {
+  return replacements.reduce(
+    (edited, each) => edited.slice(0, each.start) + each.text + edited.slice(each.end),
+    text,
+  );
 }

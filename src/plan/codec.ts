@@ -33,14 +33,18 @@ const role = z.object({
   utilization: amount.exactOptional(),
 });
 
-const deployment = z.object({ machines: count, roles: z.array(role), predicted: prediction });
-
-const runnerUp = z.object({
+const summary = z.object({
   machines: count,
   roles: z.array(role.omit({ clauses: true })),
   predicted: prediction,
-  lost: z.string(),
+  traffic: z
+    .array(z.object({ from: z.string(), to: z.string(), messages: z.record(z.string(), amount) }))
+    .exactOptional(),
 });
+
+const deployment = summary.extend({ roles: z.array(role) });
+
+const runnerUp = summary.extend({ lost: z.string() });
 
 const channel = z.object({
   name: z.string(),
@@ -74,10 +78,12 @@ const step = z.object({
   witness: z.looseObject({}),
   before: figures,
   after: figures,
+  deployment: summary.exactOptional(),
   ir: z.string(),
   status: z.enum(['certified', 'uncertified']),
   open: texts,
   obligations: z.array(query),
+  assumptions: texts.exactOptional(),
 });
 
 const declined = z.object({
@@ -123,6 +129,7 @@ const frontierPoint = z.object({
   throughput: amount,
   latencyMs: amount.exactOptional(),
   dollarsPerHour: amount.exactOptional(),
+  deployment: summary.exactOptional(),
 });
 
 const search = z.object({

@@ -6,7 +6,13 @@ import { printExpression } from '../ir/print/expression.ts';
 import type { Channel, Program } from '../ir/program.ts';
 import { channelNamed, inboundChannels } from '../ir/schema.ts';
 import { membersOf, partitionsOf } from '../ir/size.ts';
-import type { BrokenDependencyText, PlanChannel, PlanRole } from './document.ts';
+import type {
+  BrokenDependencyText,
+  Deployment,
+  DeploymentSummary,
+  PlanChannel,
+  PlanRole,
+} from './document.ts';
 
 /** The fields of a `PlanRole` that follow from the program alone. */
 export type RoleDescription = Omit<PlanRole, 'by' | 'utilization'>;
@@ -34,6 +40,33 @@ export function describeChannels(base: Program, program: Program): readonly Plan
     route: routeText(program, channel),
     introduced: channelNamed(base, channel.name) === undefined,
   }));
+}
+
+/**
+ * Returns the part of a role's key that routes channels of the original, if there is one. The rest
+ * only routes generated control messages.
+ */
+export function commandKey(
+  { name, partitionKey }: Pick<PlanRole, 'name' | 'partitionKey'>,
+  channels: readonly PlanChannel[],
+): readonly string[] {
+  const received = channels.filter(({ to, introduced }) => to === name && !introduced);
+  const routed = partitionKey.filter((key) =>
+    received.some(({ route }) => route.split(/\W+/).includes(key)),
+  );
+  return routed.length > 0 ? routed : partitionKey;
+}
+
+/** Leaves out the clauses, and reduces each key to its `commandKey`. */
+export function summarize(
+  { machines, roles, predicted, traffic }: Deployment,
+  channels: readonly PlanChannel[],
+): DeploymentSummary {
+  const brief = roles.map(({ clauses: _, ...role }) => ({
+    ...role,
+    partitionKey: commandKey(role, channels),
+  }));
+  return { machines, roles: brief, predicted, ...(traffic && { traffic }) };
 }
 
 /** Returns the distinct expressions that route a role's inbound channels, if it is partitioned. */

@@ -167,6 +167,24 @@ export interface Deployment {
   readonly machines: number;
   readonly roles: readonly PlanRole[];
   readonly predicted: Prediction;
+  /** Absent in plans of earlier versions. */
+  readonly traffic?: readonly RoleTraffic[];
+}
+
+/** A deployment without its clauses: enough to draw it. */
+export interface DeploymentSummary extends Omit<Deployment, 'roles'> {
+  readonly roles: readonly Omit<PlanRole, 'clauses'>[];
+}
+
+/** The channels from one role to another. Either may be a role of clients. */
+export interface RoleTraffic {
+  readonly from: string;
+  readonly to: string;
+  /**
+   * By channel: the predicted messages per command that the busiest member of `from` sends. For a
+   * channel from clients, those that the busiest member of `to` receives.
+   */
+  readonly messages: Readonly<Record<string, number>>;
 }
 
 export interface PlanRole {
@@ -198,10 +216,7 @@ export interface PlanChannel {
 }
 
 /** A summary of the second-best plan under the same cap. */
-export interface RunnerUp {
-  readonly machines: number;
-  readonly roles: readonly Omit<PlanRole, 'clauses'>[];
-  readonly predicted: Prediction;
+export interface RunnerUp extends DeploymentSummary {
   /** The reason why it ranks second, such as `1 machine more for the same throughput`. */
   readonly lost: string;
 }
@@ -214,6 +229,8 @@ export interface FrontierPoint {
   /** Predicted unloaded latency, in milliseconds. */
   readonly latencyMs?: number;
   readonly dollarsPerHour?: number;
+  /** The plan, which is not certified unless it is the chosen one. */
+  readonly deployment?: DeploymentSummary;
 }
 
 /** A solver query that the certificate checker ran. */
@@ -234,6 +251,8 @@ export interface StepResult {
   /** What remains to be proved. Empty if the step is certified. */
   readonly open: readonly string[];
   readonly obligations: readonly QueryRecord[];
+  /** Those of `certificate.assumptions` that the checker used for this step. Absent if none. */
+  readonly assumptions?: readonly string[];
 }
 
 /** A plan whose steps have not been checked yet. */
@@ -256,6 +275,8 @@ export interface TraceStep extends StepResult {
   readonly before: { readonly throughput: number; readonly machines: number };
   /** The same figures after the step. */
   readonly after: { readonly throughput: number; readonly machines: number };
+  /** The deployment after the step. */
+  readonly deployment?: DeploymentSummary;
   /** The source text of the whole program after the step. */
   readonly ir: string;
 }

@@ -14,6 +14,8 @@ import { deploy, type Process } from './deployment.ts';
 import { defaultFaultRates, type FaultName, type FaultRates } from './faults.ts';
 import type { History } from './history.ts';
 import { InvariantMonitor, type InvariantOutcome, type Violation } from './invariant-monitor.ts';
+import { SimulationRecorder } from './record-simulation.ts';
+import type { RunRecord } from './run-record.ts';
 import type { SimulatorCounters } from './simulator.ts';
 import { Simulator } from './simulator.ts';
 import type { TraceEvent } from './trace.ts';
@@ -36,6 +38,8 @@ export interface SimulationOptions {
    */
   readonly incarnations: 'joint' | 'separate';
   readonly limits: SimulationLimits;
+  /** Whether the result has a `run`. That takes time. */
+  readonly records: boolean;
   /** Called after every tick, for checks that invariants cannot express. */
   readonly onTick: ((process: Process, machine: Machine) => void) | null;
 }
@@ -79,6 +83,7 @@ export const defaultSimulationOptions: SimulationOptions = {
   rates: defaultFaultRates,
   incarnations: 'joint',
   limits: defaultSimulationLimits,
+  records: false,
   onTick: null,
 };
 
@@ -142,11 +147,18 @@ export interface SimulationResult {
   readonly trace: readonly TraceEvent[] | null;
   /** The last events of the run. */
   readonly lastEvents: readonly TraceEvent[];
+  /** The last steps up to the first failure, or else up to the end. Null without `records`. */
+  readonly run: RunRecord | null;
   /**
    * The number of ticks, over all processes, up to the first failure, or null if there was none.
    */
   readonly shownAfter: number | null;
 }
+
+const recordedStepsMax = 10_000;
+
+/** Each recorded step costs time in proportion to the state, which longer runs may let grow. */
+const commandsWithStatesMax = 1000;
 
 /** Simulates one run. The result depends only on the program and the options. */
 export function simulate(program: Program, options: SimulationOptions): SimulationResult {
@@ -172,9 +184,11 @@ export function* simulateTimeSliced(
   const violations: { readonly violation: Violation; readonly at: number }[] = [];
   let trace: readonly TraceEvent[] | null = null;
   let shownAfter: number | null = null;
+  let recorded: RunRecord | null = null;
   const markFailure = (): void => {
     trace ??= simulator.trace.last();
     shownAfter ??= simulator.ticks;
+    recorded ??= recorder?.finish() ?? null;
   };
   const recordViolations = (found: readonly Violation[]): void => {
     for (const violation of found) violations.push({ violation, at: simulator.now });
@@ -208,6 +222,11 @@ export function* simulateTimeSliced(
       },
     },
   );
+  const hasStates = options.commands <= commandsWithStatesMax;
+  const recorder = options.records
+    ? new SimulationRecorder(simulator.cluster, recordedStepsMax, hasStates)
+    : null;
+  if (recorder !== null) simulator.trace.listener = (event) => recorder.add(event);
   simulator.start();
   const stop = yield* run(simulator, limits);
   const fault = stop === 'ticks' ? null : simulator.fault;
@@ -236,6 +255,7 @@ export function* simulateTimeSliced(
     fault,
     trace,
     lastEvents: simulator.trace.last(),
+    run: recorded ?? recorder?.finish() ?? null,
     shownAfter,
   };
 }

@@ -41,12 +41,15 @@ export type TraceEvent =
 export class Trace {
   readonly #events: TraceEvent[] = [];
   readonly #max: number;
+  /** Called for every event, before it takes effect. */
+  listener: ((event: TraceEvent) => void) | null = null;
 
   constructor(max: number) {
     this.#max = max;
   }
 
   add(event: TraceEvent): void {
+    this.listener?.(event);
     this.#events.push(event);
     // Trimming only once per `max` events keeps the amortized cost constant.
     if (this.#events.length >= 2 * this.#max) this.#events.splice(0, this.#max);

@@ -5,12 +5,14 @@
 
 import { printValue } from '../exec/value.ts';
 import { printBodyFact, type Violation } from '../sim/invariant-monitor.ts';
+import type { RunRecord } from '../sim/run-record.ts';
 import type { ClientCommand } from './model/command-set.ts';
 import type { GlobalState } from './model/global-state.ts';
 import type { HistoryEvent } from './model/history-event.ts';
 import type { System } from './model/system.ts';
 import type { Trail } from './model/trail.ts';
 import type { Transition } from './model/transitions.ts';
+import { newMessages, newOutputs, recordTrail } from './record-trail.ts';
 import { type DiagramEvent, drawSpaceTime } from './space-time.ts';
 
 /** The program that is at fault for a violation (culprit.ts). */
@@ -27,6 +29,8 @@ export interface Counterexample {
   readonly events: readonly string[];
   /** The steps as a space-time diagram, line by line. */
   readonly diagram: readonly string[];
+  /** The steps as data, with the states of the processes. */
+  readonly run: RunRecord;
   readonly replay: Replay;
 }
 
@@ -81,6 +85,7 @@ export function counterexampleOf(
     history: trail.events.map((event) => printEvent(system, event)),
     events: diagramEvents.map((each, at) => `${at + 1}. ${each.text}`),
     diagram: drawSpaceTime(diagramEvents),
+    run: recordTrail(system, start, trail),
     replay: {
       ...replay,
       commands: replay.commands.map(({ channel, fact }) => system.clients.printFact(channel, fact)),
@@ -138,26 +143,11 @@ function diagramEventOf(
   if (move.crash !== null) {
     parts.push(move.crash.how === 'stop' ? 'stops in mid-step' : 'crashes in mid-step');
   }
-  const counts = [...before.emitted];
-  for (const output of next.emitted) {
-    const known = counts.indexOf(output);
-    if (known >= 0) counts.splice(known, 1);
-    else parts.push(system.clients.printOutput(output));
-  }
+  parts.push(...newOutputs(before, next).map((output) => system.clients.printOutput(output)));
   for (const input of sent) {
     parts.push(`sends ${printInput(system, input)} to ${placeOf(system, input)}`);
   }
   return { at, from: [...new Set(from)].filter((name) => name !== at), text: parts.join(', ') };
-}
-
-/** Returns the messages that are in flight after a step and were not before it. */
-function newMessages(before: GlobalState, after: GlobalState): readonly number[] {
-  const left = [...before.flight, ...before.queued];
-  return [...after.flight, ...after.queued].filter((input) => {
-    const known = left.indexOf(input);
-    if (known >= 0) left.splice(known, 1);
-    return known < 0;
-  });
 }
 
 function placeOf(system: System, input: number): string {

@@ -1,9 +1,9 @@
 /** Each kind of suggestion is applied mechanically, and must give the gain that it promises. */
 
 import { expect, test } from 'vitest';
-import { applyReplacements } from '../../src/advice/edits.ts';
 import { defined } from '../../src/base/assert.ts';
 import { readPlan, writePlan } from '../../src/index.ts';
+import { applyReplacements } from '../../src/plan/changes.ts';
 import { soak } from '../support/tiers.ts';
 import { broadcast, needsOrder, store, twoServices } from './programs.ts';
 import { planOf } from './support.ts';

@@ -353,6 +353,7 @@ test('a counterexample is drawn as a diagram if that fits, and listed otherwise'
     history: ['client:0 receives no()'],
     events: ['0.1 ms leader -> client:0: no()'],
     diagram: ['client:0  leader', '*<-----------o  0.1 ms client:0 receives no()'],
+    run: { nodes: [], omitted: 0, initial: null, steps: [] },
     replay: { commands: ['ask(0)'], faults: 'none' },
   } as const;
   const result = {
@@ -408,6 +409,7 @@ test('a long counterexample keeps its end on one screen, and --verbose shows all
     history: numbered('answer', 50),
     events: numbered('event', 200),
     diagram: [],
+    run: { nodes: [], omitted: 0, initial: null, steps: [] },
     replay: { commands: ['ask(0)'], faults: 'none' },
   } as const;
   const result = {

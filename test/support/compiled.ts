@@ -6,6 +6,7 @@
  * TypeScript loader, which would cost several CPU seconds each.
  */
 
+import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -39,6 +40,7 @@ export function compileSources(): string {
     writeFileSync(path, text.replace(/((?:from |import\(?) ?"\.[^"]*)\.ts"/g, '$1.js"'));
   }
   for (const path of sources(['.mjs', '.json'])) cpSync(join(root, path), join(folder, path));
+  execFileSync(process.execPath, [join(root, 'scripts/build-page.mjs'), folder], { cwd: root });
   cpSync(join(root, 'package.json'), join(folder, 'package.json'));
   for (const name of ['node_modules', 'protocols']) {
     symlinkSync(join(root, name), join(folder, name));

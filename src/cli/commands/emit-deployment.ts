@@ -7,6 +7,7 @@ import type { LoadedPlan } from '../../api/load.ts';
 import { imageBundleFolders } from '../../api/shipped-folder.ts';
 import { counted } from '../../base/counted.ts';
 import { sha256 } from '../../base/digest.ts';
+import { rate as rateText } from '../../base/figures.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import { composeFiles } from '../../emit/compose.ts';
 import {
@@ -30,7 +31,6 @@ import { checkWritableFolder, exists, isDirectory, writeFailure } from '../input
 import { commandMessages } from '../messages.ts';
 import { badValue, optional, type Parsed, readFunctionsFlag, readRate } from '../options/values.ts';
 import { field, nameList, reportStream, textOf, verdictLines } from '../report/common.ts';
-import { rate as rateText } from '../terminal/figures.ts';
 import type { Stream } from '../terminal/terminal.ts';
 
 export type DeploymentTarget = 'kubernetes' | 'compose';

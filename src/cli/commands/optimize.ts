@@ -1,6 +1,11 @@
 /** `optimize PROGRAM`: the main job. Optimizes a program, saves the run and prints the plan. */
 
 import { resolve } from 'node:path';
+import type { Result } from '../../base/result.ts';
+import type { ExternalFunctions } from '../../exec/functions.ts';
+import { explorerDocument, sampleRuns } from '../../explorer/assemble.ts';
+import { pageText } from '../../explorer/html.ts';
+import { printEGraph } from '../../extract/print-egraph.ts';
 import { writePlan } from '../../plan/codec.ts';
 import type { Context } from '../context.ts';
 import { EXIT, type ExitStatus } from '../exit-status.ts';
@@ -35,16 +40,17 @@ export async function optimizeCommand(
   }
   const finished = await runJob(context, text.value.source, job.value);
   if (finished.kind === 'err') return reportFailure(terminal, finished.error, flags.json);
-  return writeResults(context, file, flags, finished.value);
+  return writeResults(context, file, flags, finished.value, job.value.functions);
 }
 
 /** Writes the files first and prints the report last, so that it names only files that exist. */
-function writeResults(
+async function writeResults(
   { terminal, argv }: Context,
   file: string,
   flags: OptimizeFlags,
   { optimized, document, interrupted }: JobResult,
-): ExitStatus {
+  functions: ExternalFunctions,
+): Promise<ExitStatus> {
   const written =
     flags.out === undefined ? null : writeAtomically(resolve(flags.out), writePlan(document));
   // The result of a long search is still saved and printed if `--out` fails.
@@ -52,9 +58,13 @@ function writeResults(
   const answer = interrupted ?? (optimized.reached ? EXIT.yes : EXIT.no);
   const status = written?.kind === 'err' ? written.error.status : answer;
   const name = planName(document);
-  const saved = flags.save
-    ? saveRun({ document, optimized, name, argv, exitStatus: status })
-    : null;
+  const save = async (): Promise<Result<string, string>> => {
+    const egraph = printEGraph(optimized.saturated, optimized.extracted);
+    const runs = interrupted === null ? await sampleRuns(document, functions, 'one') : [];
+    const page = pageText(explorerDocument(document, { egraph: JSON.parse(egraph), runs }));
+    return saveRun({ document, optimized, name, argv, exitStatus: status, egraph, page });
+  };
+  const saved = flags.save ? await save() : null;
   if (saved?.kind === 'err') terminal.err.write(`warning: the run was not saved: ${saved.error}\n`);
   if (flags.json) terminal.out.write(writePlan(document));
   else {

@@ -1,11 +1,15 @@
 /** `optimize sim PLAN|PROGRAM`: simulates one deterministic run and checks it. */
 
-import { type Simulation, type SimulationVerdict, simulateAndCheck } from '../../api/simulate.ts';
+import {
+  type Simulation,
+  type SimulationVerdict,
+  simulateAndCheck,
+  simulationDocument,
+} from '../../api/simulate.ts';
 import { ok } from '../../base/result.ts';
 import { describeFault } from '../../exec/fault.ts';
 import { printValue } from '../../exec/value.ts';
 import type { Program } from '../../ir/program.ts';
-import { describeBrokenDependency } from '../../sim/dependency-monitor.ts';
 import {
   defaultFaultRates,
   type FaultName,
@@ -19,6 +23,7 @@ import { printTraceEvent, type TraceEvent } from '../../sim/trace.ts';
 import type { Context } from '../context.ts';
 import { EXIT, type ExitStatus } from '../exit-status.ts';
 import { inputError, reportFailure } from '../failure.ts';
+import { checkWritable } from '../input/files.ts';
 import { readRunnable } from '../input/read-program.ts';
 import {
   optional,
@@ -45,6 +50,7 @@ export interface SimFlags {
   readonly functions?: string;
   readonly history: boolean;
   readonly events: boolean;
+  readonly svg?: string;
   readonly json: boolean;
 }
 
@@ -86,6 +92,8 @@ export async function simCommand(
     const errors = all.flatMap((each) => (each.kind === 'err' ? each.error : []));
     return reportFailure(terminal, inputError(...errors), flags.json);
   }
+  const writable = flags.svg === undefined ? null : checkWritable(flags.svg);
+  if (writable?.kind === 'err') return reportFailure(terminal, writable.error, flags.json);
   const interrupt = watchInterrupts(terminal, null, 'reporting the run so far');
   const given = { set: set.value, functions: functions.value };
   const read = await readRunnable(context, file, given);
@@ -96,6 +104,7 @@ export async function simCommand(
   const program = read.value;
   const result = await simulateAndCheck(program, {
     limits: flags.events ? { traceMax: eventsMax } : {},
+    records: flags.svg !== undefined || (flags.events && flags.json),
     seed: seed.value,
     faults: faults.value,
     commands: commands.value,
@@ -109,6 +118,12 @@ export async function simCommand(
   });
   interrupt.dispose();
   printRun(context, { file, flags, program, result, faults: faults.value });
+  if (flags.svg !== undefined && result.run !== null) {
+    const { writeSequenceSvg } = await import('../report/sequence-svg.ts');
+    const title = `${program.name}, seed ${result.seed}: ${result.verdict}`;
+    const failed = writeSequenceSvg(terminal, flags.svg, result.run, title);
+    if (failed !== null) return failed;
+  }
   return interrupt.status() ?? statuses[result.verdict];
 }
 
@@ -121,28 +136,10 @@ interface Run {
 }
 
 function printRun({ terminal }: Context, { file, flags, program, result, faults }: Run): void {
-  const { verdict, linearizable } = result;
+  const { verdict } = result;
   if (flags.json) {
-    const { seed, stop, figures, invariants, unanswered, fault } = result;
-    const brokenDependencies = result.brokenDependencies.map(describeBrokenDependency);
-    const isUnchecked = linearizable?.kind === 'linearizable' && linearizable.operations === 0;
-    const document = {
-      schema: 'compart/simulation@1',
-      verdict,
-      seed,
-      faults,
-      stop,
-      figures,
-      invariants,
-      brokenDependencies,
-      ...(linearizable === null
-        ? {}
-        : { linearizable: isUnchecked ? 'unknown' : linearizable.kind }),
-      unanswered,
-      fault,
-      history: result.history,
-      ...(flags.events ? { events: result.lastEvents } : {}),
-    };
+    const { run, ...summary } = simulationDocument(result, faults);
+    const document = flags.events ? { ...summary, events: result.lastEvents, run } : summary;
     terminal.out.write(`${JSON.stringify(document, null, 2)}\n`);
   } else {
     const columns = (name: string): Program['channels'][number]['columns'] =>

@@ -15,7 +15,7 @@ import { defaultVerifyOptions, type VerificationResult } from '../../verify/veri
 import type { Context } from '../context.ts';
 import { EXIT, type ExitStatus } from '../exit-status.ts';
 import { errorDocument, type Failure, inputError, loadFailure, reportFailure } from '../failure.ts';
-import { noteShipped } from '../input/files.ts';
+import { checkWritable, noteShipped } from '../input/files.ts';
 import { rejectPlanFlags } from '../input/obtain-plan.ts';
 import { readPlanOrProgram } from '../input/read-plan.ts';
 import { readScope, type ScopeFlags, withSends } from '../options/scope.ts';
@@ -33,6 +33,7 @@ export interface VerifyFlags extends ScopeFlags {
   readonly set: readonly string[];
   readonly workers?: string;
   readonly functions?: string;
+  readonly svg?: string;
   readonly verbose: boolean;
   readonly json: boolean;
 }
@@ -81,6 +82,8 @@ export async function verifyCommand(
     );
     return reportFailure(terminal, inputError(...errors), flags.json);
   }
+  const writable = flags.svg === undefined ? null : checkWritable(flags.svg);
+  if (writable?.kind === 'err') return reportFailure(terminal, writable.error, flags.json);
   const read = await readSubject(terminal, file, flags.set);
   if (read.kind === 'err') return reportFailure(terminal, read.error, flags.json);
   const { original, plan, name } = read.value;
@@ -134,7 +137,21 @@ export async function verifyCommand(
     };
     terminal.out.write(verifyReport(result, subject, terminal.out));
   }
-  return interrupt.status() ?? statusOf(result, flags.exhaustive);
+  const failed = flags.svg === undefined ? null : await writeDiagram(terminal, flags.svg, result);
+  return failed ?? interrupt.status() ?? statusOf(result, flags.exhaustive);
+}
+
+async function writeDiagram(
+  terminal: Context['terminal'],
+  file: string,
+  { counterexample }: VerificationResult,
+): Promise<ExitStatus | null> {
+  if (counterexample === null) {
+    terminal.err.write(`there is no counterexample, so ${file} was not written\n`);
+    return null;
+  }
+  const { writeSequenceSvg } = await import('../report/sequence-svg.ts');
+  return writeSequenceSvg(terminal, file, counterexample.run, counterexample.claim);
 }
 
 /** What is verified. A program is its own plan. */

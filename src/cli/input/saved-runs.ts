@@ -8,7 +8,6 @@ import { join } from 'node:path';
 import { answeredIn, scriptFiles } from '../../api/proofs.ts';
 import { compareNumbers, compareStrings, inOrder, sorted } from '../../base/order.ts';
 import { err, ok, type Result } from '../../base/result.ts';
-import { printSerialized, serialize } from '../../egraph/serialize.ts';
 import type { Optimized } from '../../optimize.ts';
 import { writePlan } from '../../plan/codec.ts';
 import type { PlanDocument } from '../../plan/document.ts';
@@ -18,6 +17,7 @@ import { describeSystemError } from '../system-error.ts';
 import { exists } from './files.ts';
 
 export const runsFolder: string = join('.compart', 'runs');
+export const benchFolder: string = join('.compart', 'bench');
 
 /** The maximum number of runs of one plan that can be saved within one second. */
 const namesMax = 1000;
@@ -29,6 +29,9 @@ export interface RunRecord {
   readonly name: string;
   readonly argv: readonly string[];
   readonly exitStatus: number;
+  /** The texts of `egraph.json` and `explorer.html`. */
+  readonly egraph: string;
+  readonly page: string;
 }
 
 /** Returns the run's folder, or the reason why it could not be written. */
@@ -79,6 +82,12 @@ export function latestPlan(folder: string = runsFolder): string | null {
   return sorted(runs, order).at(-1)?.plan ?? null;
 }
 
+/** Returns the files of this name in the saved runs or benchmarks of a folder, newest first. */
+export function savedFiles(folder: string, name: string): readonly string[] {
+  const runs = sorted(savedRuns(folder), compareStrings).toReversed();
+  return runs.map((run) => join(folder, run, name)).filter(exists);
+}
+
 const timeDigits = '20261122T182234Z'.length;
 
 function savedRuns(folder: string): readonly string[] {
@@ -104,7 +113,8 @@ function filesOf(record: RunRecord, started: Date): readonly (readonly [string, 
     ['plan.ir', document.ir],
     ['source.ir', document.program.text],
     ['trace.jsonl', traceLines(document)],
-    ['egraph.json', egraphText(optimized)],
+    ['egraph.json', record.egraph],
+    ['explorer.html', record.page],
     ['run.json', runText(record, started)],
     ...[...scriptFiles(answeredIn(optimized.certificates))].map(
       ([name, text]) => [join('proofs', name), text] as const,
@@ -118,11 +128,6 @@ function traceLines({ trace, declined }: PlanDocument): string {
     ...declined.map((each) => ({ event: 'declined', ...each })),
   ];
   return events.map((event) => `${JSON.stringify(event)}\n`).join('');
-}
-
-function egraphText({ saturated }: Optimized): string {
-  const { egraph } = saturated.space;
-  return printSerialized(serialize(egraph, { roots: [...saturated.roots.values()] }));
 }
 
 function runText({ document, argv, exitStatus }: RunRecord, started: Date): string {

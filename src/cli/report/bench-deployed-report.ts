@@ -2,8 +2,8 @@
 
 import { sum } from '../../base/collections.ts';
 import { counted, grouped } from '../../base/counted.ts';
+import { microseconds, milliseconds, rate } from '../../base/figures.ts';
 import { type DeployedMeasurement, describeProblems } from '../../measure/deployed.ts';
-import { microseconds, milliseconds, rate } from '../terminal/figures.ts';
 import type { Stream } from '../terminal/terminal.ts';
 import { historyText } from './bench-report.ts';
 import { field, limitLines, verdictLines } from './common.ts';

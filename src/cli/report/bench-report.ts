@@ -1,9 +1,13 @@
 /** The text report of `bench`: the verdict, and predicted beside measured figures of both sides. */
 
 import { counted, grouped } from '../../base/counted.ts';
+import { microseconds, milliseconds, rate, ratio } from '../../base/figures.ts';
+import {
+  type BenchDocument,
+  type BenchSide,
+  verdictSentence,
+} from '../../measure/bench-document.ts';
 import { roleTimes } from '../../measure/comparison.ts';
-import type { BenchDocument, BenchSide } from '../commands/bench/document.ts';
-import { microseconds, milliseconds, rate, ratio } from '../terminal/figures.ts';
 import { table } from '../terminal/layout.ts';
 import type { Stream } from '../terminal/terminal.ts';
 import { field, verdictLines } from './common.ts';
@@ -46,15 +50,6 @@ export function benchReport(
     ...field('Method', [method], columns),
     ...field('Plot', [plot], columns),
   ];
-}
-
-/** States the ratio of the capacities with its confidence interval. */
-export function verdictSentence({ program, ratio, rewrites }: BenchDocument): string {
-  const [low, high] = (ratio.interval ?? []).map((bound) => bound.toFixed(2));
-  const interval = low === undefined ? '' : ` (95 % interval ${low} to ${high})`;
-  const subject =
-    rewrites === 0 ? `${program} is unchanged; its copy serves` : `The plan of ${program} serves`;
-  return `${subject} ${ratio.capacity.toFixed(2)}x the original's commands${interval}.`;
 }
 
 function sideTable(document: BenchDocument): readonly string[] {

@@ -1,11 +1,11 @@
 /** Formats the blocked rewrites of a plan, and obstacles with their line of source text. */
 
 import stringWidth from 'string-width';
-import { counted } from '../../base/counted.ts';
 import { locationOf } from '../../base/linked-source.ts';
 import { visible } from '../../base/snippet.ts';
 import { lineIndex, lineSpan, positionAt } from '../../base/source.ts';
 import type { BlockedRewrite, Obstacle, PlanDocument } from '../../plan/document.ts';
+import { asSentence, blockedHeading, counterexampleText } from '../../plan/wording.ts';
 import { truncate, wrap } from '../terminal/layout.ts';
 import type { Stream } from '../terminal/terminal.ts';
 
@@ -28,30 +28,16 @@ export function blockedLines(
     const entries = blocked.flatMap((each, at) =>
       at < complete
         ? [
-            ...wrap(`${at + 1}. ${headingOf(document, each)}`, columns - 2, 3).map(
+            ...wrap(`${at + 1}. ${blockedHeading(document, each)}`, columns - 2, 3).map(
               (line) => `  ${line}`,
             ),
             ...detailLines(document, each, stream),
           ]
-        : [truncate(`  ${at + 1}. Line ${each.line}: ${headingOf(document, each)}`, columns)],
+        : [truncate(`  ${at + 1}. Line ${each.line}: ${blockedHeading(document, each)}`, columns)],
     );
     const lines = [...title.map((line) => `  ${line}`), ...entries];
     if (lines.length <= linesMax || complete === 1) return lines;
   }
-}
-
-function headingOf({ cost }: PlanDocument, blocked: BlockedRewrite): string {
-  const { rule, role, basis, gainIfUnblocked, machines, option, togetherWith = [] } = blocked;
-  const what = `${rule.startsWith('partition/') ? 'Partitioning' : 'Splitting'} ${role}`;
-  const gain = `${gainIfUnblocked.toFixed(2)}x`;
-  const isOver = machines > (cost.machinesMax ?? machines);
-  const size = `on ${counted(machines, 'machine')}${isOver ? ' (over the limit)' : ''}`;
-  if (basis === 'prediction') {
-    return `${what}, with ${option ?? 'the edit below'}: ${gain} predicted ${size}`;
-  }
-  const names = togetherWith.map((other) => (other === role ? `the rest of ${role}` : other));
-  const others = names.length === 0 ? '' : ` along with ${names.join(' and ')}`;
-  return `${what}${others}: at most ${gain} ${size}, with an even split`;
 }
 
 function detailLines(
@@ -59,11 +45,11 @@ function detailLines(
   blocked: BlockedRewrite,
   stream: Stream,
 ): readonly string[] {
-  const { counterexample, suggestion } = blocked;
-  const example = `For example, ${counterexample.join(' and ')} must be on one process.`;
+  const { suggestion } = blocked;
+  const example = counterexampleText(blocked);
   return [
     ...obstacleLines(document, blocked, stream),
-    ...(counterexample.length < 2 ? [] : paragraph(example, stream)),
+    ...(example === null ? [] : paragraph(example, stream)),
     ...(suggestion === undefined ? [] : paragraph(suggestion, stream).map(stream.style.added)),
   ];
 }
@@ -91,7 +77,7 @@ export function obstacleLines(
   const carets = '^'.repeat(Math.max(1, Math.min(stringWidth(marked), room - offset)));
   const gutter = (label: string): string => indent + style.faint(`${label} |`);
   return [
-    ...paragraph(`${reason.replace(/^[a-z]/, (first) => first.toUpperCase())}.`, stream),
+    ...paragraph(asSentence(reason), stream),
     `${gutter(place)} ${truncate(before + marked + after, room)}`,
     `${gutter(' '.repeat(stringWidth(place)))} ${' '.repeat(offset)}${style.changed(carets)}`,
   ];

@@ -1,8 +1,8 @@
 /** Describes the certificate of a plan in the reports of `optimize` and `trace`. */
 
-import { counted } from '../../base/counted.ts';
 import { CERTIFICATE_CONDITION } from '../../base/search-record.ts';
 import type { PlanDocument } from '../../plan/document.ts';
+import { proofText } from '../../plan/wording.ts';
 import type { Stream } from '../terminal/terminal.ts';
 import { field, limitLines, violatedDependencyText } from './common.ts';
 
@@ -11,17 +11,11 @@ const linesMax = 4;
 
 /** Formats the number of certified steps, the open obligations and the assumptions. */
 export function certificateLines(
-  { trace, certificate }: PlanDocument,
+  document: PlanDocument,
   columns: number,
   isComplete: boolean,
 ): readonly string[] {
-  const certified = trace.filter(({ status }) => status === 'certified');
-  const queries = certified
-    .flatMap(({ obligations }) => obligations)
-    .filter(({ verdict }) => verdict === 'proved');
-  const proved = `for runs of any length; Z3 proved ${counted(queries.length, 'obligation')}`;
-  const count = `${certified.length} of ${counted(trace.length, 'rewrite')} certified`;
-  const summary = certified.length === 0 ? count : `${count} ${proved}`;
+  const { trace, certificate } = document;
   const unchanged =
     certificate.verdict === 'certified' ? [] : ['the printed plan is not certified'];
   const open = trace.flatMap(({ rule, open }, at) =>
@@ -30,7 +24,7 @@ export function certificateLines(
   const limited = (lines: readonly string[]): readonly string[] =>
     isComplete ? lines : limitLines(lines, linesMax);
   return [
-    ...field('Proof', trace.length === 0 ? unchanged : [summary], columns),
+    ...field('Proof', trace.length === 0 ? unchanged : [proofText(document)], columns),
     ...limited(field('Not proved', open, columns)),
     ...limited(field('Assumes', certificate.assumptions, columns)),
   ];

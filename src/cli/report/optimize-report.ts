@@ -6,9 +6,11 @@
 import stringWidth from 'string-width';
 import { counted, grouped } from '../../base/counted.ts';
 import { sha256 } from '../../base/digest.ts';
+import { dollars, milliseconds, percent, rate } from '../../base/figures.ts';
 import { changedRole, type RoleChange, roleChanges } from '../../plan/changes.ts';
-import type { FrontierPoint, PlanDocument, PlanRole } from '../../plan/document.ts';
-import { dollars, milliseconds, percent, rate } from '../terminal/figures.ts';
+import { commandKey } from '../../plan/describe.ts';
+import type { FrontierPoint, PlanDocument } from '../../plan/document.ts';
+import { gainText } from '../../plan/wording.ts';
 import { fitTable, labelled, table, truncate, wrap } from '../terminal/layout.ts';
 import type { Stream } from '../terminal/terminal.ts';
 import { blockedLines } from './blocked.ts';
@@ -112,17 +114,6 @@ function headline(
   return `${file}: ${style.strong(gainText(document))} on ${machines}${early}`;
 }
 
-/** States the predicted value of the objective. For `machines`, that is the throughput. */
-function gainText({ original, plan, cost }: PlanDocument): string {
-  const [before, after] = [original.predicted, plan.predicted];
-  const factor = (from = 0, to = 0): string =>
-    `${(from === to ? 1 : to / from).toFixed(2)}x predicted`;
-  if (cost.objective === 'latency') return `${factor(before.latencyMs, after.latencyMs)} latency`;
-  if (cost.objective === 'dollars')
-    return `${factor(before.dollarsPerHour, after.dollarsPerHour)} cost`;
-  return `${factor(before.throughput, after.throughput)} throughput`;
-}
-
 /** The minimum number of columns that are worth giving to a role's list of channels. */
 const channelColumnsMin = 20;
 
@@ -179,29 +170,16 @@ function describeRole(
     role.clauses.some((clause) => clause.startsWith(`${name}@`)),
   );
   const received = own.filter(({ to }) => to === role.name);
+  const key = commandKey(role, plan.channels);
   const origin = [
     ...(change.kind === 'new' ? [`split from ${role.origin}`] : []),
-    ...partitioning(
-      role,
-      received.map(({ route }) => route),
-    ),
+    ...(key.length > 0 ? [`partitioned by ${key.join(', ')}`] : []),
   ];
   return {
     verb: sent.length > 0 ? 'sends' : received.length > 0 ? 'receives' : 'internal messages',
     channels: (sent.length > 0 ? sent : received).map(({ name }) => name),
     origin: origin.join(', '),
   };
-}
-
-/**
- * Prefers the key columns in `routes`, because the others only route generated control messages.
- */
-function partitioning({ partitionKey }: PlanRole, routes: readonly string[]): readonly string[] {
-  if (partitionKey.length === 0) return [];
-  const routed = partitionKey.filter((key) =>
-    routes.some((route) => route.split(/\W+/).includes(key)),
-  );
-  return [`partitioned by ${(routed.length > 0 ? routed : partitionKey).join(', ')}`];
 }
 
 /** Says why a program is unchanged, unless its blocked rewrites do. */
@@ -362,10 +340,10 @@ function closingLines(
   const repeat = verbose ? [`${'  Repeat'.padEnd(labelWidth)}${commandLine}`] : [];
   if (saved === null) return repeat;
   const files = verbose
-    ? ' (plan.json, plan.ir, source.ir, trace.jsonl, egraph.json, proofs/, run.json)'
+    ? ' (explorer.html, plan.json, plan.ir, source.ir, trace.jsonl, egraph.json, proofs/, run.json)'
     : '';
-  const next = ['trace', 'verify', 'bench'].map((command) => `optimize ${command} latest`);
-  const diagram = verbose ? ['optimize emit latest --target svg --out diagrams'] : [];
+  const next = ['explore', 'verify', 'bench'].map((command) => `optimize ${command} latest`);
+  const diagram = verbose ? ['optimize trace latest | optimize emit latest --target svg'] : [];
   return [
     ...repeat,
     ...field('Saved', [`${saved}/${files}`], columns),

@@ -6,10 +6,10 @@
 import { FILE_HEADERS_ONLY, formatPatch, structuredPatch } from 'diff';
 import { usesSourceNames } from '../../advice/cause.ts';
 import { counted } from '../../base/counted.ts';
+import { percent, rate } from '../../base/figures.ts';
 import type { RejectedRewrite } from '../../base/search-record.ts';
 import { CERTIFICATE_CONDITION } from '../../base/search-record.ts';
 import type { PlanDocument, TraceStep } from '../../plan/document.ts';
-import { percent, rate } from '../terminal/figures.ts';
 import { foldTable, labelled, wrap } from '../terminal/layout.ts';
 import type { Stream, Style } from '../terminal/terminal.ts';
 import { certificateLines, unsafeLines } from './certificate.ts';

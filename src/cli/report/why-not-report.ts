@@ -2,8 +2,8 @@
 
 import { defaultRules, rules } from '../../../rules/index.ts';
 import { counted } from '../../base/counted.ts';
+import { rate } from '../../base/figures.ts';
 import type { PlanDocument, PlanRole, RoleDiagnosis, TraceStep } from '../../plan/document.ts';
-import { rate } from '../terminal/figures.ts';
 import { wrap } from '../terminal/layout.ts';
 import type { Stream } from '../terminal/terminal.ts';
 import { blockedLines, obstacleLines } from './blocked.ts';

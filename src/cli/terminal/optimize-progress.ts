@@ -1,8 +1,8 @@
 /** Shows the optimizer's phases on stderr, one line each. A terminal repaints the current line. */
 
 import { counted, grouped } from '../../base/counted.ts';
+import { seconds } from '../../base/figures.ts';
 import type { OptimizeEvent, Phase } from '../../optimize.ts';
-import { seconds } from './figures.ts';
 import { truncate } from './layout.ts';
 import type { Stream, Terminal } from './terminal.ts';
 

@@ -72,14 +72,16 @@ export function paletteOf(style: Style): Palette {
   };
 }
 
-function streamOf(stream: NodeJS.WriteStream): Stream {
-  const isTerminal = stream.isTTY === true;
+function streamOf(stream: NodeJS.WriteStream & { readonly fd: number }): Stream {
+  // The playground shows the progress line that is otherwise painted only on a terminal.
+  const { COMPART_PROGRESS } = process.env;
+  const isTerminal = stream.isTTY === true || (stream.fd === 2 && COMPART_PROGRESS === '1');
   return {
     write: (text) => {
       stream.write(text);
     },
     style: styleOf(hasColor(isTerminal)),
-    columns: isTerminal ? Math.max(COLUMNS_MIN, stream.columns) : DEFAULT_COLUMNS,
+    columns: stream.isTTY ? Math.max(COLUMNS_MIN, stream.columns) : DEFAULT_COLUMNS,
     isTerminal,
     unicode: !isTerminal || isUtf8(),
   };

@@ -33,10 +33,19 @@ export type TreeCosts<K, N, T> = {
  * with n children takes up to `width ** n` calls of `treeOf` per round.
  */
 export function bestTrees<K, N, T>(
-  { root, classes, cyclic }: TreeSpace<K, N>,
+  space: TreeSpace<K, N>,
   costs: TreeCosts<K, N, T>,
   width: number,
 ): readonly T[] {
+  return bestTreesByClass(space, costs, width).get(space.root) ?? [];
+}
+
+/** Like `bestTrees`, for every class. A class without a finite tree may be absent. */
+export function bestTreesByClass<K, N, T>(
+  { classes, cyclic }: TreeSpace<K, N>,
+  costs: TreeCosts<K, N, T>,
+  width: number,
+): ReadonlyMap<K, readonly T[]> {
   const best = new Map<K, readonly T[]>();
   const compareLists = compareArrays(costs.compare);
   const treesOf = (node: N, id: K, children: readonly T[], found: T[]): void => {
@@ -54,7 +63,7 @@ export function bestTrees<K, N, T>(
       best.set(id, found);
       changed = true;
     }
-    if (!changed || !cyclic) return best.get(root) ?? [];
+    if (!changed || !cyclic) return best;
   }
 }
 

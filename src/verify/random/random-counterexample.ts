@@ -1,6 +1,7 @@
 /**
  * Builds the counterexample for a finding of random testing, by replaying the run from its seed.
  */
+import { defined } from '../../base/assert.ts';
 import type { ExternalFunctions } from '../../exec/functions.ts';
 import type { Program } from '../../ir/program.ts';
 import type { SimulationResult } from '../../sim/simulate.ts';
@@ -20,7 +21,7 @@ export function randomCounterexample(programs: Programs, finding: RandomFinding)
   if (finding.shown !== null) return finding.shown;
   const { run, kind: taskKind } = finding.task;
   const program = taskKind === 'assumed' ? programs.original : programs.plan;
-  const result = simulateRun(program, run, programs.functions);
+  const result = simulateRun(program, run, programs.functions, null, true);
   const columns = (name: string): Program['channels'][number]['columns'] =>
     program.channels.find((each) => each.name === name)?.columns ?? [];
   const clients = new ClientInterface(program);
@@ -36,6 +37,7 @@ export function randomCounterexample(programs: Programs, finding: RandomFinding)
     ),
     events,
     diagram: drawSpaceTime(diagramEventsOf(trace, events)),
+    run: defined(result.run, 'the run is recorded'),
     replay: {
       commands: [`${run.commands} commands of the workload`],
       faults: run.faults.length === 0 ? 'none' : run.faults.join(','),

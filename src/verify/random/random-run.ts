@@ -158,6 +158,7 @@ export function simulateRun(
   run: RandomRun,
   functions: ExternalFunctions,
   ticksMax: number | null = null,
+  records = false,
 ): SimulationResult {
   const exec = { ...defaultSimulationLimits.exec, settleTicksMax };
   const usual = { ...defaultSimulationLimits, exec, mustSettle: true, idleUsMax };
@@ -168,6 +169,7 @@ export function simulateRun(
     rates: harshFaultRates,
     limits,
     functions,
+    records,
   };
   return simulate(withFewerKeys(program, hotKeys), options);
 }

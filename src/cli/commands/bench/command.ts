@@ -3,6 +3,7 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { LoadedPlan } from '../../../api/load.ts';
+import { type BenchDocument, benchDocument } from '../../../measure/bench-document.ts';
 import { type CapacitySettings, measureCapacity } from '../../../measure/capacity.ts';
 import { compare } from '../../../measure/comparison.ts';
 import { MeasurementFailure } from '../../../measure/window.ts';
@@ -12,6 +13,7 @@ import { EXIT, type ExitStatus } from '../../exit-status.ts';
 import { errorDocument, reportFailure } from '../../failure.ts';
 import { checkWritable, writeAtomically } from '../../input/files.ts';
 import { obtainPlan } from '../../input/obtain-plan.ts';
+import { benchFolder } from '../../input/saved-runs.ts';
 import { benchPlot } from '../../report/bench-plot.ts';
 import { benchReport } from '../../report/bench-report.ts';
 import { reportStream, textOf } from '../../report/common.ts';
@@ -19,7 +21,6 @@ import { describeSystemError } from '../../system-error.ts';
 import { watchInterrupts } from '../../terminal/interrupt.ts';
 import { Countdown, localHost } from '../../terminal/measurement-host.ts';
 import { benchDeployed } from './deployed.ts';
-import { type BenchDocument, benchDocument } from './document.ts';
 import { type BenchFlags, readBenchFlags } from './options.ts';
 
 /** The longest default run, including the optimizer. It leaves time to stop within 3 minutes. */
@@ -149,5 +150,5 @@ function statusOf({ original, optimized }: BenchDocument): ExitStatus {
 
 function freshFolder(program: string): string {
   const time = new Date().toISOString().replace(/[-:]|\.\d+/g, '');
-  return join('.compart', 'bench', `${time}-${program}-${process.pid}`);
+  return join(benchFolder, `${time}-${program}-${process.pid}`);
 }

@@ -3,11 +3,11 @@
 import { defined } from '../../../base/assert.ts';
 import { sum } from '../../../base/collections.ts';
 import { counted } from '../../../base/counted.ts';
+import { rate } from '../../../base/figures.ts';
 import type { DeploymentEvent } from '../../../runtime/supervisor/deployment-options.ts';
 import type { NodeView } from '../../../runtime/supervisor/state.ts';
 import type { Supervisor } from '../../../runtime/supervisor/supervisor.ts';
 import { printAddress } from '../../../wire/stream.ts';
-import { rate } from '../../terminal/figures.ts';
 import { table } from '../../terminal/layout.ts';
 import type { Stream } from '../../terminal/terminal.ts';
 import type { RunLoad } from './load.ts';

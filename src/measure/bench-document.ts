@@ -1,11 +1,11 @@
 /** The result of `bench` as a `compart/bench@1` document, from which its report is made too. */
 
-import { at } from '../../../base/assert.ts';
-import type { CapacityRun } from '../../../measure/capacity.ts';
-import type { Comparison, Measured } from '../../../measure/comparison.ts';
-import type { HistoryVerdict } from '../../../measure/load-protocol.ts';
-import type { Deployment, PlanDocument, Prediction } from '../../../plan/document.ts';
-import type { DeploymentOptions } from '../../../runtime/supervisor/deployment-options.ts';
+import { at } from '../base/assert.ts';
+import type { Deployment, PlanDocument, Prediction } from '../plan/document.ts';
+import type { DeploymentOptions } from '../runtime/supervisor/deployment-options.ts';
+import type { CapacityRun } from './capacity.ts';
+import type { Comparison, Measured } from './comparison.ts';
+import type { HistoryVerdict } from './load-protocol.ts';
 
 export interface BenchSide {
   readonly machines: number;
@@ -28,6 +28,8 @@ export interface BenchDocument extends Pick<DeploymentOptions, 'batching' | 'dur
   /** The cost model that chose the plan and made the predictions. */
   readonly model: string;
   readonly rewrites: number;
+  /** The `certificate.digest` of the plan, by which `explore` finds its benchmark. */
+  readonly plan: string;
   readonly original: BenchSide;
   readonly optimized: BenchSide;
   readonly measured: Pick<Comparison, 'obstacles' | 'notes'> & {
@@ -54,6 +56,7 @@ export function benchDocument(
     engine: 'node',
     model: plan.cost.model,
     rewrites: plan.trace.length,
+    plan: plan.certificate.digest,
     batching,
     durability,
     seed,
@@ -77,4 +80,13 @@ function sideOf(
     measured,
     ...(history === null ? {} : { history }),
   };
+}
+
+/** States the ratio of the capacities with its confidence interval. */
+export function verdictSentence({ program, ratio, rewrites }: BenchDocument): string {
+  const [low, high] = (ratio.interval ?? []).map((bound) => bound.toFixed(2));
+  const interval = low === undefined ? '' : ` (95 % interval ${low} to ${high})`;
+  const subject =
+    rewrites === 0 ? `${program} is unchanged; its copy serves` : `The plan of ${program} serves`;
+  return `${subject} ${ratio.capacity.toFixed(2)}x the original's commands${interval}.`;
 }

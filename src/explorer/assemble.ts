@@ -1,0 +1,92 @@
+/** Collects and checks the documents that the explorer shows. */
+
+import { z } from 'zod';
+import { missingFunctions } from '../api/external-functions.ts';
+import { loadPlan } from '../api/load.ts';
+import { simulateAndCheck, simulationDocument } from '../api/simulate.ts';
+import { describeJson, fieldName, parseJson, valueAt } from '../base/json-document.ts';
+import { err, ok, type Result } from '../base/result.ts';
+import { findEdit } from '../certify/chain.ts';
+import type { ExternalFunctions } from '../exec/functions.ts';
+import type { Program } from '../ir/program.ts';
+import type { BenchDocument } from '../measure/bench-document.ts';
+import type { PlanDocument } from '../plan/document.ts';
+import { type FaultName, faultNames, harshFaultRates } from '../sim/faults.ts';
+import { EXPLORER_SCHEMA, type ExplorerDocument, type TitledRun } from './document.ts';
+
+export function explorerDocument(
+  plan: PlanDocument | null,
+  parts: Partial<Pick<ExplorerDocument, 'egraph' | 'runs' | 'bench'>>,
+): ExplorerDocument {
+  const edit = plan === null ? null : findEdit(plan);
+  return { schema: EXPLORER_SCHEMA, plan, edit, egraph: null, runs: [], bench: null, ...parts };
+}
+
+/**
+ * Simulates a few commands: once in the plan, or also with faults and in the original. Returns no
+ * run if an external function is missing.
+ */
+export async function sampleRuns(
+  document: PlanDocument,
+  functions: ExternalFunctions,
+  extent: 'one' | 'all',
+): Promise<readonly TitledRun[]> {
+  const loaded = loadPlan(document, document.program.name);
+  if (loaded.kind === 'err' || missingFunctions(loaded.value.program, functions) !== null)
+    return [];
+  const run = async (title: string, program: Program, faults: readonly FaultName[]) => {
+    const result = await simulateAndCheck(program, {
+      ...(faults.length === 0 ? { commands: 2 } : { commands: 8, rates: harshFaultRates }),
+      faults,
+      functions,
+      clients: 2,
+      records: true,
+      limitTicks: 10_000,
+      limits: { ticksMax: 20_000, drainUsMax: 20_000 },
+    });
+    return { title, document: simulationDocument(result, faults) };
+  };
+  const { program, original } = loaded.value;
+  const runs = [await run('The plan, without faults', program, [])];
+  if (extent === 'one') return runs;
+  runs.push(await run('The plan, with faults', program, faultNames));
+  if (document.trace.length > 0) runs.push(await run('The original, without faults', original, []));
+  return runs;
+}
+
+const texts = z.array(z.string());
+
+const run = z.looseObject({
+  nodes: texts,
+  omitted: z.int(),
+  initial: z.record(z.string(), texts).nullable(),
+  steps: z.array(z.looseObject({ kind: z.string(), node: z.string(), name: z.string() })),
+});
+
+const benchSide = z.looseObject({
+  predicted: z.looseObject({ roles: z.record(z.string(), z.number()) }),
+  measured: z.looseObject({ nodes: z.array(z.unknown()), rounds: z.array(z.unknown()) }),
+});
+
+/** The outline of each document. The page reports deeper damage when it meets it. */
+const outlines: ReadonlyMap<unknown, z.ZodType> = new Map(
+  Object.entries({
+    'compart/simulation@1': z.looseObject({ verdict: z.string(), run }),
+    'compart/verdict@1': z.looseObject({ counterexample: z.looseObject({ run }).nullable() }),
+    'compart/bench@1': z.looseObject({ original: benchSide, optimized: benchSide }),
+  }),
+);
+
+/** Parses the JSON output of `sim`, `verify` or `bench`. An error is a phrase for the user. */
+export function readAttachment(
+  text: string,
+): Result<TitledRun['document'] | BenchDocument, string> {
+  const data = parseJson(text);
+  if (data.kind === 'err') return err(`it is not JSON (${data.error})`);
+  const schema = valueAt(data.value, ['schema']);
+  const checked = outlines.get(schema)?.safeParse(data.value);
+  if (checked === undefined) return err(`its schema is ${describeJson(schema)}`);
+  const [issue] = checked.error?.issues ?? [];
+  if (issue !== undefined) return err(`\`${fieldName(issue.path)}\` is missing or invalid`);
+  return ok(data.value as TitledRun['document'] | BenchDocument);
+}

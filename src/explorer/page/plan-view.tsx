@@ -1,0 +1,81 @@
+/** The original beside the plan, and the details of a selected role. */
+
+import { useState } from 'preact/hooks';
+import { microseconds } from '../../base/figures.ts';
+import { roleChanges } from '../../plan/changes.ts';
+import { summarize } from '../../plan/describe.ts';
+import type { PlanDocument } from '../../plan/document.ts';
+import { DeploymentDiagram, DiagramLegend, marksAgainst, timeOf } from './deployment-diagram.tsx';
+import { originalOf, programOf } from './programs.ts';
+import { RolePanel } from './role-panel.tsx';
+import { select, type ViewProps } from './route.ts';
+import { Notice, Prose } from './text.tsx';
+
+export function PlanView({ plan, argument }: ViewProps) {
+  const [showsIdleChannels, setShowsIdle] = useState(false);
+  const [side, role] = argument.split('/');
+  const after = summarize(plan.plan, plan.plan.channels);
+  const changed = roleChanges(plan).flatMap((each) =>
+    each.kind === 'changed' && plan.trace.length > 0 ? [each.role.name] : [],
+  );
+  const shared = (name: string) => ({
+    scaleUs: timeOf(plan.original),
+    showsIdleChannels,
+    selected: side === name ? role : undefined,
+    onSelect: (chosen: string) => select('plan', `${name}/${chosen}`),
+  });
+  return (
+    <>
+      <p class="lead">
+        <Prose text={explanation(plan)} />{' '}
+        {plan.blocked.length > 0 && <a href="#blocked">See what blocks a better plan.</a>}
+      </p>
+      {plan.plan.traffic === undefined && (
+        <Notice text="This plan is from an earlier version. Optimize again to see its channels." />
+      )}
+      <div class="pair">
+        <DeploymentDiagram title="Original" deployment={plan.original} {...shared('original')} />
+        <DeploymentDiagram
+          title={plan.trace.length === 0 ? 'Plan (unchanged)' : 'Plan'}
+          deployment={after}
+          marks={marksAgainst(summarize(plan.original, plan.plan.channels), after, changed)}
+          {...shared('plan')}
+        />
+      </div>
+      <div class="toolbar">
+        <DiagramLegend />
+        <label>
+          <input type="checkbox" onChange={() => setShowsIdle(!showsIdleChannels)} /> Show all
+          channels
+        </label>
+      </div>
+      {role === undefined ? (
+        <p class="faint">Select a role to see its clauses and their dataflow.</p>
+      ) : (
+        <RolePanel
+          key={argument}
+          plan={plan}
+          program={side === 'plan' ? programOf(plan) : originalOf(plan).program}
+          name={role}
+        />
+      )}
+    </>
+  );
+}
+
+/** Says what limits the original, what the plan does about it, and what limits the plan. */
+function explanation({ original, plan, trace }: PlanDocument): string {
+  const [before, after] = [original, plan].map(
+    (each) => `\`${each.predicted.bottleneck}\`, with ${microseconds(timeOf(each))} per command`,
+  );
+  if (trace.length === 0) return `The busiest process is ${before}. No rewrite gains enough.`;
+  const known = new Map(original.roles.map((role) => [role.name, role.instances]));
+  const divided = plan.roles.filter(({ name, instances }) => known.get(name) !== instances);
+  const origins = [...new Set(divided.map(({ origin }) => `\`${origin}\``))];
+  const list = origins.length > 3 ? `${origins.length} roles` : origins.join(' and ');
+  const action =
+    origins.length === 0
+      ? 'changes the messages'
+      : `spreads the work of ${list} over more processes`;
+  return `The original is limited by ${before}. The plan ${action}. Its busiest process is ${after}.`;
+}

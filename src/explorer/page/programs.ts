@@ -1,0 +1,63 @@
+/** The programs in a plan document, loaded with the compiler's front end. */
+
+import { locationOf } from '../../base/linked-source.ts';
+import { memoized } from '../../base/memoized.ts';
+import { positionAt, type Span } from '../../base/source.ts';
+import type { Clause } from '../../ir/clause.ts';
+import { printClause } from '../../ir/print/clause.ts';
+import type { Program } from '../../ir/program.ts';
+import { roleNamed } from '../../ir/schema.ts';
+import type { PlanDocument } from '../../plan/document.ts';
+import { type Checked, loadProgram } from '../../syntax/load.ts';
+
+function load(name: string, text: string, set: Readonly<Record<string, number>> = {}): Checked {
+  const loaded = loadProgram({ name: `${name}.ir`, text }, { set });
+  if (loaded.kind === 'ok') return loaded.value;
+  throw new Error(`a program of the plan does not load: ${loaded.error[0]?.message}`);
+}
+
+export const originalOf = memoized(({ program }: PlanDocument) =>
+  load(program.name, program.text, program.parameters),
+);
+
+/** Loads the `ir` of a plan or of one of its steps. */
+export const programOf = memoized(({ ir }: { readonly ir: string }) => load('plan', ir).program);
+
+/** Where a clause of a plan comes from. */
+export interface Origin {
+  readonly span: Span;
+  /** The file and the line. */
+  readonly place: string;
+}
+
+/**
+ * Finds the source of a clause of a role of `program`: an equal clause of the original role, or else
+ * the one with the same head that shares most of its text. Returns null for a generated clause.
+ */
+export function originOf(
+  plan: PlanDocument,
+  program: Program,
+  role: string,
+  clause: Clause,
+): Origin | null {
+  const { program: original, spans } = originalOf(plan);
+  const base = roleNamed(original, role) ?? roleNamed(original, roleNamed(program, role)?.of ?? '');
+  const text = printClause(clause);
+  const words = new Set(text.match(/\w+/g));
+  const likeness = (other: Clause): number => {
+    const printed = printClause(other);
+    const shared = printed.match(/\w+/g)?.map((word) => (words.has(word) ? 1 : -1)) ?? [];
+    return printed === text ? Number.MAX_SAFE_INTEGER : shared.reduce((a, b) => a + b, 0);
+  };
+  const [best] = (base?.clauses ?? [])
+    .filter(({ head, kind }) => head.relation === clause.head.relation && kind === clause.kind)
+    .sort((a, b) => likeness(b) - likeness(a));
+  const span = best && spans.clause(best.id);
+  return span === undefined ? null : { span, place: placeOf(plan, span) };
+}
+
+/** Returns `file:line` for a span of the original's text. */
+export function placeOf(plan: PlanDocument, span: Span): string {
+  const file = locationOf(originalOf(plan).source, span);
+  return `${file.name}:${positionAt(file.index, file.span.start).line}`;
+}

@@ -1,0 +1,116 @@
+/** The clauses of one role beside their dataflow graph, with links to the source. */
+
+import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { counted } from '../../base/counted.ts';
+import { atomOf, type Clause, readsOf } from '../../ir/clause.ts';
+import { printClause } from '../../ir/print/clause.ts';
+import type { Program, Role } from '../../ir/program.ts';
+import { channelNamed, roleNamed } from '../../ir/schema.ts';
+import type { PlanDocument } from '../../plan/document.ts';
+import { Graph, type GraphEdge } from './graph.tsx';
+import { originOf } from './programs.ts';
+import { Code, Notice, textWidth } from './text.tsx';
+
+export function RolePanel(props: { plan: PlanDocument; program: Program; name: string }) {
+  const { plan, program, name } = props;
+  const role = roleNamed(program, name);
+  const [showsGenerated, setShowsGenerated] = useState(false);
+  const [focused, setFocused] = useState<string | null>(null);
+  const panel = useRef<HTMLElement>(null);
+  useEffect(() => panel.current?.scrollIntoView({ block: 'nearest' }), []);
+  const all = useMemo(
+    () =>
+      role?.clauses.map((clause) => ({ clause, origin: originOf(plan, program, name, clause) })),
+    [role],
+  );
+  if (role === undefined || all === undefined) return <Notice text="There is no such role." />;
+  const generated = all.filter(({ origin }) => origin === null).length;
+  const isFolded = !showsGenerated && generated < all.length;
+  const shown = all.filter(({ origin }) => origin !== null || !isFolded);
+  const listed = shown.filter(
+    ({ clause }) =>
+      focused === null || [clause.head.relation, ...readsOf(clause)].includes(focused),
+  );
+  return (
+    <section class="panel" ref={panel} aria-label="Role">
+      <div class="toolbar">
+        <h2>
+          {name}: {counted(all.length, 'clause')}
+        </h2>
+        {generated > 0 && generated < all.length && (
+          <label>
+            <input type="checkbox" onChange={() => setShowsGenerated(!showsGenerated)} /> Show{' '}
+            {counted(generated, 'generated clause')}
+          </label>
+        )}
+        <span class="faint">
+          Rounded boxes are channels, and heavy ones are on disk. A dashed arrow is a negation.
+          Select a box to see its clauses.
+        </span>
+      </div>
+      <div class="dataflow">
+        <section class="clauses" aria-label="Clauses" tabIndex={0}>
+          {listed.map(({ clause, origin }) => (
+            <div key={clause.id}>
+              <Code text={printClause(clause)} />
+              {origin === null ? (
+                <span class="faint">generated</span>
+              ) : (
+                <a href={`#blocked/${origin.span.start}`}>{origin.place}</a>
+              )}
+            </div>
+          ))}
+        </section>
+        <Dataflow
+          {...{ program, role, focused }}
+          clauses={shown.map(({ clause }) => clause)}
+          onFocus={(relation) => setFocused(relation === focused ? null : relation)}
+        />
+      </div>
+    </section>
+  );
+}
+
+interface DataflowProps {
+  readonly program: Program;
+  readonly role: Role;
+  readonly clauses: readonly Clause[];
+  readonly focused: string | null;
+  readonly onFocus: (relation: string) => void;
+}
+
+function Dataflow({ program, role, clauses, focused, onFocus }: DataflowProps) {
+  const edges = new Map<string, GraphEdge>();
+  const names = new Set<string>();
+  for (const { kind, head, body } of clauses) {
+    // A role can send on a channel that it also reads, but the two ends are different facts.
+    const to = kind === 'send' ? `${head.relation}@` : head.relation;
+    names.add(to);
+    for (const literal of body) {
+      const from = atomOf(literal)?.relation;
+      if (from === undefined || from === to || roleNamed(program, from) !== undefined) continue;
+      const isFocused = [from, head.relation].includes(focused ?? '');
+      const emphasis = focused === null ? '' : isFocused ? 'chosen' : 'dimmed';
+      const style = `${literal.kind === 'negated' ? 'negated' : ''} ${emphasis}`;
+      names.add(from);
+      edges.set(`${from} ${to} ${literal.kind === 'negated'}`, { from, to, style });
+    }
+  }
+  const nodes = [...names].map((id) => {
+    const name = id.replace('@', '');
+    const isDurable = role.relations.some((each) => each.name === name && each.durable);
+    const kind = channelNamed(program, name) !== undefined ? 'channel' : isDurable ? 'durable' : '';
+    const content = (
+      <button
+        type="button"
+        class={`relation ${kind}`}
+        aria-pressed={name === focused}
+        onClick={() => onFocus(name)}
+      >
+        {id === name ? name : `${name} →`}
+      </button>
+    );
+    return { id, width: textWidth(id, '13px') + 24, height: 26, content };
+  });
+  return <Graph label="Dataflow" nodes={nodes} edges={[...edges.values()]} direction="TB" />;
+}

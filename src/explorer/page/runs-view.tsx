@@ -1,0 +1,272 @@
+/** A simulated run or a counterexample as a sequence diagram, with the state at each step. */
+
+import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { counted, grouped } from '../../base/counted.ts';
+import type { RunRecord } from '../../sim/run-record.ts';
+import type { TitledRun } from '../document.ts';
+import {
+  describeStep,
+  drawLifelines,
+  drawNames,
+  drawStep,
+  lifelinesOf,
+  rowHeight,
+} from '../sequence-diagram.ts';
+import { useWidth } from './graph.tsx';
+import { positionIn, select } from './route.ts';
+import { Code, Notice, Prose } from './text.tsx';
+
+export function RunsView({ runs, argument }: { runs: readonly TitledRun[]; argument: string }) {
+  const index = positionIn(argument, runs.length, 0);
+  const { document } = runs[index] ?? {};
+  if (document === undefined) {
+    const how = '`optimize explore` simulates a plan if it has the `--functions` that it needs.';
+    return <Notice text={`There is no run. ${how}`} />;
+  }
+  const run = 'counterexample' in document ? document.counterexample?.run : document.run;
+  return (
+    <>
+      <div class="toolbar">
+        <label>
+          Run{' '}
+          <select
+            value={index}
+            onChange={({ currentTarget }) => select('runs', currentTarget.value)}
+          >
+            {runs.map(({ title }, at) => (
+              <option value={at}>{title}</option>
+            ))}
+          </select>
+        </label>
+        <RunVerdict document={document} />
+      </div>
+      {run !== undefined && run.steps.length > 0 && (
+        <Run key={index} run={run} startsAtEnd={isViolation(document)} />
+      )}
+    </>
+  );
+}
+
+function isViolation({ verdict }: TitledRun['document']): boolean {
+  return ['violated', 'stalls', 'failed'].includes(verdict);
+}
+
+export function RunVerdict({ document }: Pick<TitledRun, 'document'>) {
+  const isGood = ['ok', 'refines'].includes(document.verdict);
+  return (
+    <p>
+      <span class={`tag ${isViolation(document) ? 'bad' : isGood ? 'good' : ''}`}>
+        {document.verdict}
+      </span>{' '}
+      <Prose text={summaryOf(document)} />
+    </p>
+  );
+}
+
+function summaryOf(document: TitledRun['document']): string {
+  if ('counterexample' in document) {
+    const { counterexample, exhaustive, random } = document;
+    const states = counted(exhaustive?.states ?? 0, 'state');
+    const extent = exhaustive?.complete ? 'all that are within its bounds' : 'not all there are';
+    const runs = counted(random?.seeds ?? 0, 'random run');
+    return counterexample?.claim ?? `The model checker searched ${states}, ${extent}, and ${runs}.`;
+  }
+  const { figures, invariants, fault, seed, linearizable, brokenDependencies } = document;
+  const violated = invariants.filter(({ verdict }) => verdict === 'violated');
+  return [
+    `Seed ${seed}: ${figures.answered} of ${counted(figures.commands, 'command')} answered, ${counted(figures.faults, 'fault')}.`,
+    ...violated.map(({ name }) => `The invariant \`${name}\` is violated.`),
+    ...brokenDependencies.map(
+      (each) => `The declared \`${each.dependency}\` of \`${each.relation}\` is violated.`,
+    ),
+    linearizable === 'violated' ? 'The history is not linearizable.' : '',
+    fault?.message ?? '',
+  ].join(' ');
+}
+
+/** Returns the positions of the steps that are not idle. An idle step has no effect in the run. */
+function busySteps({ steps, initial }: RunRecord): readonly number[] {
+  const causes = new Set(steps.map(({ cause }) => cause));
+  const isIdle = ({ kind, added, removed }: RunRecord['steps'][number], at: number): boolean =>
+    kind === 'timer' && initial !== null && !added && !removed && !causes.has(at);
+  return steps.flatMap((step, at) => (isIdle(step, at) && at < steps.length - 1 ? [] : [at]));
+}
+
+function Run({ run, startsAtEnd }: { run: RunRecord; startsAtEnd: boolean }) {
+  const { steps, omitted } = run;
+  const [showsIdle, setShowsIdle] = useState(false);
+  const busy = useMemo(() => busySteps(run), [run]);
+  const rows = useMemo(() => (showsIdle ? [...steps.keys()] : busy), [run, showsIdle]);
+  const [wanted, setWanted] = useState(startsAtEnd ? steps.length - 1 : 0);
+  const row = Math.max(
+    0,
+    rows.findLastIndex((at) => at <= wanted),
+  );
+  const position = rows[row] ?? 0;
+  const step = steps[position];
+  const goTo = (next: number): void =>
+    setWanted(rows[Math.max(0, Math.min(rows.length - 1, next))] ?? 0);
+  if (step === undefined) return null;
+  return (
+    <div class="pair run">
+      <Sequence {...{ run, rows, row, goTo }} cause={rows.indexOf(step.cause ?? -1)} />
+      <section class="panel list" aria-label="Step">
+        <div class="toolbar">
+          <button type="button" onClick={() => goTo(row - 1)}>
+            Previous
+          </button>
+          <button type="button" onClick={() => goTo(row + 1)}>
+            Next
+          </button>
+          <input
+            type="range"
+            aria-label="Position in the run"
+            max={rows.length - 1}
+            value={row}
+            onInput={({ currentTarget }) => goTo(Number(currentTarget.value))}
+          />
+        </div>
+        {busy.length < steps.length && (
+          <label>
+            <input type="checkbox" onChange={() => setShowsIdle(!showsIdle)} /> Show{' '}
+            {counted(steps.length - busy.length, 'timer event')} without effect
+          </label>
+        )}
+        <div aria-live="polite">
+          <h2>
+            Step {grouped(omitted + position + 1)} of {grouped(omitted + steps.length)}
+            {step.atMs !== undefined && `, at ${step.atMs.toFixed(1)} ms`}
+          </h2>
+          <p class="wrapped">{describeStep(step)}.</p>
+        </div>
+        {step.cause !== undefined && (
+          <p class="faint">It was sent in step {grouped(omitted + step.cause + 1)}.</p>
+        )}
+        <States run={run} position={position} />
+      </section>
+    </div>
+  );
+}
+
+interface SequenceProps {
+  readonly run: RunRecord;
+  /** The position of the step in each row. */
+  readonly rows: readonly number[];
+  /** The selected row, and the row in which its message was sent, or -1. */
+  readonly row: number;
+  readonly cause: number;
+  readonly goTo: (row: number) => void;
+}
+
+/** Draws only the rows that are in view, so that the length of a run does not matter. */
+function Sequence({ run, rows, row, cause, goTo }: SequenceProps) {
+  const frame = useRef<HTMLElement>(null);
+  const room = useWidth(frame);
+  const lifelines = useMemo(() => {
+    const active = new Set(run.steps.flatMap(({ node, from }) => [node, from]));
+    return lifelinesOf(
+      run.nodes.filter((node) => active.has(node)),
+      room - 4,
+    );
+  }, [run, room]);
+  const { width, headerHeight } = lifelines;
+  const [top, setTop] = useState(0);
+  useEffect(() => {
+    const element = frame.current;
+    if (element === null) return;
+    const lowest = (row + 2) * rowHeight + headerHeight - element.clientHeight;
+    element.scrollTop = Math.max(lowest, Math.min(element.scrollTop, (row - 1) * rowHeight));
+  }, [row, headerHeight]);
+  const first = Math.max(0, Math.floor(top / rowHeight) - 10);
+  const visible = rows.slice(first, first + Math.ceil(innerHeight / rowHeight) + 20);
+  const height = (rows.length + 1) * rowHeight;
+  const onKeyDown = (event: KeyboardEvent): void => {
+    const next = { ArrowUp: row - 1, ArrowDown: row + 1, Home: 0, End: rows.length }[event.key];
+    if (next === undefined) return;
+    event.preventDefault();
+    goTo(next);
+  };
+  const onClick = ({ clientY, currentTarget }: MouseEvent): void => {
+    const y = clientY - (currentTarget as Element).getBoundingClientRect().top;
+    goTo(Math.floor(y / rowHeight));
+  };
+  return (
+    <section
+      class="panel sequence"
+      ref={frame}
+      aria-label="Sequence diagram; the arrow keys step through it"
+      tabIndex={0}
+      onKeyDown={onKeyDown}
+      onScroll={({ currentTarget }) => setTop(currentTarget.scrollTop)}
+    >
+      <svg class="names" width={width} height={headerHeight} aria-hidden="true">
+        {drawNames(lifelines)}
+      </svg>
+      <svg width={width} height={height} onClick={onClick} aria-hidden="true">
+        {cause >= 0 && (
+          <rect class="cause" y={cause * rowHeight} width={width} height={rowHeight} />
+        )}
+        <rect class="current" y={row * rowHeight} width={width} height={rowHeight} />
+        {drawLifelines(lifelines, height)}
+        {visible.map((at, offset) => {
+          const step = run.steps[at];
+          return step && drawStep(lifelines, step, run.omitted + at + 1, first + offset);
+        })}
+      </svg>
+    </section>
+  );
+}
+
+/** The most facts that are listed for one process, after those that the step changes. */
+const factsMax = 200;
+
+/** The facts of each process after a step. The step's own process comes first. */
+function States({ run: { initial, steps }, position }: { run: RunRecord; position: number }) {
+  const [opened, setOpened] = useState<string | null>(null);
+  if (initial === null) return <p class="faint">The run was too long to record its states.</p>;
+  const states = new Map(Object.entries(initial).map(([node, facts]) => [node, new Set(facts)]));
+  for (const { node, added = [], removed = [] } of steps.slice(0, position + 1)) {
+    for (const fact of removed) states.get(node)?.delete(fact);
+    for (const fact of added) states.get(node)?.add(fact);
+  }
+  const { node: own = '', added = [], removed = [] } = steps[position] ?? {};
+  const list = (facts: readonly string[], style: string) =>
+    facts.slice(0, factsMax).map((fact) => (
+      <li class={style}>
+        <Code text={fact} />
+      </li>
+    ));
+  const factsOf = (node: string) => {
+    const fresh = new Set(node === own ? added : []);
+    const rest = [...(states.get(node) ?? [])].filter((fact) => !fresh.has(fact)).sort();
+    return (
+      <ul class="facts">
+        {node === own && [list(added, 'added'), list(removed, 'removed')]}
+        {list(rest, '')}
+        {rest.length > factsMax && <li>and {grouped(rest.length - factsMax)} more</li>}
+      </ul>
+    );
+  };
+  const size = (node: string): string => counted(states.get(node)?.size ?? 0, 'fact');
+  return (
+    <>
+      {states.has(own) && [<h2>{`${own} now keeps ${size(own)}`}</h2>, factsOf(own)]}
+      <h2>Other processes</h2>
+      {[...states.keys()]
+        .filter((node) => node !== own)
+        .map((node) => (
+          <div key={node}>
+            <button
+              type="button"
+              class="plain"
+              aria-expanded={node === opened}
+              onClick={() => setOpened(node === opened ? null : node)}
+            >
+              {node} <span class="faint">{size(node)}</span>
+            </button>
+            {node === opened && factsOf(node)}
+          </div>
+        ))}
+    </>
+  );
+}
