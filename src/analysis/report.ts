@@ -96,18 +96,23 @@ export interface ProgramReport {
 /** Runs all analyses. External roles have no clauses and are omitted. */
 export function analyzeProgram(program: Program): ProgramReport {
   const roles = program.roles.filter((role) => !role.external);
-  const delivered = new Map(deliveries(program).map((each) => [each.channel, each]));
   return {
     program: program.name,
     roles: roles.map((role) => reportRole(componentOfRole(program, role.name))),
-    channels: program.channels.flatMap((channel) => {
-      const delivery = delivered.get(channel.name);
-      const names = channel.columns.map((each) => each.name);
-      const columns = reportColumns(program, channel.to, channel.name, names);
-      return delivery === undefined ? [] : [{ ...columns, delivery }];
-    }),
+    channels: reportChannels(program),
     coordination: coordinationPoints(program),
   };
+}
+
+/** Reports the delivery guarantees, keys and dependencies of each channel. */
+export function reportChannels(program: Program): readonly ChannelReport[] {
+  const delivered = new Map(deliveries(program).map((each) => [each.channel, each]));
+  return program.channels.flatMap((channel) => {
+    const delivery = delivered.get(channel.name);
+    const names = channel.columns.map((each) => each.name);
+    const columns = reportColumns(program, channel.to, channel.name, names);
+    return delivery === undefined ? [] : [{ ...columns, delivery }];
+  });
 }
 
 function reportRole(component: Component): RoleReport {
@@ -130,7 +135,8 @@ function reportRole(component: Component): RoleReport {
   };
 }
 
-function reportRelations(component: Component): readonly RelationReport[] {
+/** Reports the monotonicity, lifetime, keys and dependencies of each relation of a component. */
+export function reportRelations(component: Component): readonly RelationReport[] {
   const { program, role } = component;
   const grows = monotoneRelations(component);
   const exists = existence(component);

@@ -12,21 +12,34 @@ import { shippedFolder } from './shipped-folder.ts';
  */
 export function importsBeside(file: string): ImportReader {
   return (path) => {
-    const places = [resolve(dirname(file), path), resolve(shippedFolder, path)];
-    const found = places.find((place) => attempt(() => statSync(place).isFile()));
+    const found = importPlaces(file, path).find(isFile);
     if (found === undefined) {
       const folder = resolve(dirname(file), dirname(path));
       const names = attempt(() => readdirSync(folder).sort()) ?? [];
       return err({ reason: 'there is no such file', siblings: names });
     }
-    const text = attempt(() =>
-      new TextDecoder('utf-8', { fatal: true }).decode(readFileSync(found)),
-    );
+    const text = readText(found);
     return text === undefined ? err({ reason: 'it is not readable UTF-8 text' }) : ok(text);
   };
 }
 
-function attempt<T>(action: () => T): T | undefined {
+/** Returns the absolute paths at which an import of the program at `file` is looked up, in order. */
+export function importPlaces(file: string, path: string): readonly [string, string] {
+  return [resolve(dirname(file), path), resolve(shippedFolder, path)];
+}
+
+/** Returns the text of a regular file, or undefined if it is missing or not UTF-8. */
+export function readText(path: string): string | undefined {
+  if (!isFile(path)) return undefined;
+  return attempt(() => new TextDecoder('utf-8', { fatal: true }).decode(readFileSync(path)));
+}
+
+function isFile(path: string): boolean {
+  return attempt(() => statSync(path).isFile()) === true;
+}
+
+/** Returns the result of a file system call, or undefined if it fails. */
+export function attempt<T>(action: () => T): T | undefined {
   try {
     return action();
   } catch {

@@ -30,7 +30,7 @@ export function linkImports(
 ): Result<Source, readonly Diagnostic[]> {
   if (!source.text.includes('import')) return ok(source);
   const linked = parseWithImports(source, read);
-  return linked.kind === 'ok' ? ok(linked.value.source) : linked;
+  return linked.errors.length === 0 ? ok(linked.source) : err(linked.errors);
 }
 
 /** An import, with the paths of both files. */
@@ -40,11 +40,16 @@ interface Edge {
   readonly span: Span;
 }
 
-/** Like `linkImports`, and also returns the declarations of all files as one tree. */
-export function parseWithImports(
-  main: Source,
-  read: ImportReader,
-): Result<{ readonly source: Source; readonly ast: Ast }, readonly Diagnostic[]> {
+/** A linked text, and the declarations of all its files as one tree. */
+export interface Linked {
+  readonly source: Source;
+  readonly ast: Ast;
+  /** Empty unless an import is missing or cyclic. It then includes the syntax errors. */
+  readonly errors: readonly Diagnostic[];
+}
+
+/** Links and parses the files that can be read. */
+export function parseWithImports(main: Source, read: ImportReader): Linked {
   let source = main;
   const trees: Ast[] = [];
   const edges: Edge[] = [];
@@ -68,8 +73,8 @@ export function parseWithImports(
   }
   errors.push(...cycles(edges, mainPath));
   const ast = merged(trees);
-  if (errors.length === 0) return ok({ source, ast });
-  return err(inLinkedText([...errors, ...ast.diagnostics], source));
+  if (errors.length > 0) errors.push(...ast.diagnostics);
+  return { source, ast, errors: inLinkedText(errors, source) };
 }
 
 /**

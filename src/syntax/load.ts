@@ -8,11 +8,12 @@ import type { Source, Span } from '../base/source.ts';
 import type { Program } from '../ir/program.ts';
 import type { SourceTypes } from '../ir/type.ts';
 import { validateProgram } from '../ir/validate.ts';
+import type { TypeListener } from './check/context.ts';
 import { checkProgram } from './check/program.ts';
-import { type ImportReader, inLinkedText, parseWithImports } from './link.ts';
+import { type ImportReader, inLinkedText, type Linked, parseWithImports } from './link.ts';
 import { expandPatterns } from './lower/expand-patterns.ts';
 import { lower } from './lower/program.ts';
-import { collectScope } from './lower/scope.ts';
+import { collectScope, type Scope } from './lower/scope.ts';
 
 export interface LoadOptions {
   /** Values that override the definitions of parameters (`--set f=2`). */
@@ -50,21 +51,38 @@ export function loadProgram(
   { set = {}, readImport = noImports }: LoadOptions = {},
 ): Result<Checked, readonly Diagnostic[]> {
   const linked = parseWithImports(main, readImport);
-  if (linked.kind === 'err') return err(inSourceOrder(linked.error));
-  const { source, ast } = linked.value;
+  if (linked.errors.length > 0) return err(inSourceOrder(linked.errors));
+  return checkLinked(linked, set).loaded;
+}
+
+/** The result of loading, and what is known about the program even if it has errors. */
+export interface Inspection {
+  readonly loaded: Result<Checked, readonly Diagnostic[]>;
+  readonly scope: Scope;
+  /** The program with its records and enums, and with the types of its undeclared relations. */
+  readonly typed: Program;
+}
+
+/** Lowers and checks a parsed program. */
+export function checkLinked(
+  { source, ast }: Linked,
+  set: Readonly<Record<string, number>>,
+  onType?: TypeListener,
+): Inspection {
   const { scope, diagnostics } = collectScope(ast);
   const { program: written, lowering } = lower(source, ast, scope, set);
   const spans = spansOf(lowering.declarations, lowering.names.spans);
   const reported = [...ast.diagnostics, ...diagnostics, ...lowering.diagnostics];
   const isErrorFree = reported.length === 0;
-  const { program, diagnostics: found } = checkProgram({ program: written, lowering, isErrorFree });
+  const checked = checkProgram({ program: written, lowering, isErrorFree, onType });
+  const { program, typed, diagnostics: found } = checked;
   // A program need not use every function and parameter of a file that it imports.
   const mainEnd = at(filesOf(source), 0).end;
   const relevant = found.filter(
     ({ code, span }) => code !== 'IR0704' || (span?.start ?? 0) < mainEnd,
   );
   const ordered = inLinkedText(inSourceOrder([...reported, ...relevant]), source);
-  if (hasErrors(ordered)) return err(ordered);
+  if (hasErrors(ordered)) return { loaded: err(ordered), scope, typed };
   const { spans: nodes } = lowering.names;
   const expanded = expandPatterns(program, (from, to) => {
     const span = nodes.get(from);
@@ -82,7 +100,8 @@ export function loadProgram(
     enums: new Map(enums),
     lattices: new Map(written.lattices.map(({ name, element }) => [name, element])),
   };
-  return ok({ program: expanded, source, spans, types, warnings: ordered });
+  const loaded = ok({ program: expanded, source, spans, types, warnings: ordered });
+  return { loaded, scope, typed };
 }
 
 const noImports: ImportReader = () => err({ reason: 'this text is loaded without other files' });

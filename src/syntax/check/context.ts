@@ -26,7 +26,11 @@ export interface Context {
   readonly memberships: Map<Expression, Membership>;
   /** The types of the variables of each clause that has a membership, by clause id. */
   readonly variables: Map<string, ReadonlyMap<string, Term>>;
+  readonly onType?: TypeListener | undefined;
 }
+
+/** Receives the type of each expression. Its holes are filled as the check continues. */
+export type TypeListener = (span: Span | undefined, type: Term) => void;
 
 export interface Membership {
   /** `keys` are those of a map. Its entries are a list after erasure. */

@@ -82,6 +82,13 @@ export function expectSame(
  */
 export function infer(expression: Expression, environment: Environment, hint?: Term): Term {
   const { context } = environment;
+  const type = inferByKind(expression, environment, hint);
+  context.onType?.(spanOf(context, expression), type);
+  return type;
+}
+
+function inferByKind(expression: Expression, environment: Environment, hint?: Term): Term {
+  const { context } = environment;
   const record = asRecord(expression, hint, environment);
   if (record !== null) {
     return checkRecord(

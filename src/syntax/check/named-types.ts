@@ -105,7 +105,9 @@ export function checkRecord(
     );
     return { kind: 'tuple', items: padded(items, int(0)) };
   });
-  return columns === undefined ? hole() : termOfType(context, { kind: 'opaque', name: type });
+  const term = columns === undefined ? hole() : termOfType(context, { kind: 'opaque', name: type });
+  context.onType?.(span, term);
+  return term;
 }
 
 function reportNoRecord(expression: Expression, name: string, context: Context): void {

@@ -7,7 +7,7 @@ import { type Diagnostic, hasErrors } from '../../base/diagnostic.ts';
 import type { Program } from '../../ir/program.ts';
 import type { Lowering } from '../lower/context.ts';
 import { syntaxMessages } from '../messages.ts';
-import { type Context, newContext, spanOf } from './context.ts';
+import { type Context, newContext, spanOf, type TypeListener } from './context.ts';
 import { expandEnumerations } from './enumerate.ts';
 import { erase } from './erase.ts';
 import { checkFunctions } from './function.ts';
@@ -25,19 +25,21 @@ export interface CheckInput {
    * declarations are skipped, because they would report follow-on errors.
    */
   readonly isErrorFree: boolean;
+  readonly onType: TypeListener | undefined;
 }
 
 /**
  * Checks a lowered program. Returns its errors and warnings, in no particular order, and the
  * program without the constructs that exist only in the source. That program is valid if there is
- * no error.
+ * no error. `typed` is the input with the column types of its undeclared relations.
  */
-export function checkProgram({ program: lowered, lowering, isErrorFree }: CheckInput): {
+export function checkProgram({ program: lowered, lowering, isErrorFree, onType }: CheckInput): {
   readonly program: Program;
+  readonly typed: Program;
   readonly diagnostics: readonly Diagnostic[];
 } {
   const { program, unknown } = inferRelations(lowered, lowering);
-  const context = newContext(program, lowering);
+  const context = { ...newContext(program, lowering), onType };
   const { diagnostics } = context;
   const isValid = (): boolean => isErrorFree && !hasErrors(diagnostics);
   checkFunctions(context);
@@ -51,10 +53,10 @@ export function checkProgram({ program: lowered, lowering, isErrorFree }: CheckI
   const erased = { ...context, program: erase(program, context) };
   for (const role of erased.program.roles) checkStratification(role, erased);
   if (isValid()) diagnostics.push(...(unknown.length > 0 ? unknown : context.unexplained));
-  if (!isValid()) return { program, diagnostics };
+  if (!isValid()) return { program, typed: program, diagnostics };
   checkNotEmpty(erased);
   checkUnused(erased);
-  return { program: expandEnumerations(erased), diagnostics };
+  return { program: expandEnumerations(erased), typed: program, diagnostics };
 }
 
 /** Checks that the program has a role and a clause, and that its workload has a command. */

@@ -201,7 +201,7 @@ function occurs(needle: Hole, term: Term): boolean {
 }
 
 /** Prints a term in the syntax of types. */
-function printTerm(term: Term): string {
+export function printTerm(term: Term): string {
   const at = resolved(term);
   if (at.kind === 'hole') return at.isCollection ? 'a set or map' : '_';
   const args = at.args.map(printTerm).join(', ');

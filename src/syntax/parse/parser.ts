@@ -254,7 +254,14 @@ function parseChannel(c: Cursor): ChannelItem | null {
 
 type ChannelOptions = Pick<ChannelItem, 'flags' | 'dependencies' | 'route'>;
 
-const flagNames: readonly FlagName[] = ['reliable', 'lossy', 'duplicating', 'ordered', 'bag'];
+/** The flags of a channel. */
+export const flagNames: readonly FlagName[] = [
+  'reliable',
+  'lossy',
+  'duplicating',
+  'ordered',
+  'bag',
+];
 
 function parseChannelOptions(c: Cursor): ChannelOptions | null {
   const flags: ChannelItem['flags'][number][] = [];

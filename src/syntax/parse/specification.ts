@@ -43,7 +43,7 @@ function parseCounted(c: Cursor): Counted | null {
   const of = parseAggregated(c);
   if (of === null || !c.expect(':')) return null;
   const body = parseBody(c, 'lemma');
-  return body && { variable: variable.text, of, body };
+  return body && c.withSpan({ variable: variable.text, of, body }, variable.span.start);
 }
 
 export function parseHistory(c: Cursor): HistoryItem | null {
@@ -79,7 +79,8 @@ function parseOperation(c: Cursor): SurfaceOperation | null {
   return { kind, call, reply, key, value, span: c.spanFrom(start) };
 }
 
-const entryWords = ['issue', 'keys', 'clients', 'retry'] as const;
+/** Keywords that start an entry of the workload. */
+export const entryWords = ['issue', 'keys', 'clients', 'retry'] as const;
 
 export function parseWorkload(c: Cursor): WorkloadItem | null {
   const start = c.start();

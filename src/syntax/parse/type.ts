@@ -13,7 +13,8 @@ import type { Cursor } from './cursor.ts';
 import { close, parseList } from './expression.ts';
 import { expressionWords } from './keywords.ts';
 
-const constructors: ReadonlyMap<
+/** The generic types, by name. */
+export const typeConstructors: ReadonlyMap<
   string,
   { readonly name: TypeConstructor; readonly arity: number }
 > = new Map([
@@ -31,7 +32,7 @@ export function parseType(c: Cursor): SurfaceType | null {
   if (c.kind() === '{') return c.unexpected('a type', 'name the record: `type Name = { .. }`');
   if (c.kind() !== 'name') return c.unexpected('a type');
   const word = c.word();
-  const applied = c.kind(1) === '<' ? constructors.get(word) : undefined;
+  const applied = c.kind(1) === '<' ? typeConstructors.get(word) : undefined;
   c.advance();
   if (applied === undefined) return { kind: 'name', name: word, span: c.spanFrom(start) };
   const opened = c.currentSpan();
