@@ -42,7 +42,7 @@ await build(options);
 buildPage('dist');
 
 // `emit` copies this bundle into container images, which then need no package registry. It leaves
-// out the large packages that only the optimizer and the diagrams load.
+// out the large packages that only the optimizer, the diagrams and the language server load.
 const image = 'dist/image';
 await rm(image, { recursive: true, force: true });
 await build({
@@ -50,7 +50,7 @@ await build({
   entryPoints: ['src/cli/main.ts', 'src/measure/load-process.ts'],
   outdir: image,
   packages: 'bundle',
-  external: ['z3-solver', 'highs', '@hpcc-js/wasm-graphviz'],
+  external: ['z3-solver', 'highs', '@hpcc-js/wasm-graphviz', 'vscode-languageserver'],
   // CommonJS packages call `require` for the modules of Node.js.
   banner: {
     js: "const require = process.getBuiltinModule('module').createRequire(import.meta.url);",

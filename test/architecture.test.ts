@@ -44,7 +44,8 @@ const layers: Readonly<Record<string, readonly string[]>> = {
   'src/optimize.ts': engine,
   'src/api': [...engine, ...inSrc('optimize.ts')],
   'src/index.ts': [...engine, ...shipped, ...inSrc('optimize.ts api')],
-  'src/cli': [...engine, ...shipped, ...inSrc('optimize.ts api index.ts')],
+  'src/lsp': inSrc('base ir syntax analysis api'),
+  'src/cli': [...engine, ...shipped, ...inSrc('optimize.ts api index.ts lsp')],
 };
 
 function inSrc(names: string): readonly string[] {
@@ -64,6 +65,7 @@ const packageOwners: Readonly<Record<string, readonly string[]>> = {
   'hdr-histogram-js': ['src/measure/'],
   '@observablehq/plot': ['src/cli/'],
   linkedom: ['src/cli/'],
+  'vscode-languageserver': ['src/lsp/server.ts'],
   'node:child_process': [
     'src/cli/',
     'src/api/verify-worker.ts',
@@ -75,6 +77,7 @@ const packageOwners: Readonly<Record<string, readonly string[]>> = {
     'cost-models/',
     'src/api/import-files.ts',
     'src/client/connect.ts',
+    'src/lsp/workspace.ts',
     'src/smt/reply-cache.ts',
     'src/measure/load-process.ts',
     'src/migrate/source.ts',
@@ -112,7 +115,10 @@ const banned: readonly { readonly use: string; readonly allowed: readonly string
   { use: 'Date.now', allowed: ['src/cli/', 'src/client/connect.ts', 'bench/'] },
   { use: 'new Date', allowed: ['src/cli/', 'src/runtime/authority.ts', 'bench/'] },
   { use: 'performance.now', allowed: ['src/cli/', 'bench/', ...runtimeEdge] },
-  { use: 'setTimeout', allowed: ['src/cli/', 'src/smt/z3-thread.ts', 'bench/', ...runtimeEdge] },
+  {
+    use: 'setTimeout',
+    allowed: ['src/cli/', 'src/lsp/server.ts', 'src/smt/z3-thread.ts', 'bench/', ...runtimeEdge],
+  },
   { use: 'setInterval', allowed: ['src/cli/', 'bench/', ...runtimeEdge] },
   {
     use: 'process.exit',

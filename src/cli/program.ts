@@ -339,6 +339,22 @@ function defineProgramCommands(program: Command, context: Context, record: Recor
       await record(fmtCommand(context, files, flags));
     });
   program
+    .command('lsp')
+    .summary('run the language server for editors')
+    .description(
+      `Serves the Language Server Protocol on stdin and stdout. An editor starts this command.
+
+  optimize lsp --stdio
+  optimize lsp --clientProcessId 4242`,
+    )
+    .option('--stdio', 'use stdin and stdout, which is the default')
+    .option('--clientProcessId <pid>', 'exit when this process ends')
+    .action(async () => {
+      const { serve } = await import('../lsp/server.ts');
+      // The protocol library reads `--clientProcessId` itself, and ends the process.
+      serve(process.stdin, process.stdout);
+    });
+  program
     .command('analyze')
     .summary('show properties of a program and the legal rewrites')
     .description(

@@ -13,6 +13,7 @@ const commands = [
   'run',
   'check',
   'fmt',
+  'lsp',
   'analyze',
   'prove',
   'verify',
