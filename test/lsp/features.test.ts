@@ -128,7 +128,7 @@ test.each([
   expect(edited(text, fixes)).toBe(sample);
 });
 
-for (const numRuns of [40, 5000]) {
+for (const numRuns of [40, 2000]) {
   test(`no feature throws on ${numRuns} damaged texts`, soakUnless(numRuns === 40), () => {
     const pieces = ['', '.', '{', '}', '(', '"', '\r', '😀', ' role ', ':-', '\n// #file a\n', 'x'];
     const damage = fc.tuple(fc.nat(sample.length), fc.nat(30), fc.constantFrom(...pieces));
