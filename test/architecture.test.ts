@@ -45,7 +45,8 @@ const layers: Readonly<Record<string, readonly string[]>> = {
   'src/api': [...engine, ...inSrc('optimize.ts')],
   'src/index.ts': [...engine, ...shipped, ...inSrc('optimize.ts api')],
   'src/lsp': inSrc('base ir syntax analysis api'),
-  'src/cli': [...engine, ...shipped, ...inSrc('optimize.ts api index.ts lsp')],
+  'src/explorer': inSrc('base ir syntax plan certify extract exec sim verify measure api'),
+  'src/cli': [...engine, ...shipped, ...inSrc('optimize.ts api index.ts lsp explorer')],
 };
 
 function inSrc(names: string): readonly string[] {
@@ -59,11 +60,11 @@ const packageOwners: Readonly<Record<string, readonly string[]>> = {
   commander: ['src/cli/'],
   picocolors: ['src/cli/'],
   'cli-table3': ['src/cli/'],
-  '@hpcc-js/wasm-graphviz': ['src/emit/'],
+  '@hpcc-js/wasm-graphviz': ['src/emit/', 'src/explorer/page/layout.ts'],
   'fastest-levenshtein': ['src/base/'],
   'pure-rand': ['src/base/prng.ts'],
   'hdr-histogram-js': ['src/measure/'],
-  '@observablehq/plot': ['src/cli/'],
+  '@observablehq/plot': ['src/cli/', 'src/explorer/'],
   linkedom: ['src/cli/'],
   'vscode-languageserver': ['src/lsp/server.ts'],
   'node:child_process': [
@@ -77,6 +78,7 @@ const packageOwners: Readonly<Record<string, readonly string[]>> = {
     'cost-models/',
     'src/api/import-files.ts',
     'src/client/connect.ts',
+    'src/explorer/html.ts',
     'src/lsp/workspace.ts',
     'src/smt/reply-cache.ts',
     'src/measure/load-process.ts',
@@ -143,10 +145,10 @@ const consoleUsers = ['src/cli/', 'bench/'];
 
 /** Entry points, which no other source file imports. */
 const publicEntries = ['src/index.ts', 'src/client/index.ts', 'src/egraph/index.ts'];
-const entries = [...publicEntries, 'src/cli/main.ts'];
+const entries = [...publicEntries, 'src/cli/main.ts', 'src/explorer/page/main.tsx'];
 
 const sources = ['src', 'rules', 'cost-models']
-  .flatMap((folder) => filesUnder(folder, ['.ts', '.mjs']))
+  .flatMap((folder) => filesUnder(folder, ['.ts', '.tsx', '.mjs']))
   .map(readFacts);
 const testsAndBenchmarks = ['test', 'bench']
   .flatMap((folder) => filesUnder(folder, ['.ts']))
@@ -327,8 +329,9 @@ test('every file in rules/shared serves at least two rules', () => {
 
 test('packages are declared where they are used, and used where they are declared', () => {
   const runtime = dependencies('dependencies');
-  // This package has only type declarations, so the published code does not need it.
-  const available = [...runtime, 'kubernetes-types'];
+  // The published code needs neither type declarations nor what is bundled into the page.
+  const editor = dependencies('devDependencies').filter((name) => name.startsWith('@codemirror/'));
+  const available = [...runtime, ...editor, 'kubernetes-types'];
   expect([...packagesOf(sources)].filter((name) => !available.includes(name))).toEqual([]);
   expect(runtime.filter((name) => !packagesOf(sources).has(name))).toEqual([]);
   const declared = [...runtime, ...dependencies('devDependencies')];
@@ -349,7 +352,7 @@ function forbiddenWords(path: string, text: string): readonly string[] {
 
 test('no file marks unfinished work or names a machine-specific path', () => {
   const folders = ['src', 'rules', 'cost-models', 'protocols', 'test', 'bench', 'docs', 'scripts'];
-  const texts = ['.ts', '.mjs', '.md', '.ir', '.json', '.smt2', '.txt'];
+  const texts = ['.ts', '.tsx', '.css', '.mjs', '.md', '.ir', '.json', '.smt2', '.txt'];
   const files = [...folders.flatMap((folder) => filesUnder(folder, texts)), 'package.json'];
   expect(files.length).toBeGreaterThanOrEqual(50);
   const read = (path: string) => readFileSync(join(root, path), 'utf8');

@@ -11,17 +11,19 @@ export function trafficOf(
   leaves: ReadonlyMap<string, Leaf>,
 ): readonly RoleTraffic[] {
   const flows = program.channels.flatMap(({ name, from, to }) => {
-    if (!leaves.has(from)) {
-      const arrival = leaves.get(to)?.load.arrivals.find(({ channel }) => channel === name);
-      return [{ from, to, name, messages: arrival?.messages ?? 0 }];
-    }
+    const arrival = leaves.get(to)?.load.arrivals.find(({ channel }) => channel === name);
+    const received = arrival?.messages ?? 0;
+    if (!leaves.has(from)) return [{ from, to, name, messages: received }];
     // After a cut, the senders are components of the role that the channel declares.
-    return [...leaves].flatMap(([sender, { view, load }]) => {
+    const sent = [...leaves].flatMap(([sender, { view, load }]) => {
       const { clauses } = view.component;
       const sends = clauses.filter(({ kind, head }) => kind === 'send' && head.relation === name);
       const messages = sum(sends.map(({ id }) => load.sent?.[id]?.messages ?? 0));
       return sends.length === 0 ? [] : [{ from: sender, to, name, messages }];
     });
+    // The profile covers only the busiest member of each role, and a follower is not that member.
+    const isUnseen = sent.every(({ messages }) => messages === 0);
+    return isUnseen ? sent.map((each) => ({ ...each, messages: received / sent.length })) : sent;
   });
   return [...groupBy(flows, ({ from, to }) => `${from} ${to}`).values()].flatMap((group) => {
     const counts = group.map(({ name, messages }) => [name, Number(messages.toPrecision(3))]);

@@ -1,6 +1,7 @@
 /** The result of `bench` as a `compart/bench@1` document, from which its report is made too. */
 
 import { at } from '../base/assert.ts';
+import { grouped } from '../base/counted.ts';
 import type { Deployment, PlanDocument, Prediction } from '../plan/document.ts';
 import type { DeploymentOptions } from '../runtime/supervisor/deployment-options.ts';
 import type { CapacityRun } from './capacity.ts';
@@ -89,4 +90,14 @@ export function verdictSentence({ program, ratio, rewrites }: BenchDocument): st
   const subject =
     rewrites === 0 ? `${program} is unchanged; its copy serves` : `The plan of ${program} serves`;
   return `${subject} ${ratio.capacity.toFixed(2)}x the original's commands${interval}.`;
+}
+
+/** States what the check of a history found. */
+export function historyText(history: BenchSide['history']): string {
+  if (history === undefined) return 'not checked, because the run was interrupted';
+  const { commands, lost, duplicated, verdict, object, problem } = history;
+  const isConsistent = verdict === 'linearizable' && object === 'request';
+  const counts = `${grouped(commands)} commands, ${lost} lost, ${duplicated} duplicated`;
+  const outcome = isConsistent ? 'consistent replies' : verdict;
+  return `${outcome}; ${counts}${problem === null ? '' : `; ${problem}`}`;
 }

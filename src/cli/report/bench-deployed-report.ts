@@ -3,9 +3,9 @@
 import { sum } from '../../base/collections.ts';
 import { counted, grouped } from '../../base/counted.ts';
 import { microseconds, milliseconds, rate } from '../../base/figures.ts';
+import { historyText } from '../../measure/bench-document.ts';
 import { type DeployedMeasurement, describeProblems } from '../../measure/deployed.ts';
 import type { Stream } from '../terminal/terminal.ts';
-import { historyText } from './bench-report.ts';
 import { field, limitLines, verdictLines } from './common.ts';
 
 const tones = { ok: 'good', unknown: 'undecided', violated: 'bad' } as const;

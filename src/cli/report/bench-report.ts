@@ -1,6 +1,6 @@
 /** The text report of `bench`: the verdict, and predicted beside measured figures of both sides. */
 
-import { counted, grouped } from '../../base/counted.ts';
+import { counted } from '../../base/counted.ts';
 import { microseconds, milliseconds, rate, ratio } from '../../base/figures.ts';
 import {
   type BenchDocument,
@@ -105,13 +105,4 @@ function roleTable({ original, optimized }: BenchDocument): readonly string[] {
   const header = ['  CPU per command', 'role', 'measured', 'predicted'];
   const rows = [header, ...rowsOf('original', original), ...rowsOf('plan', optimized)];
   return table(rows, ['left', 'left', 'right', 'right']);
-}
-
-export function historyText(history: BenchSide['history']): string {
-  if (history === undefined) return 'not checked, because the run was interrupted';
-  const { commands, lost, duplicated, verdict, object, problem } = history;
-  const isConsistent = verdict === 'linearizable' && object === 'request';
-  const counts = `${grouped(commands)} commands, ${lost} lost, ${duplicated} duplicated`;
-  const outcome = isConsistent ? 'consistent replies' : verdict;
-  return `${outcome}; ${counts}${problem === null ? '' : `; ${problem}`}`;
 }

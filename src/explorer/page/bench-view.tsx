@@ -1,7 +1,7 @@
 /** A benchmark: latency against throughput, and the predicted beside the measured load of each role. */
 
 import { microseconds, rate } from '../../base/figures.ts';
-import { type BenchDocument, verdictSentence } from '../../measure/bench-document.ts';
+import { type BenchDocument, historyText, verdictSentence } from '../../measure/bench-document.ts';
 import { roleTimes } from '../../measure/comparison.ts';
 import { latencyChart, roleChart, sidesOf } from '../bench-charts.ts';
 import { Chart } from './chart.tsx';
@@ -47,15 +47,18 @@ export function BenchView({ bench }: { bench: BenchDocument | null }) {
           <Chart label="Median latency against throughput" options={latencyChart(bench)} />
           <p class="faint">Rates are scaled to one core per process. Rings are single rounds.</p>
           {table(
-            ['Capacity', 'Predicted', 'Measured', 'History'],
+            ['Capacity', 'Predicted', 'Measured'],
             sides.map(([side, each]) => [
               side,
               rate(each.predicted.throughput),
               rate(each.measured.capacity),
-              each.history?.verdict ?? 'not checked',
             ]),
           )}
-          {[...measured.obstacles, ...measured.notes].map((text) => (
+          {[
+            ...sides.map(([side, each]) => `${side}: ${historyText(each.history)}`),
+            ...measured.obstacles,
+            ...measured.notes,
+          ].map((text) => (
             <p class="faint">{text}</p>
           ))}
         </section>

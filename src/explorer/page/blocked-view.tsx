@@ -98,9 +98,11 @@ function Remark({ plan, obstacle }: { plan: PlanDocument; obstacle: Obstacle | B
   const reason = <Prose text={asSentence(obstacle.reason)} />;
   if (!('basis' in obstacle)) return <p class="remark minor">{reason}</p>;
   const { suggestion, edits = [] } = obstacle;
-  const lines = (text: string): readonly string[] => {
+  const lines = (text: string) => {
     const index = lineIndex(text);
-    return index.starts.map((start, at) => text.slice(start, lineSpan(index, at + 1).end));
+    return index.starts.map((start, at) => ({
+      text: text.slice(start, lineSpan(index, at + 1).end),
+    }));
   };
   const edited = applyReplacements(plan.program.text, edits);
   return (
@@ -111,7 +113,11 @@ function Remark({ plan, obstacle }: { plan: PlanDocument; obstacle: Obstacle | B
       <p>
         <b>Suggestion:</b> <Prose text={suggestion ?? 'No edit is known that lifts this.'} />
       </p>
-      <SideBySide title="The source" before={lines(plan.program.text)} after={lines(edited)} />
+      <SideBySide
+        titles={['The source, before', 'after']}
+        before={lines(plan.program.text)}
+        after={lines(edited)}
+      />
     </div>
   );
 }

@@ -1,6 +1,6 @@
 /** Draws a deployment: roles as boxes, partitions as stacks, load as colour, traffic as width. */
 
-import { sum } from '../../base/collections.ts';
+import { groupBy, sum } from '../../base/collections.ts';
 import { counted } from '../../base/counted.ts';
 import { microseconds, rate } from '../../base/figures.ts';
 import { changeMarks } from '../../plan/changes.ts';
@@ -27,7 +27,7 @@ export function timeOf({ predicted }: DeploymentSummary, role?: Role): number {
   return (1e6 * (role === undefined ? 1 : (role.utilization ?? 0))) / predicted.throughput;
 }
 
-export function sizeText({ instances, of, partitionKey }: Role): string {
+function sizeText({ instances, of, partitionKey }: Role): string {
   if (instances === 1) return counted(of, of === 1 ? 'process' : 'member');
   const members = of === 1 ? '' : `${of} members × `;
   return `${members}${instances} partitions by ${partitionKey.join(', ')}`;
@@ -59,16 +59,23 @@ export function DeploymentDiagram(props: DiagramProps) {
     .filter((name) => !names.has(name))
     .map((id) => {
       const content = <div class="client">{id}</div>;
-      return { id, width: textWidth(id, '14px') + 44, height: 30, content };
+      return { id, width: textWidth(id, '14px') + 44, height: 30, isSource: true, content };
     });
   const nodes = [...clientNodes, ...roles.map((role) => roleNode(role, props))];
   const busy = traffic.filter((each) => messagesOf(each) > 0);
   const linked = new Set(busy.flatMap(({ from, to }) => [from, to]));
-  // A role without traffic keeps the channels that reach it, so that it does not look detached.
-  const shown = traffic.filter(
-    (each) =>
-      showsIdleChannels || busy.includes(each) || (!linked.has(each.to) && each.from !== each.to),
+  // A role without traffic keeps one channel that reaches it, so that it does not look detached.
+  const attaching = roles.flatMap(({ name }) =>
+    linked.has(name) ? [] : (traffic.find(({ from, to }) => to === name && from !== name) ?? []),
   );
+  const rank = ranksOf(
+    deployment,
+    clientNodes.map(({ id }) => id),
+  );
+  const edges = (showsIdleChannels ? traffic : [...busy, ...attaching]).map((each) => ({
+    ...edgeOf(each),
+    isBack: (rank.get(each.from) ?? 0) > (rank.get(each.to) ?? 0),
+  }));
   return (
     <figure class="panel">
       <figcaption>
@@ -76,9 +83,32 @@ export function DeploymentDiagram(props: DiagramProps) {
         <strong class="figure">{rate(predicted.throughput)}</strong>
         <span>on {counted(machines, 'machine')}</span>
       </figcaption>
-      <Graph label={title} nodes={nodes} edges={shown.map(edgeOf)} direction="TB" />
+      <Graph label={title} nodes={nodes} edges={edges} direction="TB" />
     </figure>
   );
+}
+
+/**
+ * Orders the roles from top to bottom. The original roles come in breadth-first order from the
+ * clients, and their components stay together. A plan thus keeps the shape of its original.
+ */
+function ranksOf(
+  { roles, traffic = [] }: DeploymentSummary,
+  clients: readonly string[],
+): ReadonlyMap<string, number> {
+  const origins = new Map(roles.map(({ name, origin }) => [name, origin]));
+  const busiestFirst = traffic.toSorted((a, b) => messagesOf(b) - messagesOf(a));
+  const reached = new Set(clients);
+  for (const origin of reached) {
+    for (const { from, to } of busiestFirst) {
+      if ((origins.get(from) ?? from) === origin) reached.add(origins.get(to) ?? to);
+    }
+  }
+  const byOrigin = groupBy(roles, ({ origin }) => origin);
+  const ordered = [...new Set([...reached, ...byOrigin.keys()])].flatMap(
+    (origin) => byOrigin.get(origin)?.map(({ name }) => name) ?? origin,
+  );
+  return new Map(ordered.map((name, at) => [name, at]));
 }
 
 function roleNode(role: Role, props: DiagramProps): GraphNode {
@@ -87,7 +117,10 @@ function roleNode(role: Role, props: DiagramProps): GraphNode {
   const mark = marks?.get(name);
   const time = timeOf(deployment, role);
   const isBottleneck = name === deployment.predicted.bottleneck;
-  const [size, load] = [sizeText(role), `${microseconds(time)} per command`];
+  const [size, load] = [
+    sizeText(role),
+    time === 0 ? 'idle in steady state' : `${microseconds(time)} per command`,
+  ];
   const tag = mark === undefined ? '' : `${changeMarks[mark]} ${mark}`;
   const widths = [
     textWidth(name, 'bold 14px') + (tag === '' ? 0 : textWidth(tag, '11px') + 20),
@@ -112,8 +145,9 @@ function roleNode(role: Role, props: DiagramProps): GraphNode {
     </Box>
   );
   const isSplit = deployment.roles.some((other) => other !== role && other.origin === origin);
-  const width = Math.min(420, Math.max(...widths)) + 34;
-  return { id: name, width, height: 72, group: isSplit ? origin : undefined, content };
+  const stack = instances > 1 ? 8 : 0;
+  const width = Math.min(420, Math.max(...widths)) + 34 + stack;
+  return { id: name, width, height: 72 + stack, group: isSplit ? origin : undefined, content };
 }
 
 function messagesOf({ messages }: RoleTraffic): number {
@@ -148,7 +182,7 @@ export function DiagramLegend() {
         <span class="swatch stacked" /> partitioned
       </li>
       <li>
-        <span class="swatch wide" /> messages per command from one member
+        <span class="swatch wide" /> messages per command at the busiest member
       </li>
       <li>
         <span class="swatch dashed" /> no traffic in steady state

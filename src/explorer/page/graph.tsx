@@ -30,14 +30,18 @@ const fittedScaleMin = 0.7;
 
 export function Graph({ label, nodes, edges, direction }: GraphProps) {
   const sizes = nodes.map(({ content: _, ...node }) => node);
-  const links = edges.map(({ from, to, row, weight, label: text }) => {
-    const labelled = text === undefined ? {} : { labelWidth: textWidth(text, '12px') + 14 };
-    return { from, to, ...(row !== undefined && { row }), weight: weight ?? 1, ...labelled };
-  });
+  const links = edges.map(({ label: text, title: _, thickness: __, style: ___, ...link }) =>
+    text === undefined ? link : { ...link, labelWidth: textWidth(text, '12px') + 14 },
+  );
   const key = JSON.stringify([sizes, links, direction]);
   const layout = useMemo(() => layOut(sizes, links, direction), [key]);
   const frame = useRef<HTMLElement>(null);
   const room = useWidth(frame);
+  // A new layout may move the node that the user has just selected out of view.
+  useLayoutEffect(() => {
+    const focused = frame.current?.querySelector(':focus');
+    focused?.scrollIntoView({ block: 'nearest', inline: 'center' });
+  }, [key]);
   const [zoom, setZoom] = useState<number | null>(null);
   const { width, height } = layout;
   const scale = zoom ?? Math.max(fittedScaleMin, Math.min(1, room / width));

@@ -13,6 +13,8 @@ export interface LayoutNode {
   readonly height: number;
   /** The nodes of one group get a common frame. */
   readonly group?: string | undefined;
+  /** True if the node comes before all others. */
+  readonly isSource?: boolean;
   /** The number of equally high rows at which edges can start. */
   readonly rows?: number;
 }
@@ -24,6 +26,8 @@ export interface LayoutEdge {
   readonly labelWidth?: number;
   /** How important it is that the edge is short and straight. The default is 1. */
   readonly weight?: number;
+  /** True if the edge should point against the direction of the layout. */
+  readonly isBack?: boolean;
 }
 
 export interface Point {
@@ -66,7 +70,7 @@ export function layOut(
   );
   const inches = (pixels: number): string => (pixels / 72).toFixed(3);
   const lines = [
-    `digraph { rankdir=${direction} nodesep=0.3 ranksep=${direction === 'LR' ? 0.55 : 0.36}`,
+    `digraph { newrank=true rankdir=${direction} nodesep=0.3 ranksep=${direction === 'LR' ? 0.55 : 0.36}`,
     // These limits keep the layout of a graph with hundreds of edges below a second.
     edges.length > 120 ? 'nslimit=2 mclimit=0.3 splines=polyline' : '',
     'node [shape=box fixedsize=true label=""]',
@@ -75,15 +79,18 @@ export function layOut(
       const shape = rows === undefined ? '' : ` shape=record label="${ports}"`;
       return `n${at} [width=${inches(width)} height=${inches(height)}${shape}]`;
     }),
+    `{ rank=source ${nodes.flatMap(({ isSource }, at) => (isSource ? `n${at}` : [])).join(' ')} }`,
     ...groups.map(({ members }, at) => {
       const names = members.map(({ id }) => `n${numbers.get(id)}`).join(' ');
       return `subgraph cluster${at} { label=" " margin=14 ${names} }`;
     }),
-    ...edges.map(({ from, to, row, labelWidth, weight = 1 }, at) => {
+    ...edges.map(({ from, to, row, labelWidth, weight = 1, isBack }, at) => {
       const ports = row === undefined ? '' : ` tailport="r${row}:e" headport="r0:w"`;
       const cell = `<tr><td width="${labelWidth}" height="16"></td></tr>`;
       const label = labelWidth === undefined ? '' : ` label=<<table border="0">${cell}</table>>`;
-      return `n${numbers.get(from)} -> n${numbers.get(to)} [id=${at} weight=${weight}${ports}${label}]`;
+      const ends = (isBack ? [to, from] : [from, to]).map((id) => `n${numbers.get(id)}`);
+      const arrow = isBack ? ' dir=back' : '';
+      return `${ends.join(' -> ')} [id=${at} weight=${weight}${arrow}${ports}${label}]`;
     }),
     '}',
   ];
@@ -100,9 +107,10 @@ export function layOut(
     width: width + 2 * margin,
     height: height + 2 * margin,
     nodes: nodes.map((_, at) => pointOf(objects.get(`n${at}`)?.pos)),
-    edges: edges.map((_, at) => {
+    edges: edges.map(({ isBack }, at) => {
       const { pos = '', lp } = routes.get(at) ?? {};
       const [tip = pointOf(), ...curve] = pos.split(' ').map(pointOf);
+      if (isBack) curve.reverse();
       return { tip, curve, label: lp === undefined ? null : pointOf(lp) };
     }),
     groups: groups.map(({ name }, at) => {

@@ -52,9 +52,7 @@ function Page({ document: initial, playground }: PageData) {
   return (
     <>
       <header>
-        <Guard>
-          {plan === null ? <h1>compart</h1> : <Verdict plan={plan} edit={shown.edit} />}
-        </Guard>
+        <Guard>{plan === null ? <h1>compart</h1> : <Verdict plan={plan} shown={shown} />}</Guard>
         <nav aria-label="Views">
           {names.map((name) => (
             <a key={name} href={`#${name}`} aria-current={name === view ? 'page' : undefined}>
@@ -85,9 +83,9 @@ function Page({ document: initial, playground }: PageData) {
 
 function View(props: { name: ViewName; shown: ExplorerDocument; argument: string }) {
   const { name, shown, argument } = props;
-  const { plan, egraph, runs, bench } = shown;
+  const { plan, egraph, bench } = shown;
   if (name === 'playground') return null;
-  if (name === 'runs') return <RunsView runs={runs} argument={argument} />;
+  if (name === 'runs') return <RunsView shown={shown} argument={argument} />;
   if (name === 'benchmark') return <BenchView bench={bench} />;
   if (plan === null) return <Notice text="There is no plan yet. Optimize a program first." />;
   if (name === 'e-graph') return <EGraphView plan={plan} egraph={egraph} />;
@@ -100,7 +98,8 @@ function View(props: { name: ViewName; shown: ExplorerDocument; argument: string
   return <Shown plan={plan} argument={argument} edit={shown.edit} />;
 }
 
-function Verdict({ plan, edit }: { plan: PlanDocument; edit: string | null }) {
+function Verdict({ plan, shown }: { plan: PlanDocument; shown: ExplorerDocument }) {
+  const { edit, bench } = shown;
   const { program, original, trace, certificate, cost, search, brokenDependencies } = plan;
   const machines = `${counted(plan.plan.machines, 'machine')} (was ${original.machines})`;
   const isSound = edit === null && brokenDependencies === undefined;
@@ -127,7 +126,15 @@ function Verdict({ plan, edit }: { plan: PlanDocument; edit: string | null }) {
         </a>
       )}
       <p class="faint">
-        Predicted by the cost model <code>{cost.model}</code>, not measured
+        Predicted by the cost model <code>{cost.model}</code>
+        {bench === null
+          ? ', not measured'
+          : [
+              '. ',
+              <a href="#benchmark">
+                Measured: {bench.ratio.capacity.toFixed(2)}x, {bench.verdict}
+              </a>,
+            ]}
         {search.stop !== 'saturated' && `. The search stopped early (${search.stop})`}
       </p>
     </div>

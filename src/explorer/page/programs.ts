@@ -52,7 +52,7 @@ export function originOf(
   const [best] = (base?.clauses ?? [])
     .filter(({ head, kind }) => head.relation === clause.head.relation && kind === clause.kind)
     .sort((a, b) => likeness(b) - likeness(a));
-  const span = best && spans.clause(best.id);
+  const span = best && likeness(best) > 0 ? spans.clause(best.id) : undefined;
   return span === undefined ? null : { span, place: placeOf(plan, span) };
 }
 

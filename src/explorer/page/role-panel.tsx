@@ -11,11 +11,19 @@ import { Graph, type GraphEdge } from './graph.tsx';
 import { originOf } from './programs.ts';
 import { Code, Notice, textWidth } from './text.tsx';
 
+/** The whole graph of a larger role is too dense to read, so it opens at its first input. */
+const clausesAtOnceMax = 30;
+
+/** The graph around one relation grows by further hops while it has at most this many boxes. */
+const neighboursMax = 16;
+
 export function RolePanel(props: { plan: PlanDocument; program: Program; name: string }) {
   const { plan, program, name } = props;
   const role = roleNamed(program, name);
   const [showsGenerated, setShowsGenerated] = useState(false);
-  const [focused, setFocused] = useState<string | null>(null);
+  const input = program.channels.find(({ to }) => to === name)?.name ?? null;
+  const isLarge = (role?.clauses.length ?? 0) > clausesAtOnceMax;
+  const [focused, setFocused] = useState(isLarge ? input : null);
   const panel = useRef<HTMLElement>(null);
   useEffect(() => panel.current?.scrollIntoView({ block: 'nearest' }), []);
   const all = useMemo(
@@ -27,16 +35,31 @@ export function RolePanel(props: { plan: PlanDocument; program: Program; name: s
   const generated = all.filter(({ origin }) => origin === null).length;
   const isFolded = !showsGenerated && generated < all.length;
   const shown = all.filter(({ origin }) => origin !== null || !isFolded);
-  const listed = shown.filter(
-    ({ clause }) =>
-      focused === null || [clause.head.relation, ...readsOf(clause)].includes(focused),
-  );
+  const mentions = (clause: Clause): readonly string[] => [
+    clause.head.relation,
+    ...readsOf(clause),
+  ];
+  const relations = [...new Set(shown.flatMap(({ clause }) => mentions(clause)))].sort();
+  const focus = focused !== null && relations.includes(focused) ? focused : null;
+  const listed = shown.filter(({ clause }) => focus === null || mentions(clause).includes(focus));
   return (
     <section class="panel" ref={panel} aria-label="Role">
       <div class="toolbar">
         <h2>
           {name}: {counted(all.length, 'clause')}
         </h2>
+        <label>
+          Show{' '}
+          <select
+            value={focus ?? ''}
+            onChange={({ currentTarget }) => setFocused(currentTarget.value)}
+          >
+            <option value="">the whole role</option>
+            {relations.map((relation) => (
+              <option value={relation}>around {relation}</option>
+            ))}
+          </select>
+        </label>
         {generated > 0 && generated < all.length && (
           <label>
             <input type="checkbox" onChange={() => setShowsGenerated(!showsGenerated)} /> Show{' '}
@@ -45,7 +68,6 @@ export function RolePanel(props: { plan: PlanDocument; program: Program; name: s
         )}
         <span class="faint">
           Rounded boxes are channels, and heavy ones are on disk. A dashed arrow is a negation.
-          Select a box to see its clauses.
         </span>
       </div>
       <div class="dataflow">
@@ -62,9 +84,10 @@ export function RolePanel(props: { plan: PlanDocument; program: Program; name: s
           ))}
         </section>
         <Dataflow
-          {...{ program, role, focused }}
+          {...{ program, role }}
+          focused={focus}
           clauses={shown.map(({ clause }) => clause)}
-          onFocus={(relation) => setFocused(relation === focused ? null : relation)}
+          onFocus={(relation) => setFocused(relation === focus ? null : relation)}
         />
       </div>
     </section>
@@ -90,27 +113,41 @@ function Dataflow({ program, role, clauses, focused, onFocus }: DataflowProps) {
       const from = atomOf(literal)?.relation;
       if (from === undefined || from === to || roleNamed(program, from) !== undefined) continue;
       const isFocused = [from, head.relation].includes(focused ?? '');
-      const emphasis = focused === null ? '' : isFocused ? 'chosen' : 'dimmed';
-      const style = `${literal.kind === 'negated' ? 'negated' : ''} ${emphasis}`;
+      const style = `${literal.kind === 'negated' ? 'negated' : ''} ${isFocused ? 'chosen' : ''}`;
       names.add(from);
       edges.set(`${from} ${to} ${literal.kind === 'negated'}`, { from, to, style });
     }
   }
-  const nodes = [...names].map((id) => {
-    const name = id.replace('@', '');
-    const isDurable = role.relations.some((each) => each.name === name && each.durable);
-    const kind = channelNamed(program, name) !== undefined ? 'channel' : isDurable ? 'durable' : '';
-    const content = (
-      <button
-        type="button"
-        class={`relation ${kind}`}
-        aria-pressed={name === focused}
-        onClick={() => onFocus(name)}
-      >
-        {id === name ? name : `${name} →`}
-      </button>
-    );
-    return { id, width: textWidth(id, '13px') + 24, height: 26, content };
-  });
-  return <Graph label="Dataflow" nodes={nodes} edges={[...edges.values()]} direction="TB" />;
+  const near = focused === null ? names : neighbours([...edges.values()], [focused, `${focused}@`]);
+  const nodes = [...names]
+    .filter((id) => near.has(id))
+    .map((id) => {
+      const name = id.replace('@', '');
+      const isDurable = role.relations.some((each) => each.name === name && each.durable);
+      const kind =
+        channelNamed(program, name) !== undefined ? 'channel' : isDurable ? 'durable' : '';
+      const content = (
+        <button
+          type="button"
+          class={`relation ${kind}`}
+          aria-pressed={name === focused}
+          onClick={() => onFocus(name)}
+        >
+          {id === name ? name : `${name} →`}
+        </button>
+      );
+      return { id, width: textWidth(id, '13px') + 24, height: 26, content };
+    });
+  const drawn = [...edges.values()].filter(({ from, to }) => near.has(from) && near.has(to));
+  return <Graph label="Dataflow" nodes={nodes} edges={drawn} direction="TB" />;
+}
+
+/** Returns the ids one hop from `start`, and those further away if they are few. */
+function neighbours(edges: readonly GraphEdge[], start: readonly string[]): ReadonlySet<string> {
+  for (let near = new Set(start), isFirst = true; ; isFirst = false) {
+    const touching = edges.filter(({ from, to }) => near.has(from) || near.has(to));
+    const wider = new Set([...near, ...touching.flatMap(({ from, to }) => [from, to])]);
+    if (wider.size === near.size || (!isFirst && wider.size > neighboursMax)) return near;
+    near = wider;
+  }
 }

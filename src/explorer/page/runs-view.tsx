@@ -2,8 +2,9 @@
 
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { counted, grouped } from '../../base/counted.ts';
-import type { RunRecord } from '../../sim/run-record.ts';
-import type { TitledRun } from '../document.ts';
+import type { PlanDocument } from '../../plan/document.ts';
+import type { RunRecord, RunStep } from '../../sim/run-record.ts';
+import type { ExplorerDocument, TitledRun } from '../document.ts';
 import {
   describeStep,
   drawLifelines,
@@ -16,7 +17,8 @@ import { useWidth } from './graph.tsx';
 import { positionIn, select } from './route.ts';
 import { Code, Notice, Prose } from './text.tsx';
 
-export function RunsView({ runs, argument }: { runs: readonly TitledRun[]; argument: string }) {
+export function RunsView({ shown, argument }: { shown: ExplorerDocument; argument: string }) {
+  const { runs, plan } = shown;
   const index = positionIn(argument, runs.length, 0);
   const { document } = runs[index] ?? {};
   if (document === undefined) {
@@ -41,7 +43,12 @@ export function RunsView({ runs, argument }: { runs: readonly TitledRun[]; argum
         <RunVerdict document={document} />
       </div>
       {run !== undefined && run.steps.length > 0 && (
-        <Run key={index} run={run} startsAtEnd={isViolation(document)} />
+        <Run
+          key={`${runs.length} ${index}`}
+          run={run}
+          plan={plan}
+          startsAtEnd={isViolation(document)}
+        />
       )}
     </>
   );
@@ -84,19 +91,33 @@ function summaryOf(document: TitledRun['document']): string {
   ].join(' ');
 }
 
-/** Returns the positions of the steps that are not idle. An idle step has no effect in the run. */
-function busySteps({ steps, initial }: RunRecord): readonly number[] {
-  const causes = new Set(steps.map(({ cause }) => cause));
-  const isIdle = ({ kind, added, removed }: RunRecord['steps'][number], at: number): boolean =>
-    kind === 'timer' && initial !== null && !added && !removed && !causes.has(at);
-  return steps.flatMap((step, at) => (isIdle(step, at) && at < steps.length - 1 ? [] : [at]));
+/** Returns the channels that rewrites have added, and that carry no commands. */
+function plumbingOf(plan: PlanDocument | null): ReadonlySet<string> {
+  const { traffic = [], channels = [] } = plan?.plan ?? {};
+  const isIdle = (name: string): boolean => traffic.every(({ messages }) => !messages[name]);
+  return new Set(channels.filter((c) => c.introduced && isIdle(c.name)).map(({ name }) => name));
 }
 
-function Run({ run, startsAtEnd }: { run: RunRecord; startsAtEnd: boolean }) {
+/** Returns the positions of all steps but those on `plumbing` and the timers without effect. */
+function mainSteps(
+  { steps, initial }: RunRecord,
+  plumbing: ReadonlySet<string>,
+): readonly number[] {
+  const causes = new Set(steps.map(({ cause }) => cause));
+  const isMinor = ({ kind, name, added, removed }: RunStep, at: number): boolean =>
+    kind === 'timer'
+      ? initial !== null && !added && !removed && !causes.has(at)
+      : kind === 'receive' && plumbing.has(name);
+  return steps.flatMap((step, at) => (isMinor(step, at) && at < steps.length - 1 ? [] : [at]));
+}
+
+function Run(props: { run: RunRecord; plan: PlanDocument | null; startsAtEnd: boolean }) {
+  const { run, plan, startsAtEnd } = props;
   const { steps, omitted } = run;
-  const [showsIdle, setShowsIdle] = useState(false);
-  const busy = useMemo(() => busySteps(run), [run]);
-  const rows = useMemo(() => (showsIdle ? [...steps.keys()] : busy), [run, showsIdle]);
+  // Any step of a counterexample may be the one that matters.
+  const [showsAll, setShowsAll] = useState(startsAtEnd);
+  const main = useMemo(() => mainSteps(run, plumbingOf(plan)), [run]);
+  const rows = useMemo(() => (showsAll ? [...steps.keys()] : main), [run, showsAll]);
   const [wanted, setWanted] = useState(startsAtEnd ? steps.length - 1 : 0);
   const row = Math.max(
     0,
@@ -126,10 +147,10 @@ function Run({ run, startsAtEnd }: { run: RunRecord; startsAtEnd: boolean }) {
             onInput={({ currentTarget }) => goTo(Number(currentTarget.value))}
           />
         </div>
-        {busy.length < steps.length && (
+        {main.length < steps.length && (
           <label>
-            <input type="checkbox" onChange={() => setShowsIdle(!showsIdle)} /> Show{' '}
-            {counted(steps.length - busy.length, 'timer event')} without effect
+            <input type="checkbox" checked={showsAll} onChange={() => setShowsAll(!showsAll)} />{' '}
+            Show {counted(steps.length - main.length, 'step')} of idle timers and generated plumbing
           </label>
         )}
         <div aria-live="polite">
@@ -221,7 +242,8 @@ function Sequence({ run, rows, row, cause, goTo }: SequenceProps) {
 const factsMax = 200;
 
 /** The facts of each process after a step. The step's own process comes first. */
-function States({ run: { initial, steps }, position }: { run: RunRecord; position: number }) {
+function States({ run, position }: { run: RunRecord; position: number }) {
+  const { nodes, initial, steps } = run;
   const [opened, setOpened] = useState<string | null>(null);
   if (initial === null) return <p class="faint">The run was too long to record its states.</p>;
   const states = new Map(Object.entries(initial).map(([node, facts]) => [node, new Set(facts)]));
@@ -252,8 +274,8 @@ function States({ run: { initial, steps }, position }: { run: RunRecord; positio
     <>
       {states.has(own) && [<h2>{`${own} now keeps ${size(own)}`}</h2>, factsOf(own)]}
       <h2>Other processes</h2>
-      {[...states.keys()]
-        .filter((node) => node !== own)
+      {nodes
+        .filter((node) => node !== own && states.has(node))
         .map((node) => (
           <div key={node}>
             <button

@@ -1,9 +1,10 @@
 /** The clauses that one step changes, side by side and role by role. */
 
-import { diffArrays } from 'diff';
+import { diffArrays, diffWordsWithSpace } from 'diff';
 import { useMemo, useState } from 'preact/hooks';
 import { at } from '../../base/assert.ts';
 import { counted } from '../../base/counted.ts';
+import { compareStrings } from '../../base/order.ts';
 import { printClause } from '../../ir/print/clause.ts';
 import { printProgram } from '../../ir/print/program.ts';
 import type { Program } from '../../ir/program.ts';
@@ -14,11 +15,13 @@ import { Code } from './text.tsx';
 
 interface Line {
   readonly text: string;
-  readonly isGenerated: boolean;
+  /** Lines with the same key are shown beside each other. The default is the text. */
+  readonly key?: string | undefined;
+  readonly isGenerated?: boolean;
 }
 
 interface Section {
-  readonly title: string;
+  readonly titles: readonly [string, string];
   readonly before: readonly Line[];
   readonly after: readonly Line[];
 }
@@ -26,8 +29,8 @@ interface Section {
 export function StepDiff({ plan, index }: { plan: PlanDocument; index: number }) {
   const [showsGenerated, setShowsGenerated] = useState(false);
   const sections = useMemo(() => sectionsOf(plan, index), [plan, index]);
-  const folded = (lines: readonly Line[]): readonly string[] =>
-    lines.filter(({ isGenerated }) => showsGenerated || !isGenerated).map(({ text }) => text);
+  const folded = (lines: readonly Line[]): readonly Line[] =>
+    lines.filter(({ isGenerated }) => showsGenerated || !isGenerated);
   const generated = sections.flatMap(({ before, after }) => {
     const known = new Set(before.map(({ text }) => text));
     return after.filter(({ text, isGenerated }) => isGenerated && !known.has(text));
@@ -47,95 +50,126 @@ export function StepDiff({ plan, index }: { plan: PlanDocument; index: number })
           </label>
         )}
       </div>
-      {sections.map(({ title, before, after }) => (
-        <SideBySide key={title} title={title} before={folded(before)} after={folded(after)} />
+      {sections.map(({ titles, before, after }) => (
+        <SideBySide titles={titles} before={folded(before)} after={folded(after)} />
       ))}
     </section>
   );
 }
 
+/** Clauses that move to a new role come first, then the other changes by role, then the channels. */
 function sectionsOf(plan: PlanDocument, index: number): readonly Section[] {
+  const step = at(plan.trace, index);
   const original = originalOf(plan).program;
-  const before = index === 0 ? original : programOf(at(plan.trace, index - 1));
-  const after = programOf(at(plan.trace, index));
-  const section = (title: string, linesOf: (program: Program) => readonly Line[]): Section => {
-    return { title, before: linesOf(before), after: linesOf(after) };
-  };
-  const roles = new Set([...before.roles, ...after.roles].map(({ name }) => name));
-  const channels = new Set(original.channels.map(({ name }) => name));
-  // The printer wraps a long declaration, and indents its continuation.
-  const declarations = (program: Program, pattern: RegExp): readonly RegExpExecArray[] => [
-    ...printProgram(program).replace(/\n +/g, ' ').matchAll(pattern),
-  ];
-  const headers = new Map(
-    [before, after].map((program) => [program, declarations(program, /^role (\w+)[^{\n]*/gm)]),
+  const programs = [index === 0 ? original : programOf(at(plan.trace, index - 1)), programOf(step)];
+  const [before, after] = [roleLines(plan, at(programs, 0)), roleLines(plan, at(programs, 1))];
+  const moves = [...after].flatMap(([name, lines]): Section[] => {
+    if (before.has(name)) return [];
+    const [from, stay] = [before, after].map((side) => side.get(step.at) ?? []);
+    const has = (all: readonly Line[] = [], { key, text }: Line): boolean =>
+      all.some((each) => (each.key ?? each.text) === (key ?? text));
+    const moved = from?.filter((line) => has(lines, line) && !has(stay, line)) ?? [];
+    before.set(step.at, from?.filter((line) => !moved.includes(line)) ?? []);
+    return [
+      { titles: [`from ${step.at}`, `to the new role ${name}`], before: moved, after: lines },
+    ];
+  });
+  const changes = [...before].map(([name, lines]): Section => {
+    return { titles: [`${name}, before`, 'after'], before: lines, after: after.get(name) ?? [] };
+  });
+  const own = new Set(original.channels.map(({ name }) => name));
+  const [channels = [], channelsAfter = []] = programs.map((program) =>
+    declarations(program, /^channel (\w+).*/gm).map(([text, key = '']) => {
+      return { text, key, isGenerated: !own.has(key) };
+    }),
   );
-  return [
-    ...[...roles].map((name) =>
-      section(name, (program) => [
-        ...(headers.get(program) ?? [])
-          .filter((header) => header[1] === name)
-          .map(([text]) => ({ text: text.trimEnd(), isGenerated: false })),
-        ...(roleNamed(program, name)?.clauses ?? []).map((clause) => ({
-          text: printClause(clause),
-          isGenerated: originOf(plan, program, name, clause) === null,
-        })),
-      ]),
-    ),
-    section('Channels', (program) =>
-      declarations(program, /^channel (\w+).*/gm).map(([text, name = '']) => {
-        return { text, isGenerated: !channels.has(name) };
-      }),
-    ),
-  ];
+  const titles = ['Channels, before', 'after'] as const;
+  return [...moves, ...changes, { titles, before: channels, after: channelsAfter }];
 }
 
-/** Shows the lines that differ, or nothing if there are none. */
-export function SideBySide(props: {
-  title: string;
-  before: readonly string[];
-  after: readonly string[];
-}) {
-  const parts = diffArrays([...props.before], [...props.after]);
-  if (parts.every(({ added, removed }) => !added && !removed)) return null;
-  const rows = parts.flatMap(({ added, removed, value }, index) => {
-    if (!added && !removed) {
-      return (
-        <tr class="same">
-          <td colSpan={2}>{counted(value.length, 'unchanged line')}</td>
-        </tr>
-      );
-    }
-    // An addition right after a removal shares its rows.
-    if (added && parts[index - 1]?.removed) return [];
-    const next = parts[index + 1];
-    const [left, right] = added ? [[], value] : [value, next?.added ? next.value : []];
-    return Array.from({ length: Math.max(left.length, right.length) }, (_, row) => (
-      <tr>
-        <Cell kind="removed" text={left[row]} />
-        <Cell kind="added" text={right[row]} />
-      </tr>
-    ));
-  });
+/** Returns the header and the clauses of each role. The clauses are in the order of the source. */
+function roleLines(plan: PlanDocument, program: Program): Map<string, readonly Line[]> {
+  return new Map(
+    declarations(program, /^role (\w+)[^{\n]*/gm).map(([header, name = '']) => {
+      const clauses = (roleNamed(program, name)?.clauses ?? []).map((clause) => {
+        const { start = Number.MAX_VALUE } = originOf(plan, program, name, clause)?.span ?? {};
+        const isGenerated = start === Number.MAX_VALUE;
+        // One statement of the source can become several clauses, with different heads.
+        const key = isGenerated ? undefined : `${start} ${clause.head.relation}`;
+        return { text: printClause(clause), key, isGenerated, start };
+      });
+      clauses.sort((a, b) => a.start - b.start || compareStrings(a.key ?? '', b.key ?? ''));
+      return [name, [{ text: header.trimEnd(), key: name }, ...clauses]];
+    }),
+  );
+}
+
+function declarations(program: Program, pattern: RegExp): readonly RegExpExecArray[] {
+  // The printer wraps a long declaration, and indents its continuation.
+  return [...printProgram(program).replace(/\n +/g, ' ').matchAll(pattern)];
+}
+
+/** Shows two lists of lines beside each other, or nothing if they are equal. */
+export function SideBySide({ titles, before, after }: Section) {
+  const [left, right] = [before, after].map((lines) => lines.map(({ text }) => text));
+  const keys = (lines: readonly Line[]) => lines.map(({ key, text }) => key ?? text);
+  const pairs = diffArrays(keys(before), keys(after)).flatMap(
+    ({ added, removed, count }, at, all) => {
+      // An addition right after a removal shares its rows.
+      if (added && all[at - 1]?.removed) return [];
+      const replacing = removed && all[at + 1]?.added ? (all[at + 1]?.count ?? 0) : 0;
+      const old = left?.splice(0, added ? 0 : count) ?? [];
+      const now = right?.splice(0, removed ? replacing : count) ?? [];
+      return Array.from({ length: Math.max(old.length, now.length) }, (_, row) => [
+        old[row],
+        now[row],
+      ]);
+    },
+  );
+  const isMove = titles[1] !== 'after';
+  const shown = pairs.filter(([old, now]) => isMove || old !== now);
+  if (shown.length === 0) return null;
   return (
     <table class="diff">
       <thead>
         <tr>
-          <th>{props.title}, before</th>
-          <th>after</th>
+          <th>{titles[0]}</th>
+          <th>{titles[1]}</th>
         </tr>
       </thead>
-      <tbody>{rows}</tbody>
+      <tbody>
+        {shown.map(([old, now]) => (
+          <tr>
+            <Cell kind="removed" text={old} other={now} />
+            <Cell kind="added" text={now} other={old} />
+          </tr>
+        ))}
+      </tbody>
     </table>
   );
 }
 
-function Cell({ kind, text }: { kind: string; text: string | undefined }) {
-  return text === undefined ? (
-    <td />
-  ) : (
+/** Shows a line, and marks the words that `other` lacks. */
+function Cell(props: {
+  kind: 'added' | 'removed';
+  text?: string | undefined;
+  other?: string | undefined;
+}) {
+  const { kind, text, other = text } = props;
+  if (text === undefined) return <td />;
+  const Mark = kind === 'added' ? 'ins' : 'del';
+  const words = diffWordsWithSpace(other ?? '', text).filter(({ removed }) => !removed);
+  return (
     <td class={kind}>
-      <Code text={text} />
+      {words.map(({ value, added }) =>
+        added ? (
+          <Mark>
+            <Code text={value} />
+          </Mark>
+        ) : (
+          <Code text={value} />
+        ),
+      )}
     </td>
   );
 }
