@@ -1,8 +1,4 @@
-/** Computes the tables of `docs/results.md` and the README by running compart. */
-
-import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { publishedModel } from '../../cost-models/index.ts';
@@ -11,7 +7,7 @@ import { ruleProofs } from '../../src/api/rule-proofs.ts';
 import { withSolver } from '../../src/api/with-solver.ts';
 import { defined } from '../../src/base/assert.ts';
 import { memoized } from '../../src/base/memoized.ts';
-import { optimize, type PlanDocument, rules, verify, writePlan } from '../../src/index.ts';
+import { type PlanDocument, rules, verify } from '../../src/index.ts';
 import { defaultScope, type Scope } from '../../src/verify/model/scope.ts';
 import { type CheckedEdit, checkEdits } from '../../test/certify/support/edits.ts';
 import { harmfulMutants } from '../../test/certify/support/mutants.ts';
@@ -223,26 +219,6 @@ function verification(): Promise<string> {
   });
 }
 
-/** Runs the built command line on a plan, in a temporary folder, and returns its output. */
-function runOnPlan(document: PlanDocument, command: string, flags: readonly string[]): string {
-  const cwd = mkdtempSync(join(tmpdir(), 'compart-'));
-  try {
-    writeFileSync(join(cwd, 'plan.json'), writePlan(document));
-    const argv = [join(root, 'dist/src/cli/main.js'), command, 'plan.json', ...flags];
-    return execFileSync(process.execPath, argv, { cwd, encoding: 'utf8' });
-  } finally {
-    rmSync(cwd, { recursive: true, force: true });
-  }
-}
-
-async function picture(): Promise<string> {
-  const path = 'docs/images/voting.svg';
-  const result = await optimize({ name: 'voting.ir', text: shippedText('voting') });
-  if (result.kind === 'err') throw new Error('voting is optimized');
-  writeFileSync(join(root, path), runOnPlan(result.value.document, 'emit', ['--target', 'svg']));
-  return `![The voting protocol before and after optimization](${path})`;
-}
-
 /** A generated part of a document. It stands between `<!-- results:NAME -->` and `<!-- end -->`. */
 export interface Section {
   readonly name: string;
@@ -253,7 +229,6 @@ export interface Section {
 }
 
 export const sections: readonly Section[] = [
-  { name: 'picture', document: 'README.md', compute: picture },
   ...Object.entries({
     plans,
     certificates,

@@ -11,7 +11,7 @@ import type { ExternalFunctions } from '../exec/functions.ts';
 import type { Program } from '../ir/program.ts';
 import type { BenchDocument } from '../measure/bench-document.ts';
 import type { PlanDocument } from '../plan/document.ts';
-import { type FaultName, faultNames, harshFaultRates } from '../sim/faults.ts';
+import { type FaultName, faultNames } from '../sim/faults.ts';
 import { EXPLORER_SCHEMA, type ExplorerDocument, type TitledRun } from './document.ts';
 
 export function explorerDocument(
@@ -36,7 +36,7 @@ export async function sampleRuns(
     return [];
   const run = async (title: string, program: Program, faults: readonly FaultName[]) => {
     const result = await simulateAndCheck(program, {
-      ...(faults.length === 0 ? { commands: 2 } : { commands: 8, rates: harshFaultRates }),
+      commands: faults.length === 0 ? 2 : 20,
       faults,
       functions,
       clients: 2,

@@ -35,13 +35,26 @@ export class SimulationRecorder {
     this.#lastSent = [];
     // A process changes only in its own steps, so its state now is the result of its previous one.
     if (reachesNode({ kind })) this.#saveState(node);
-    this.#recorder.add({ kind, node, ...this.#detailsOf(event), atMs });
+    const nodes = kind === 'isolate' || kind === 'heal' ? this.#processesOf(node) : [node];
+    for (const each of nodes)
+      this.#recorder.add({ kind, node: each, ...this.#detailsOf(event), atMs });
   }
 
   finish(): RunRecord {
     for (const node of this.#processes.keys()) this.#saveState(node);
     for (const step of this.#lastSent) this.#recorder.add(step);
     return this.#recorder.finish();
+  }
+
+  /** The event of a network partition lists members, and a diagram has a lifeline per process. */
+  #processesOf(members: string): readonly string[] {
+    const { domains, processes } = this.#cluster.deployment;
+    const listed = domains.filter(({ role, member }) =>
+      members.split(', ').includes(`${role}:${member}`),
+    );
+    return processes
+      .filter((each) => listed.some(({ index }) => index === each.domain))
+      .map(({ name }) => name);
   }
 
   #detailsOf(event: TraceEvent): Pick<RunStep, 'name' | 'fact' | 'from' | 'cause'> {

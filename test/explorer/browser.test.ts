@@ -4,18 +4,19 @@
  */
 
 import { execFileSync } from 'node:child_process';
-import { readFileSync, writeFileSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import axe from 'axe-core';
 import { type Browser, chromium, type Locator, type Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { freshFolder, runProcess } from '../cli/support.ts';
+import { root } from '../support/files.ts';
 import { integration } from '../support/tiers.ts';
 import { attack, hostileProgram, Served } from './support.ts';
 
 /** Playwright waits for a condition this long. The limit only ends a test that hangs. */
-const timeout = 300_000;
+const timeout = 180_000;
 
 let browser: Browser;
 let page: Page;
@@ -81,7 +82,12 @@ describe('in Chromium', integration, () => {
     const executablePath = execFileSync('which', ['chromium'], { encoding: 'utf8' }).trim();
     browser = await chromium.launch({ executablePath });
     await cli('voting.ir', '--out', 'voting.json');
-    await cli('bench', 'voting.json', '--repeats', '2', '--duration', '1');
+    // A recorded output of `bench`, so that the charts are the same in every run.
+    const bench = JSON.parse(readFileSync(join(root, 'test/data/voting-bench.json'), 'utf8'));
+    const plan = JSON.parse(readFileSync('voting.json', 'utf8')).certificate.digest;
+    const folder = '.compart/bench/20261226T000000Z-voting-1';
+    mkdirSync(folder, { recursive: true });
+    writeFileSync(join(folder, 'bench.json'), JSON.stringify({ ...bench, plan }));
     await cli('explore', 'latest', '--out', 'voting.html');
     await Promise.all(
       ['paxos', 'raft'].map((p) => cli('explore', `${p}.ir`, '--out', `${p}.html`)),
@@ -114,6 +120,16 @@ describe('in Chromium', integration, () => {
     await expectReadable();
   });
 
+  test('the check of readability can fail', async () => {
+    await open('voting.html');
+    await region('Plan').waitFor();
+    const restyle = (css: string) => page.addStyleTag({ content: css });
+    await restyle('h1 { color: #ddd }');
+    await expect(expectReadable()).rejects.toThrow();
+    await restyle('.node { left: 0 !important; top: 0 !important }');
+    expect(await page.evaluate(overlaps)).not.toEqual([]);
+  });
+
   test('the plan shows what changed, and a role leads to its source', async () => {
     await open('voting.html');
     await see(/original is limited by leader.*spreads the work of leader/);
@@ -121,7 +137,7 @@ describe('in Chromium', integration, () => {
       .getByRole('button', { name: /leaderReply.*new.*4 partitions by id/ })
       .click();
     await region('Dataflow').getByRole('button', { name: 'tally' }).click();
-    await expect.poll(() => region('Clauses').getByRole('link').count()).toBe(2);
+    await expect.poll(() => region('Clauses').locator('.related').count()).toBe(2);
     await region('Clauses').getByRole('link').first().click();
     await see(/^\s*tally\(count<src>/, page.locator('.source .current'));
   });
@@ -187,12 +203,16 @@ describe('in Chromium', integration, () => {
     await open('voting.html');
     await show('Runs');
     const [diagram, step] = [page.getByRole('region', { name: /Sequence/ }), region('Step')];
+    await see(/client:\d receives reply/, step);
+    expect(await diagram.locator('.cause').count()).toBe(3);
+    await diagram.press('Home');
     while ((await step.locator('.added').count()) === 0) await diagram.press('ArrowDown');
     await see(/leaderReply\S* receives vote/, step);
     await see(/^votes\(participant/, step.locator('.added'));
     await diagram.press('End');
     await see(/client:\d receives reply/, step);
     await page.getByLabel('Run', { exact: false }).first().selectOption('The plan, with faults');
+    await diagram.press('Home');
     await see(/✕/, diagram);
   });
 

@@ -41,7 +41,8 @@ test(`recording changes nothing, and its changes add up to the final states (see
   const run = defined(recorded.run, 'a record');
   const count = (kind: string): number => run.steps.filter((step) => step.kind === kind).length;
   expect([count('receive'), count('lost')]).toEqual([plain.figures.delivered, plain.figures.lost]);
-  expect(count('crash')).toBeGreaterThan(0);
+  expect(Math.min(count('crash'), count('isolate'))).toBeGreaterThan(0);
+  expect(run.nodes.filter((node) => !last.has(node) && !/^client:\d$/.test(node))).toEqual([]);
   for (const [node, facts] of last) expect(finalFacts(run, node)).toEqual(facts().toSorted());
   for (const [at, { cause, from }] of run.steps.entries()) {
     if (cause !== undefined) expect([cause < at, run.steps[cause]?.node]).toEqual([true, from]);

@@ -5,6 +5,7 @@ import { microseconds, milliseconds, rate, ratio } from '../../base/figures.ts';
 import {
   type BenchDocument,
   type BenchSide,
+  historyText,
   verdictSentence,
 } from '../../measure/bench-document.ts';
 import { roleTimes } from '../../measure/comparison.ts';

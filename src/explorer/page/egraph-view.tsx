@@ -65,7 +65,7 @@ function Browser({ plan, egraph }: { plan: PlanDocument; egraph: EGraphDocument 
         onClick={() => toggle(node.id)}
         onFocus={() => setInspected(node)}
       >
-        <Row node={node} />
+        <Row node={node} isPlan={types[id]?.type === 'plan'} />
       </button>
     );
     const content = (
@@ -84,7 +84,7 @@ function Browser({ plan, egraph }: { plan: PlanDocument; egraph: EGraphDocument 
       </div>
     );
     const rows = shown.length + 1;
-    const width = types[id]?.type === 'plan' ? 350 : 230;
+    const width = types[id]?.type === 'plan' ? 350 : 250;
     boxes.push({ id, width, height: 40 * rows, rows, content });
   }
   return (
@@ -110,7 +110,14 @@ function Browser({ plan, egraph }: { plan: PlanDocument; egraph: EGraphDocument 
   );
 }
 
-function Row({ node: { op, chosen, machines, microseconds: time } }: { node: ENode }) {
+function Row({ node, isPlan }: { node: ENode; isPlan: boolean }) {
+  const { op, chosen, machines, microseconds: time } = node;
+  const cost =
+    machines === null
+      ? 'too slow'
+      : machines === undefined
+        ? 'excluded'
+        : counted(machines, 'machine');
   const [name, ...rest] = op.split(': ');
   const alone = op === 'alone' ? 'runs on one process' : '';
   const details = [time === undefined ? '' : microseconds(time), alone, rest.join(': ')];
@@ -121,9 +128,7 @@ function Row({ node: { op, chosen, machines, microseconds: time } }: { node: ENo
           {chosen && '✓ '}
           {name}
         </b>{' '}
-        {machines !== undefined && (
-          <span>{machines === null ? 'too slow' : counted(machines, 'machine')}</span>
-        )}
+        {isPlan && <span>{cost}</span>}
       </span>
       <span class="faint">{details.filter(Boolean).join(', ').replaceAll('`', '')}</span>
     </>

@@ -48,7 +48,7 @@ export interface Layout {
 interface Output {
   readonly bb: string;
   readonly objects?: readonly { name: string; pos?: string; bb?: string }[];
-  readonly edges?: readonly { id: string; pos?: string; lp?: string }[];
+  readonly edges?: readonly { id?: string; pos?: string; lp?: string }[];
 }
 
 let engine: Graphviz | undefined;
@@ -68,6 +68,10 @@ export function layOut(
   const groups = [...groupBy(nodes, ({ group }) => group)].flatMap(([name, members]) =>
     name === undefined ? [] : [{ name, members }],
   );
+  const source = nodes.findIndex(({ isSource }) => isSource);
+  const entered = new Set(
+    edges.flatMap(({ from, to, isBack }) => (from === to ? [] : isBack ? from : to)),
+  );
   const inches = (pixels: number): string => (pixels / 72).toFixed(3);
   const lines = [
     `digraph { newrank=true rankdir=${direction} nodesep=0.3 ranksep=${direction === 'LR' ? 0.55 : 0.36}`,
@@ -79,7 +83,12 @@ export function layOut(
       const shape = rows === undefined ? '' : ` shape=record label="${ports}"`;
       return `n${at} [width=${inches(width)} height=${inches(height)}${shape}]`;
     }),
-    `{ rank=source ${nodes.flatMap(({ isSource }, at) => (isSource ? `n${at}` : [])).join(' ')} }`,
+    // Without these edges, a node that only has back edges could move up beside the source.
+    ...nodes.flatMap(({ id, isSource }, at) =>
+      source < 0 || isSource || entered.has(id)
+        ? []
+        : `n${source} -> n${at} [style=invis weight=0]`,
+    ),
     ...groups.map(({ members }, at) => {
       const names = members.map(({ id }) => `n${numbers.get(id)}`).join(' ');
       return `subgraph cluster${at} { label=" " margin=14 ${names} }`;

@@ -48,6 +48,7 @@ function Page({ document: initial, playground }: PageData) {
   const view = names.find((name) => name === route.view) ?? first ?? 'plan';
   useEffect(() => {
     document.title = [titles[view], plan?.program.name, 'compart'].filter(Boolean).join(' · ');
+    scrollTo(0, 0);
   }, [view, plan]);
   return (
     <>

@@ -25,7 +25,9 @@ export function RolePanel(props: { plan: PlanDocument; program: Program; name: s
   const isLarge = (role?.clauses.length ?? 0) > clausesAtOnceMax;
   const [focused, setFocused] = useState(isLarge ? input : null);
   const panel = useRef<HTMLElement>(null);
-  useEffect(() => panel.current?.scrollIntoView({ block: 'nearest' }), []);
+  useEffect(() => {
+    panel.current?.scrollIntoView({ block: 'nearest' });
+  }, []);
   const all = useMemo(
     () =>
       role?.clauses.map((clause) => ({ clause, origin: originOf(plan, program, name, clause) })),
@@ -41,7 +43,10 @@ export function RolePanel(props: { plan: PlanDocument; program: Program; name: s
   ];
   const relations = [...new Set(shown.flatMap(({ clause }) => mentions(clause)))].sort();
   const focus = focused !== null && relations.includes(focused) ? focused : null;
-  const listed = shown.filter(({ clause }) => focus === null || mentions(clause).includes(focus));
+  const isRelated = (clause: Clause): boolean => mentions(clause).includes(focus ?? '');
+  const listed = shown.toSorted(
+    (a, b) => Number(isRelated(b.clause)) - Number(isRelated(a.clause)),
+  );
   return (
     <section class="panel" ref={panel} aria-label="Role">
       <div class="toolbar">
@@ -73,7 +78,7 @@ export function RolePanel(props: { plan: PlanDocument; program: Program; name: s
       <div class="dataflow">
         <section class="clauses" aria-label="Clauses" tabIndex={0}>
           {listed.map(({ clause, origin }) => (
-            <div key={clause.id}>
+            <div key={clause.id} class={isRelated(clause) ? 'related' : ''}>
               <Code text={printClause(clause)} />
               {origin === null ? (
                 <span class="faint">generated</span>

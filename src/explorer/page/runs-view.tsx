@@ -118,7 +118,11 @@ function Run(props: { run: RunRecord; plan: PlanDocument | null; startsAtEnd: bo
   const [showsAll, setShowsAll] = useState(startsAtEnd);
   const main = useMemo(() => mainSteps(run, plumbingOf(plan)), [run]);
   const rows = useMemo(() => (showsAll ? [...steps.keys()] : main), [run, showsAll]);
-  const [wanted, setWanted] = useState(startsAtEnd ? steps.length - 1 : 0);
+  // The first reply, with its causes, shows the path of a command.
+  const reply = steps.findIndex(
+    ({ kind, node }) => kind === 'receive' && run.initial?.[node] === undefined,
+  );
+  const [wanted, setWanted] = useState(startsAtEnd ? steps.length - 1 : reply);
   const row = Math.max(
     0,
     rows.findLastIndex((at) => at <= wanted),
@@ -128,9 +132,11 @@ function Run(props: { run: RunRecord; plan: PlanDocument | null; startsAtEnd: bo
   const goTo = (next: number): void =>
     setWanted(rows[Math.max(0, Math.min(rows.length - 1, next))] ?? 0);
   if (step === undefined) return null;
+  const causes = new Set<number | undefined>([step.cause]);
+  for (const cause of causes) causes.add(steps[cause ?? -1]?.cause);
   return (
     <div class="pair run">
-      <Sequence {...{ run, rows, row, goTo }} cause={rows.indexOf(step.cause ?? -1)} />
+      <Sequence {...{ run, rows, row, causes, goTo }} />
       <section class="panel list" aria-label="Step">
         <div class="toolbar">
           <button type="button" onClick={() => goTo(row - 1)}>
@@ -161,7 +167,10 @@ function Run(props: { run: RunRecord; plan: PlanDocument | null; startsAtEnd: bo
           <p class="wrapped">{describeStep(step)}.</p>
         </div>
         {step.cause !== undefined && (
-          <p class="faint">It was sent in step {grouped(omitted + step.cause + 1)}.</p>
+          <p class="faint">
+            It was sent in step {grouped(omitted + step.cause + 1)}. The shaded steps have led to
+            it.
+          </p>
         )}
         <States run={run} position={position} />
       </section>
@@ -173,14 +182,14 @@ interface SequenceProps {
   readonly run: RunRecord;
   /** The position of the step in each row. */
   readonly rows: readonly number[];
-  /** The selected row, and the row in which its message was sent, or -1. */
+  /** The selected row, and the positions of the steps whose messages have led to it. */
   readonly row: number;
-  readonly cause: number;
+  readonly causes: ReadonlySet<number | undefined>;
   readonly goTo: (row: number) => void;
 }
 
 /** Draws only the rows that are in view, so that the length of a run does not matter. */
-function Sequence({ run, rows, row, cause, goTo }: SequenceProps) {
+function Sequence({ run, rows, row, causes, goTo }: SequenceProps) {
   const frame = useRef<HTMLElement>(null);
   const room = useWidth(frame);
   const lifelines = useMemo(() => {
@@ -224,8 +233,16 @@ function Sequence({ run, rows, row, cause, goTo }: SequenceProps) {
         {drawNames(lifelines)}
       </svg>
       <svg width={width} height={height} onClick={onClick} aria-hidden="true">
-        {cause >= 0 && (
-          <rect class="cause" y={cause * rowHeight} width={width} height={rowHeight} />
+        {visible.map(
+          (at, offset) =>
+            causes.has(at) && (
+              <rect
+                class="cause"
+                y={(first + offset) * rowHeight}
+                width={width}
+                height={rowHeight}
+              />
+            ),
         )}
         <rect class="current" y={row * rowHeight} width={width} height={rowHeight} />
         {drawLifelines(lifelines, height)}
