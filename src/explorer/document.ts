@@ -24,6 +24,8 @@ export interface ExplorerDocument {
 
 export interface TitledRun {
   readonly title: string;
+  /** True if the run is not known to be of the plan or of its original. */
+  readonly isForeign?: boolean;
   readonly document: SimulationDocument | VerificationResult;
 }
 
@@ -61,6 +63,9 @@ export interface JobRequest {
     readonly seed?: number | undefined;
     readonly commands?: number | undefined;
     readonly faults?: 'none' | 'all' | undefined;
+    readonly model?: 'node' | 'published' | undefined;
+    /** Each has the form `name=value`. */
+    readonly set?: readonly string[] | undefined;
     readonly 'route-clients'?: boolean | undefined;
   };
 }

@@ -9,6 +9,7 @@ import type { RunRecord, RunStep } from '../sim/run-record.ts';
 /** In pixels. */
 export const rowHeight = 22;
 const gutterWidth = 64;
+const labelLengthMax = 44;
 const fontSize = 12;
 const characterWidth = 0.62 * fontSize;
 
@@ -68,38 +69,34 @@ export function drawLifelines({ positions }: Lifelines, height: number): readonl
 
 /** Draws step `number`, counted from 1, in a row. */
 export function drawStep(lifelines: Lifelines, step: RunStep, number: number, row: number): VNode {
-  const { kind, node, from = node, name } = step;
+  const { kind, node, from = node, isDuplicate = false } = step;
   const [start = 0, end = 0] = [from, node].map((each) => lifelines.positions.get(each));
   const y = (row + 1) * rowHeight - 6;
-  const fault = faultLabels[kind];
-  const isFault = fault !== undefined || kind === 'lost';
+  const isFault = kind in faultLabels || kind === 'lost' || isDuplicate;
   const colour = isFault ? faultColour : 'currentColor';
-  const label = fault ?? `${labelPrefixes[kind] ?? ''}${name}`;
   const arrives = kind === 'receive';
-  const text = (x: number, baseline: number, anchor: string, content: string): VNode =>
-    element('text', { x, y: baseline, 'text-anchor': anchor, class: 'halo' }, content);
   const direction = Math.sign(end - start);
+  const label = `${direction === 0 && arrives ? '↩ ' : ''}${labelOf(step)}`;
+  // A row has one label. It starts at the sender, on the side that has room for it.
+  const length = label.length * characterWidth;
+  const fitsRight = start + 10 + length < lifelines.width;
+  const isLeft = start - length > gutterWidth && (direction < 0 || !fitsRight);
+  const place = { x: start + (isLeft ? -10 : 10), y: direction === 0 ? y : y - 4 };
+  const text = element(
+    'text',
+    { ...place, 'text-anchor': isLeft ? 'end' : 'start', class: 'halo' },
+    label,
+  );
   const tip = arrives ? end : end - 14 * direction;
+  const line = { d: `M${start} ${y}H${tip}`, 'stroke-dasharray': arrives ? undefined : '4 3' };
   const marks =
     direction === 0
-      ? [
-          element('circle', { cx: end, cy: y - 4, r: isFault ? 6 : 3, fill: colour }),
-          text(end + 10, y, 'start', arrives ? `↩ ${name}` : label),
-        ]
+      ? [element('circle', { cx: end, cy: y - 4, r: isFault ? 6 : 3, fill: colour }), text]
       : [
-          element('path', {
-            d: `M${start} ${y}H${tip}`,
-            stroke: colour,
-            'stroke-dasharray': arrives ? undefined : '4 3',
-          }),
+          element('path', { ...line, stroke: colour }),
           element('path', { d: `M${tip} ${y}l${-7 * direction} -3.5v7z`, fill: colour }),
           element('circle', { cx: start, cy: y, r: 2, fill: colour }),
-          text(
-            start + 6 * direction,
-            y - 4,
-            direction > 0 || start < gutterWidth + label.length * characterWidth ? 'start' : 'end',
-            label,
-          ),
+          text,
         ];
   return element('g', { key: number }, [
     element('title', {}, describeStep(step)),
@@ -108,10 +105,20 @@ export function drawStep(lifelines: Lifelines, step: RunStep, number: number, ro
   ]);
 }
 
-export function describeStep({ kind, node, from, name, fact = name }: RunStep): string {
+function labelOf({ kind, name, fact = name, isDuplicate }: RunStep): string {
+  const prefix = isDuplicate ? 'duplicate: ' : '';
+  return faultLabels[kind] ?? `${labelPrefixes[kind] ?? prefix}${shortened(fact, labelLengthMax)}`;
+}
+
+function shortened(text: string, length: number): string {
+  return text.length <= length ? text : `${text.slice(0, length - 1)}…`;
+}
+
+export function describeStep(step: RunStep): string {
+  const { kind, node, from, name, fact = name, isDuplicate } = step;
   const sender = from === undefined ? '' : ` from ${from}`;
   return {
-    receive: `${node} receives ${fact}${sender}`,
+    receive: `${node} receives ${isDuplicate ? 'a duplicate of ' : ''}${fact}${sender}`,
     send: `${fact}${sender} is on its way to ${node}`,
     lost: `${fact}${sender} to ${node} is lost`,
     timer: `The timer ${name} of ${node} fires`,
@@ -123,12 +130,17 @@ export function describeStep({ kind, node, from, name, fact = name }: RunStep): 
   }[kind];
 }
 
-/** Draws a whole run under a title, as the root element of an SVG file. */
-export function drawSequence({ nodes, steps, omitted }: RunRecord, title: string): VNode {
-  const lifelines = lifelinesOf(nodes, Math.min(1400, 200 * nodes.length));
-  const width = Math.max(lifelines.width, 24 + title.length * characterWidth);
+/** Draws a whole run as the root element of an SVG file. `violation` is what the run ends in. */
+export function drawSequence(run: RunRecord, title: string, violation: string | null): VNode {
+  const { nodes, steps, omitted } = run;
+  const ending = violation === null ? '' : `✕ ${shortened(violation, 180)}`;
+  const lifelines = lifelinesOf(nodes, Math.min(1400, 200 + 200 * nodes.length));
+  const width = Math.max(
+    lifelines.width,
+    24 + Math.max(title.length, ending.length) * characterWidth,
+  );
   const [titleHeight, bodyHeight] = [36, (steps.length + 1) * rowHeight];
-  const height = titleHeight + lifelines.headerHeight + bodyHeight;
+  const height = titleHeight + lifelines.headerHeight + bodyHeight + 2 * rowHeight;
   const below = (y: number, children: readonly VNode[]): VNode =>
     element('g', { transform: `translate(0 ${y})` }, children);
   const style = { 'font-family': 'sans-serif', 'font-size': fontSize, color: '#1f2328' };
@@ -142,6 +154,7 @@ export function drawSequence({ nodes, steps, omitted }: RunRecord, title: string
       ...drawLifelines(lifelines, bodyHeight),
       ...steps.map((step, at) => drawStep(lifelines, step, omitted + at + 1, at)),
     ]),
+    element('text', { x: 12, y: height - rowHeight }, ending),
   ]);
 }
 

@@ -21,9 +21,14 @@ export function trafficOf(
       const messages = sum(sends.map(({ id }) => load.sent?.[id]?.messages ?? 0));
       return sends.length === 0 ? [] : [{ from: sender, to, name, messages }];
     });
-    // The profile covers only the busiest member of each role, and a follower is not that member.
-    const isUnseen = sent.every(({ messages }) => messages === 0);
-    return isUnseen ? sent.map((each) => ({ ...each, messages: received / sent.length })) : sent;
+    // The receiver counts more if several members send to it, or if only followers send.
+    const total = sum(sent.map(({ messages }) => messages));
+    const shareOf = (messages: number): number =>
+      total === 0 ? 1 / sent.length : messages / total;
+    return sent.map((each) => ({
+      ...each,
+      messages: shareOf(each.messages) * Math.max(total, received),
+    }));
   });
   return [...groupBy(flows, ({ from, to }) => `${from} ${to}`).values()].flatMap((group) => {
     const counts = group.map(({ name, messages }) => [name, Number(messages.toPrecision(3))]);

@@ -4,7 +4,7 @@
  */
 
 import type { Span } from '../base/source.ts';
-import { builtinNames } from '../ir/builtins.ts';
+import { builtinNames, isBuiltin } from '../ir/builtins.ts';
 import type { Name, RoleItem } from '../syntax/ast.ts';
 import { resolved, typeNameOf } from '../syntax/check/unification.ts';
 import {
@@ -92,7 +92,7 @@ function proposalsBetween(
     ...builtinNames.map(
       (label) => ({ label, kind: 'function', detail: builtinText(label) }) as const,
     ),
-    ...keywords([...expressionWords, ...aggregateWords]),
+    ...keywords([...expressionWords, ...aggregateWords].filter((word) => !isBuiltin(word))),
   ];
 }
 

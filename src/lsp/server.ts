@@ -5,6 +5,7 @@ import * as lsp from 'vscode-languageserver/node';
 import { TextDocument } from 'vscode-languageserver-textdocument';
 import { groupBy } from '../base/collections.ts';
 import type { Diagnostic } from '../base/diagnostic.ts';
+import { pathBeside } from '../base/linked-source.ts';
 import { memoized } from '../base/memoized.ts';
 import type { Result } from '../base/result.ts';
 import type { Source, Span } from '../base/source.ts';
@@ -123,7 +124,7 @@ function publishDiagnostics(connection: lsp.Connection, session: Session): void 
     const models = new Set([...workspace.buffers.keys()].map((name) => workspace.modelFor(name)));
     const seen = new Set<string>();
     for (const model of models) {
-      for (const found of model.diagnostics) {
+      for (const found of [...model.diagnostics, ...importErrors(model)]) {
         const uri = session.uriOf(placeOfDiagnostic(model, found).file.name);
         const diagnostic = session.diagnostic(model, found);
         const key = JSON.stringify([uri, diagnostic]);
@@ -280,6 +281,23 @@ const documentOf = memoized(({ name, text }: Source) => TextDocument.create(name
 function rangeOf({ file, span }: { readonly file: Source; readonly span: Span }): lsp.Range {
   const document = documentOf(file);
   return { start: document.positionAt(span.start), end: document.positionAt(span.end) };
+}
+
+/** Repeats the first error of each imported file at its import, where the user can see it. */
+function importErrors(model: Model): readonly Diagnostic[] {
+  return model.ast.items.flatMap((item) => {
+    if (item.kind !== 'import') return [];
+    const { text, span } = item.path;
+    const importer = placeOf(model, span).file.name;
+    const path = pathBeside(model.files.find(({ name }) => name === importer)?.path ?? '', text);
+    const imported = model.files.find((file) => file.path === path)?.name;
+    const first = model.diagnostics.find(
+      (each) => each.severity === 'error' && placeOfDiagnostic(model, each).file.name === imported,
+    );
+    if (first === undefined) return [];
+    const labels = first.span === undefined ? [] : [{ span: first.span, message: first.message }];
+    return [{ ...first, span, labels, message: `${text} has an error: ${first.message}` }];
+  });
 }
 
 function placeOfDiagnostic(model: Model, { span }: Diagnostic): Place {

@@ -181,8 +181,8 @@ export interface RoleTraffic {
   readonly from: string;
   readonly to: string;
   /**
-   * By channel: the predicted messages per command that the busiest member of `from` sends. If
-   * it sends none, or is a client, those that the busiest member of `to` receives.
+   * By channel: the predicted messages per command that the busiest member of `from` sends, or
+   * that the busiest member of `to` receives, whichever is more.
    */
   readonly messages: Readonly<Record<string, number>>;
 }

@@ -1,6 +1,7 @@
 /** Sentences about a plan that the terminal reports and the explorer share. */
 
 import { counted } from '../base/counted.ts';
+import { rate } from '../base/figures.ts';
 import type { BlockedRewrite, PlanDocument } from './document.ts';
 
 /** States the predicted value of the objective. For `machines`, that is the throughput. */
@@ -48,4 +49,35 @@ export function counterexampleText({ counterexample }: BlockedRewrite): string |
 
 export function asSentence(text: string): string {
   return `${text.replace(/^[a-z]/, (first) => first.toUpperCase())}.`;
+}
+
+/** Says that no plan meets the request. */
+export function failureText({ cost: { target, machinesMax } }: PlanDocument): string {
+  const within = machinesMax === undefined ? '' : ` on ${counted(machinesMax, 'machine')}`;
+  return `no plan ${target === undefined ? 'fits' : `reaches ${rate(target)}`}${within}`;
+}
+
+/** Returns false if the document holds the original only because no plan meets the request. */
+export function meetsRequest({ plan, cost }: PlanDocument): boolean {
+  // Extraction compares whole picoseconds, so the throughput may fall short by a rounding error.
+  const isFastEnough = plan.predicted.throughput * 1.001 >= (cost.target ?? 0);
+  return isFastEnough && plan.machines <= (cost.machinesMax ?? plan.machines);
+}
+
+/** Says why a program is unchanged. Returns null if its blocked rewrites do. */
+export function whyUnchanged(document: PlanDocument): string | null {
+  const { blocked, original, search, frontier, cost, runnerUp } = document;
+  const within = frontier.filter(({ machines }) => machines <= (cost.machinesMax ?? machines));
+  const gain = (within.at(-1)?.throughput ?? 0) / original.predicted.throughput;
+  const isTooSmall = cost.objective === 'throughput' && cost.target === undefined && gain >= 1.005;
+  if (!isTooSmall && (blocked.length > 0 || search.stop !== 'saturated')) return null;
+  // The tolerance first selects the smallest plan that is as good as the fastest.
+  const chosenGain = (runnerUp?.predicted.throughput ?? 0) / original.predicted.throughput;
+  const why =
+    chosenGain > 1 && chosenGain < gain
+      ? `A smaller one, with ${chosenGain.toFixed(2)}x, is within the cost model's error of both that plan and the original.`
+      : 'That gain is within the error of the cost model.';
+  return isTooSmall
+    ? `The fastest plan is predicted to give ${gain.toFixed(2)}x. ${why}`
+    : `No rewrite helps under this cost model and machine limit. \`trace --why-not ${original.predicted.bottleneck}\` says why.`;
 }

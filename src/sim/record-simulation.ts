@@ -11,8 +11,8 @@ export class SimulationRecorder {
   /** The index of each process whose state is recorded, by name. */
   readonly #processes: ReadonlyMap<string, number>;
   readonly #senders = new Map<number, Pick<RunStep, 'from' | 'cause'>>();
-  /** The messages sent since the last step. One of them may be what violates an invariant. */
-  #lastSent: RunStep[] = [];
+  /** The messages that have not arrived yet. One of them may be what violates an invariant. */
+  readonly #inFlight = new Map<number, RunStep>();
 
   constructor(cluster: Cluster, stepsMax: number, hasStates: boolean) {
     const { deployment } = cluster;
@@ -29,20 +29,20 @@ export class SimulationRecorder {
     if (kind === 'send') {
       const cause = this.#recorder.latestOf(node);
       this.#senders.set(event.message, { from: node, ...(cause !== undefined && { cause }) });
-      this.#lastSent.push({ kind, node: event.to, ...this.#detailsOf(event), atMs });
+      this.#inFlight.set(event.message, { kind, node: event.to, ...this.#detailsOf(event), atMs });
       return;
     }
-    this.#lastSent = [];
+    const isDuplicate = 'message' in event && !this.#inFlight.delete(event.message);
+    const details = { ...this.#detailsOf(event), ...(isDuplicate && { isDuplicate }), atMs };
     // A process changes only in its own steps, so its state now is the result of its previous one.
     if (reachesNode({ kind })) this.#saveState(node);
     const nodes = kind === 'isolate' || kind === 'heal' ? this.#processesOf(node) : [node];
-    for (const each of nodes)
-      this.#recorder.add({ kind, node: each, ...this.#detailsOf(event), atMs });
+    for (const each of nodes) this.#recorder.add({ kind, node: each, ...details });
   }
 
   finish(): RunRecord {
     for (const node of this.#processes.keys()) this.#saveState(node);
-    for (const step of this.#lastSent) this.#recorder.add(step);
+    for (const step of this.#inFlight.values()) this.#recorder.add(step);
     return this.#recorder.finish();
   }
 

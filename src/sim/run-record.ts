@@ -20,8 +20,8 @@ export interface RunRecord {
 }
 
 /**
- * An input or a fault at one node. A message has one step, at its arrival or its loss. Only the last
- * messages of a run, which are still on their way to `node`, have the kind `send`.
+ * An input or a fault at one node. A message has one step, at its arrival or its loss. The messages
+ * that are still on their way to `node` when the run ends come last, with the kind `send`.
  */
 export interface RunStep {
   readonly kind: TraceEvent['kind'];
@@ -30,6 +30,8 @@ export interface RunStep {
   readonly name: string;
   /** The message or the expiring fact, in source syntax. */
   readonly fact?: string;
+  /** Present if the message has arrived before. */
+  readonly isDuplicate?: true;
   /** The sender of a message. */
   readonly from?: string;
   /** The position in `steps` of the step in which the message was sent, if it is listed. */

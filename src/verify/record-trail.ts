@@ -12,6 +12,7 @@ type Origin = Pick<RunStep, 'from' | 'cause'>;
 export function recordTrail(system: System, start: GlobalState, { transitions }: Trail): RunRecord {
   const recorder = new RunRecorder(system.engine.deployment);
   const origins = new Map<number, Origin>();
+  const duplicated = new Set<number>();
   const labelOf = (process: number): string => system.place(process).label;
   const originAt = (from: string): Origin => {
     const cause = recorder.latestOf(from);
@@ -31,8 +32,10 @@ export function recordTrail(system: System, start: GlobalState, { transitions }:
       continue;
     }
     for (const input of move.kind === 'take' ? move.inputs : []) {
-      recorder.add({ ...inputStep(system, input), ...origins.get(input) });
+      const mark = duplicated.delete(input) && { isDuplicate: true as const };
+      recorder.add({ ...inputStep(system, input), ...origins.get(input), ...mark });
     }
+    if (move.kind === 'take') duplicated.add(move.duplicated);
     const crashed = (move.kind === 'take' ? move.crash : move.target)?.processes ?? [];
     const origin = move.kind === 'take' ? originAt(labelOf(move.process)) : {};
     for (const step of crashed.flatMap((each) => crashSteps(system, each, before, next))) {
@@ -46,6 +49,9 @@ export function recordTrail(system: System, start: GlobalState, { transitions }:
     }
     saveStates(next);
     before = next;
+  }
+  for (const input of [...before.flight, ...before.queued]) {
+    recorder.add({ ...inputStep(system, input), ...origins.get(input), kind: 'send' });
   }
   return recorder.finish();
 }

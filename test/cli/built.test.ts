@@ -23,12 +23,15 @@ function built(...argv: readonly string[]): string {
   });
 }
 
+let report: string;
+
 beforeAll(() => {
   execFileSync(process.execPath, ['scripts/finish-build.mjs'], { cwd: root });
+  report = built('voting.ir', '--machines', '8');
 });
 
 test('the built command finds the shipped protocols and the solver', () => {
-  expect(built('voting.ir', '--machines', '8')).toContain('rewrites certified');
+  expect(report).toContain('rewrites certified');
 });
 
 test('the built command verifies a plan in worker processes', soak, () => {

@@ -18,9 +18,10 @@ const commands = [
   'prove',
   'verify',
   'sim',
+  'explore',
   'check-history',
 ];
-const planned = ['explore', 'import'];
+const planned = ['import'];
 
 test('the help lists exactly the available commands and fits one screen', async () => {
   const { status, out, err } = await run('--help');

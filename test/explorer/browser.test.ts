@@ -176,11 +176,19 @@ describe('in Chromium', integration, () => {
     await expectReadable();
   });
 
+  test('a plan that does not fit has the verdict of the command line', async () => {
+    await cli('explore', 'voting.ir', '--machines', '1', '--out', 'unfit.html');
+    await open('unfit.html');
+    await see('no plan fits on 1 machine', page.locator('h1'));
+  });
+
   test('a point of the front shows its plan', async () => {
     await open('voting.html');
     await show('Trade-offs');
     await page.locator('.points circle').last().click();
-    await see(/This plan is not certified/);
+    await see(/This plan is not certified.*passed over/);
+    const [, target = ''] = /--target (\d+)/.exec(await page.locator('main').innerText()) ?? [];
+    expect(await cli('voting.ir', '--target', target, '--no-save')).toContain('on 10 machines');
     await see(/6 partitions by id/, region('Alternative'));
     await button('4 machines').press('Enter');
     await region('Original').waitFor();
@@ -293,9 +301,10 @@ describe('in Chromium', integration, () => {
 
       await page.getByLabel('Protocol').selectOption('2pc.ir');
       await page.getByLabel('Machines').fill('6');
+      await page.getByLabel('Parameters').fill('participants=2');
       await button('Optimize').click();
-      await see(/The plan has/, job);
-      await page.getByRole('heading', { name: /^2pc: .* on [56] machines/ }).waitFor();
+      await see(/predicted throughput on/, job);
+      await page.getByRole('heading', { name: /^2pc: .* on [456] machines \(was 3\)/ }).waitFor();
       await page.getByLabel('Simulate and verify').selectOption('its plan');
       await button('Simulate').click();
       await see(/10 of 10 commands answered/, job);

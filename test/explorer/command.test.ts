@@ -46,7 +46,7 @@ test('the plan, each step and each point of the front have a deployment with its
     { from: 'client', to: 'leader', messages: { req: 1 } },
     { from: 'leaderReply', to: 'client', messages: { reply: 1 } },
     { from: 'leader', to: 'participant', messages: { ask: 3 } },
-    { from: 'participant', to: 'leaderReply', messages: { vote: 1 } },
+    { from: 'participant', to: 'leaderReply', messages: { vote: 3 } },
   ]);
   for (const { after, deployment } of trace) expect(deployment?.machines).toBe(after.machines);
   for (const { throughput, deployment } of frontier) {
@@ -75,13 +75,28 @@ test.each([
 });
 
 test.each([
+  ['explore', 'plan.json', '--out', './plan.json'],
+  ['sim', 'hostile.ir', '--svg', 'hostile.ir'],
+  ['verify', 'hostile.ir', '--svg', 'hostile.ir'],
+  ['optimize', 'hostile.ir', '--out', 'hostile.ir'],
+])('%s does not overwrite %s', async (...argv) => {
+  expect(await run(...argv)).toMatchObject({
+    status: 2,
+    err: expect.stringMatching(/is an input/),
+  });
+});
+
+test.each([
   ['sim', '--commands', '2'],
   ['verify', '--seeds', '0', '--workers', '1'],
 ])('%s --svg draws the violation, with hostile facts as text', async (command, ...flags) => {
   expect((await run(command, 'hostile.ir', ...flags, '--svg', 'run.svg')).status).toBe(1);
   const svg = new DOMParser().parseFromString(readFileSync('run.svg', 'utf8'), 'image/svg+xml');
   const texts = (tag: string) => [...svg.querySelectorAll(tag)].map((each) => each.textContent);
-  expect(texts('text')).toEqual(expect.arrayContaining(['client:0', 'ask']));
+  expect(texts('text')).toEqual(
+    expect.arrayContaining(['client:0', expect.stringMatching(/^ask\(/)]),
+  );
+  expect(texts('text').at(-1)).toMatch(/^✕ The invariant silent is violated/);
   expect(texts('title').at(-1)).toContain(JSON.stringify(attack));
   expect(texts('img, script')).toEqual([]);
 });

@@ -81,6 +81,15 @@ test('a name in a shipped file is not renamed', async () => {
   ).rejects.toThrow('voting.ir, which is part of compart');
 });
 
+test('an error in an imported file is also shown at the import', async () => {
+  await client.open(uri('faulty.ir'), 'param = 1');
+  const found = await client.open(uri('user.ir'), 'import "faulty.ir"\nrole a { timer t every 1 }');
+  const message = expect.stringMatching(/^faulty.ir has an error/);
+  expect(found).toContainEqual(
+    expect.objectContaining({ message, range: { start: at(0, 7), end: at(0, 18) } }),
+  );
+});
+
 test('missing and cyclic imports are reported, and bad requests do not stop the server', async () => {
   const codes = async (path: string, text: string) =>
     (await client.open(uri(path), text)).map(({ code }) => code);

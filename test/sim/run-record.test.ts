@@ -41,7 +41,9 @@ test(`recording changes nothing, and its changes add up to the final states (see
   const run = defined(recorded.run, 'a record');
   const count = (kind: string): number => run.steps.filter((step) => step.kind === kind).length;
   expect([count('receive'), count('lost')]).toEqual([plain.figures.delivered, plain.figures.lost]);
-  expect(Math.min(count('crash'), count('isolate'))).toBeGreaterThan(0);
+  const duplicates = run.steps.filter(({ isDuplicate }) => isDuplicate).length;
+  expect(duplicates).toBeLessThanOrEqual(plain.figures.duplicated);
+  expect(Math.min(count('crash'), count('isolate'), duplicates)).toBeGreaterThan(0);
   expect(run.nodes.filter((node) => !last.has(node) && !/^client:\d$/.test(node))).toEqual([]);
   for (const [node, facts] of last) expect(finalFacts(run, node)).toEqual(facts().toSorted());
   for (const [at, { cause, from }] of run.steps.entries()) {

@@ -35,7 +35,7 @@ export async function optimizeCommand(
   if (text.kind === 'err') return reportFailure(terminal, text.error, flags.json);
   if (text.value.isShipped) noteShipped(terminal, file);
   if (flags.out !== undefined) {
-    const writable = checkWritable(flags.out);
+    const writable = checkWritable(flags.out, file);
     if (writable.kind === 'err') return reportFailure(terminal, writable.error, flags.json);
   }
   const finished = await runJob(context, text.value.source, job.value);

@@ -20,6 +20,7 @@ import {
 } from '../../sim/faults.ts';
 import type { ClientEvent } from '../../sim/history.ts';
 import { printTraceEvent, type TraceEvent } from '../../sim/trace.ts';
+import { invariantClaim } from '../../verify/counterexample.ts';
 import type { Context } from '../context.ts';
 import { EXIT, type ExitStatus } from '../exit-status.ts';
 import { inputError, reportFailure } from '../failure.ts';
@@ -92,7 +93,7 @@ export async function simCommand(
     const errors = all.flatMap((each) => (each.kind === 'err' ? each.error : []));
     return reportFailure(terminal, inputError(...errors), flags.json);
   }
-  const writable = flags.svg === undefined ? null : checkWritable(flags.svg);
+  const writable = flags.svg === undefined ? null : checkWritable(flags.svg, file);
   if (writable?.kind === 'err') return reportFailure(terminal, writable.error, flags.json);
   const interrupt = watchInterrupts(terminal, null, 'reporting the run so far');
   const given = { set: set.value, functions: functions.value };
@@ -121,7 +122,8 @@ export async function simCommand(
   if (flags.svg !== undefined && result.run !== null) {
     const { writeSequenceSvg } = await import('../report/sequence-svg.ts');
     const title = `${program.name}, seed ${result.seed}: ${result.verdict}`;
-    const failed = writeSequenceSvg(terminal, flags.svg, result.run, title);
+    const [violation = null] = result.violations.map(invariantClaim);
+    const failed = writeSequenceSvg(terminal, flags.svg, result.run, title, violation);
     if (failed !== null) return failed;
   }
   return interrupt.status() ?? statuses[result.verdict];

@@ -82,7 +82,7 @@ export async function verifyCommand(
     );
     return reportFailure(terminal, inputError(...errors), flags.json);
   }
-  const writable = flags.svg === undefined ? null : checkWritable(flags.svg);
+  const writable = flags.svg === undefined ? null : checkWritable(flags.svg, file);
   if (writable?.kind === 'err') return reportFailure(terminal, writable.error, flags.json);
   const read = await readSubject(terminal, file, flags.set);
   if (read.kind === 'err') return reportFailure(terminal, read.error, flags.json);
@@ -151,7 +151,13 @@ async function writeDiagram(
     return null;
   }
   const { writeSequenceSvg } = await import('../report/sequence-svg.ts');
-  return writeSequenceSvg(terminal, file, counterexample.run, counterexample.claim);
+  return writeSequenceSvg(
+    terminal,
+    file,
+    counterexample.run,
+    'Counterexample',
+    counterexample.claim,
+  );
 }
 
 /** What is verified. A program is its own plan. */

@@ -156,10 +156,20 @@ export function writeAtomically(path: string, text: string): Result<void, Failur
   }
 }
 
-/** Checks that a file could be written, so that a long job fails before it starts. */
-export function checkWritable(path: string): Result<void, Failure> {
+/**
+ * Checks that a file could be written, so that a long job fails before it starts. It must not be one
+ * of the command's `inputs`.
+ */
+export function checkWritable(path: string, ...inputs: readonly string[]): Result<void, Failure> {
   try {
     const old = statOrNull(path);
+    if (
+      old?.isFile() &&
+      inputs.some((each) => exists(each) && realpathSync(each) === realpathSync(path))
+    ) {
+      const problem = 'it is an input of this command; choose another name';
+      return err(inputError(commandMessages.report('CF0007', undefined, { file: path, problem })));
+    }
     if (old?.isDirectory() === true) {
       return err(inputError(commandMessages.report('CF0002', undefined, { file: path })));
     }

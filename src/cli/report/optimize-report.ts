@@ -10,7 +10,7 @@ import { dollars, milliseconds, percent, rate } from '../../base/figures.ts';
 import { changedRole, type RoleChange, roleChanges } from '../../plan/changes.ts';
 import { commandKey } from '../../plan/describe.ts';
 import type { FrontierPoint, PlanDocument } from '../../plan/document.ts';
-import { gainText } from '../../plan/wording.ts';
+import { failureText, gainText, whyUnchanged } from '../../plan/wording.ts';
 import { fitTable, labelled, table, truncate, wrap } from '../terminal/layout.ts';
 import type { Stream } from '../terminal/terminal.ts';
 import { blockedLines } from './blocked.ts';
@@ -57,7 +57,9 @@ export function optimizeReport(
   const limit = (lines: readonly string[], max: number, indent?: number): readonly string[] =>
     verbose ? lines : limitLines(lines, max, indent);
   const isChanged = document.trace.length > 0;
-  const body = isChanged ? roleTable(document, stream) : whyUnchanged(document, context, columns);
+  const why = isChanged || !context.reached ? null : whyUnchanged(document);
+  const reasons = why === null ? [] : labelled('', why, columns, 2);
+  const body = isChanged ? roleTable(document, stream) : reasons;
   const caveat = `All figures are predictions of the cost model \`${document.cost.model}\`, not measurements.`;
   const sections = [
     wrap(headline(document, context, stream), columns, 2),
@@ -100,12 +102,9 @@ function headline(
   { file, reached }: ReportContext,
   { style }: Stream,
 ): string {
-  const { original, plan, cost, search } = document;
+  const { original, plan, search } = document;
   if (!reached) {
-    const { target, machinesMax } = cost;
-    const within = machinesMax === undefined ? '' : ` on ${counted(machinesMax, 'machine')}`;
-    const goal = target === undefined ? 'fits' : `reaches ${rate(target)}`;
-    return `${file}: ${style.error(`no plan ${goal}${within}`)}; the original is shown below`;
+    return `${file}: ${style.error(failureText(document))}; the original is shown below`;
   }
   const early = earlyStopText(search.stop);
   if (document.trace.length === 0)
@@ -180,29 +179,6 @@ function describeRole(
     channels: (sent.length > 0 ? sent : received).map(({ name }) => name),
     origin: origin.join(', '),
   };
-}
-
-/** Says why a program is unchanged, unless its blocked rewrites do. */
-function whyUnchanged(
-  { blocked, original, search, frontier, cost, runnerUp }: PlanDocument,
-  { reached }: ReportContext,
-  columns: number,
-): readonly string[] {
-  if (!reached) return [];
-  const within = frontier.filter(({ machines }) => machines <= (cost.machinesMax ?? machines));
-  const gain = (within.at(-1)?.throughput ?? 0) / original.predicted.throughput;
-  const isTooSmall = cost.objective === 'throughput' && cost.target === undefined && gain >= 1.005;
-  if (!isTooSmall && (blocked.length > 0 || search.stop !== 'saturated')) return [];
-  // The tolerance first selects the smallest plan that is as good as the fastest.
-  const chosenGain = (runnerUp?.predicted.throughput ?? 0) / original.predicted.throughput;
-  const why =
-    chosenGain > 1 && chosenGain < gain
-      ? `A smaller one, with ${chosenGain.toFixed(2)}x, is within the cost model's error of both that plan and the original.`
-      : 'That gain is within the error of the cost model.';
-  const verdict = isTooSmall
-    ? `The fastest plan is predicted to give ${gain.toFixed(2)}x. ${why}`
-    : `No rewrite helps under this cost model and machine limit. \`trace --why-not ${original.predicted.bottleneck}\` says why.`;
-  return labelled('', verdict, columns, 2);
 }
 
 function predictionTable(

@@ -14,9 +14,10 @@ export function writeSequenceSvg(
   file: string,
   run: RunRecord,
   title: string,
+  violation: string | null,
 ): ExitStatus | null {
   // A string of the program may hold characters that XML does not allow.
-  const text = renderToString(drawSequence(run, title)).replace(
+  const text = renderToString(drawSequence(run, title, violation)).replace(
     /[\p{Cc}\p{Cs}\ufffe\uffff]/gu,
     '?',
   );

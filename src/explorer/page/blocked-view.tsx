@@ -17,7 +17,11 @@ export function BlockedView({ plan, argument }: ViewProps) {
   const { blocked, diagnoses, program } = plan;
   const others = useMemo(() => {
     const key = ({ span, reason }: Obstacle): string => `${span.start} ${reason}`;
-    const all = new Map(diagnoses.flatMap(({ obstacles }) => obstacles).map((o) => [key(o), o]));
+    const all = new Map(
+      diagnoses.flatMap(({ role, obstacles }) =>
+        obstacles.map((each) => [key(each), { ...each, role }] as const),
+      ),
+    );
     for (const each of blocked) all.delete(key(each));
     return [...all.values()].sort((a, b) => a.span.start - b.span.start);
   }, [plan]);
@@ -37,7 +41,14 @@ export function BlockedView({ plan, argument }: ViewProps) {
         {blocked.length === 0 && <p>No blocked rewrite would relieve the bottleneck.</p>}
         <ul>{blocked.map((each) => link(each, blockedHeading(plan, each)))}</ul>
         {others.length > 0 && <h2>Why the roles are not divided further</h2>}
-        <ul>{others.map((each) => link(each, asSentence(each.reason)))}</ul>
+        <ul>
+          {others.map((each) =>
+            link(
+              each,
+              `${each.rule.startsWith('partition/') ? 'Partitioning' : 'Splitting'} ${each.role}: ${each.reason}.`,
+            ),
+          )}
+        </ul>
       </section>
       <Source plan={plan} others={others} offset={offset} />
     </div>

@@ -24,6 +24,7 @@ interface DiagramProps {
 
 /** Returns the CPU time per command of a role's busiest process, in microseconds. */
 export function timeOf({ predicted }: DeploymentSummary, role?: Role): number {
+  if (predicted.throughput === 0) return 0;
   return (1e6 * (role === undefined ? 1 : (role.utilization ?? 0))) / predicted.throughput;
 }
 
@@ -182,7 +183,7 @@ export function DiagramLegend() {
         <span class="swatch stacked" /> partitioned
       </li>
       <li>
-        <span class="swatch wide" /> messages per command at the busiest member
+        <span class="swatch wide" /> messages per command at the busier end
       </li>
       <li>
         <span class="swatch dashed" /> no traffic in steady state

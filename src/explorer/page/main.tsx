@@ -5,13 +5,13 @@ import { type ComponentChildren, render } from 'preact';
 import { useEffect, useErrorBoundary, useState } from 'preact/hooks';
 import { counted } from '../../base/counted.ts';
 import type { PlanDocument } from '../../plan/document.ts';
-import { gainText, proofText } from '../../plan/wording.ts';
+import { proofText } from '../../plan/wording.ts';
 import type { ExplorerDocument, PlaygroundFiles } from '../document.ts';
 import { BenchView } from './bench-view.tsx';
 import { BlockedView } from './blocked-view.tsx';
 import { EGraphView } from './egraph-view.tsx';
 import { loadLayoutEngine } from './layout.ts';
-import { PlanView } from './plan-view.tsx';
+import { headline, PlanView } from './plan-view.tsx';
 import { Playground } from './playground.tsx';
 import { useRoute } from './route.ts';
 import { RunsView } from './runs-view.tsx';
@@ -101,16 +101,14 @@ function View(props: { name: ViewName; shown: ExplorerDocument; argument: string
 
 function Verdict({ plan, shown }: { plan: PlanDocument; shown: ExplorerDocument }) {
   const { edit, bench } = shown;
-  const { program, original, trace, certificate, cost, search, brokenDependencies } = plan;
-  const machines = `${counted(plan.plan.machines, 'machine')} (was ${original.machines})`;
+  const { program, trace, certificate, cost, search, brokenDependencies } = plan;
   const isSound = edit === null && brokenDependencies === undefined;
   const isCertified = isSound && certificate.verdict === 'certified';
   const assumed = certificate.assumptions.length;
   return (
     <div class="verdict">
       <h1>
-        {program.name}:{' '}
-        {trace.length === 0 ? 'no better plan was found' : `${gainText(plan)} on ${machines}`}
+        {program.name}: {headline(plan)}
       </h1>
       {edit !== null && (
         <p class="tag bad">

@@ -1,11 +1,12 @@
 /** Edits a program, and has the server optimize, simulate or verify it. */
 
 import type { EditorView } from '@codemirror/view';
-import { useEffect, useRef, useState } from 'preact/hooks';
+import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import type { Diagnostic } from '../../base/diagnostic.ts';
 import { err, ok } from '../../base/result.ts';
 import { lineIndex, positionAt, type Source } from '../../base/source.ts';
-import { gainText } from '../../plan/wording.ts';
+import type { PlanDocument } from '../../plan/document.ts';
+import { asSentence } from '../../plan/wording.ts';
 import { loadProgram } from '../../syntax/load.ts';
 import type {
   ExplorerDocument,
@@ -15,6 +16,7 @@ import type {
   TitledRun,
 } from '../document.ts';
 import { createEditor } from './editor.ts';
+import { headline } from './plan-view.tsx';
 import { RunVerdict } from './runs-view.tsx';
 import { Prose } from './text.tsx';
 
@@ -48,8 +50,14 @@ export function Playground({ files, programs, isVisible, shown, onShow }: Playgr
   const editor = useRef<EditorView | null>(null);
   /** The edited texts, so that choosing another program loses none. */
   const drafts = useRef(new Map(Object.entries(files)));
+  const [explored] = useState(shown.plan);
+  const models =
+    explored?.cost.model === 'published' ? ['published', 'node'] : ['node', 'published'];
   const wasVisible = useRef(false);
   wasVisible.current ||= isVisible;
+
+  const isExplored = wasVisible.current && file === programs[0];
+  const overrides = useMemo(() => (isExplored ? overridesOf(explored) : ''), [isExplored]);
 
   const check = (text: string): CheckResult => {
     drafts.current.set(file, text);
@@ -87,7 +95,11 @@ export function Playground({ files, programs, isVisible, shown, onShow }: Playgr
       values.get(name) === '' ? undefined : Number(values.get(name));
     const plan = command !== 'optimize' && values.get('subject') === 'plan' ? shown.plan : null;
     const flags = {
-      optimize: { machines: number('machines'), 'route-clients': values.has('routes') },
+      optimize: {
+        machines: number('machines'),
+        'route-clients': values.has('routes'),
+        model: values.get('model') === 'published' ? ('published' as const) : undefined,
+      },
       sim: {
         seed: number('seed'),
         commands: number('commands'),
@@ -95,9 +107,15 @@ export function Playground({ files, programs, isVisible, shown, onShow }: Playgr
       },
       verify: { seed: number('seed') },
     }[command];
+    const set = plan === null ? (`${values.get('set')}`.match(/\w+=-?\d+/g) ?? []) : [];
     const controller = new AbortController();
     setJob({ log: '', controller, result: null });
-    const request = { command, name: file.replace(/\.ir$/, ''), input: plan ?? linked.text, flags };
+    const request = {
+      command,
+      name: file.replace(/\.ir$/, ''),
+      input: plan ?? linked.text,
+      flags: { ...flags, set },
+    };
     const result = await runJob(request, controller.signal, (log) =>
       setJob({ log, controller, result: null }),
     );
@@ -107,7 +125,7 @@ export function Playground({ files, programs, isVisible, shown, onShow }: Playgr
     onShow((before) =>
       'runs' in result
         ? result
-        : { ...before, runs: [{ title, document: result }, ...before.runs] },
+        : { ...before, runs: [{ title, document: result, isForeign: !hasPlan }, ...before.runs] },
     );
   };
 
@@ -144,10 +162,30 @@ export function Playground({ files, programs, isVisible, shown, onShow }: Playgr
       </section>
       <div class="column">
         <form class="panel" ref={form} onSubmit={(event) => event.preventDefault()}>
+          <label>
+            Parameters{' '}
+            <input
+              key={file}
+              type="text"
+              name="set"
+              pattern="( *\w+=-?\d+,?)* *"
+              placeholder="such as f=2"
+              defaultValue={overrides}
+            />
+          </label>
           <div class="toolbar">
             {action('optimize', 'Optimize')} {field('machines', 'Machines', 1)}
             <label>
-              <input type="checkbox" name="routes" /> Clients route
+              <input type="checkbox" name="routes" defaultChecked={explored?.cost.routeClients} />{' '}
+              Clients route
+            </label>
+            <label>
+              Cost model{' '}
+              <select name="model">
+                {models.map((model) => (
+                  <option>{model}</option>
+                ))}
+              </select>
             </label>
           </div>
           <div class="toolbar">
@@ -172,6 +210,16 @@ export function Playground({ files, programs, isVisible, shown, onShow }: Playgr
       </div>
     </div>
   );
+}
+
+/** Returns the parameters of a plan that differ from their definitions, as in `f=2`. */
+function overridesOf(plan: PlanDocument | null): string {
+  const { text = '', parameters = {} } = plan?.program ?? {};
+  const loaded = loadProgram({ name: 'plan.ir', text });
+  return (loaded.kind === 'ok' ? loaded.value.program.parameters : [])
+    .filter(({ name, value }) => parameters[name] !== value)
+    .map(({ name }) => `${name}=${parameters[name]}`)
+    .join(' ');
 }
 
 /** A diagnostic in an imported file, or without a place, is shown at the start of the text. */
@@ -221,10 +269,7 @@ function Output({ job: { log, controller, result } }: { job: Job }) {
         )}
         {plan !== null && (
           <p>
-            {plan.trace.length === 0
-              ? 'No better plan was found'
-              : `The plan has ${gainText(plan)}`}
-            . <a href="#plan">See the plan.</a>
+            {asSentence(headline(plan))} <a href="#plan">See the plan.</a>
           </p>
         )}
         {result !== null && !('runs' in result) && (

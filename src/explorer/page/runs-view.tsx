@@ -14,13 +14,14 @@ import {
   rowHeight,
 } from '../sequence-diagram.ts';
 import { useWidth } from './graph.tsx';
-import { positionIn, select } from './route.ts';
+import { positionIn, select, useArrowKeys } from './route.ts';
 import { Code, Notice, Prose } from './text.tsx';
 
 export function RunsView({ shown, argument }: { shown: ExplorerDocument; argument: string }) {
   const { runs, plan } = shown;
-  const index = positionIn(argument, runs.length, 0);
-  const { document } = runs[index] ?? {};
+  const [which = '', where = ''] = argument.split('/');
+  const index = positionIn(which, runs.length, 0);
+  const { document, isForeign } = runs[index] ?? {};
   if (document === undefined) {
     const how = '`optimize explore` simulates a plan if it has the `--functions` that it needs.';
     return <Notice text={`There is no run. ${how}`} />;
@@ -41,12 +42,17 @@ export function RunsView({ shown, argument }: { shown: ExplorerDocument; argumen
           </select>
         </label>
         <RunVerdict document={document} />
+        {isForeign && plan !== null && (
+          <p class="faint">This run may be of another program than the plan above.</p>
+        )}
       </div>
       {run !== undefined && run.steps.length > 0 && (
         <Run
           key={`${runs.length} ${index}`}
           run={run}
           plan={plan}
+          index={index}
+          start={where}
           startsAtEnd={isViolation(document)}
         />
       )}
@@ -59,7 +65,8 @@ function isViolation({ verdict }: TitledRun['document']): boolean {
 }
 
 export function RunVerdict({ document }: Pick<TitledRun, 'document'>) {
-  const isGood = ['ok', 'refines'].includes(document.verdict);
+  const isIdle = 'figures' in document && document.figures.issued === 0;
+  const isGood = !isIdle && ['ok', 'refines'].includes(document.verdict);
   return (
     <p>
       <span class={`tag ${isViolation(document) ? 'bad' : isGood ? 'good' : ''}`}>
@@ -76,9 +83,14 @@ function summaryOf(document: TitledRun['document']): string {
     const states = counted(exhaustive?.states ?? 0, 'state');
     const extent = exhaustive?.complete ? 'all that are within its bounds' : 'not all there are';
     const runs = counted(random?.seeds ?? 0, 'random run');
-    return counterexample?.claim ?? `The model checker searched ${states}, ${extent}, and ${runs}.`;
+    const blame = document.culprit === 'original' ? ' The program as written is at fault.' : '';
+    if (counterexample !== null) return `${counterexample.claim}${blame}`;
+    return `The model checker searched ${states}, ${extent}, and ${runs}.`;
   }
   const { figures, invariants, fault, seed, linearizable, brokenDependencies } = document;
+  if (figures.issued === 0 && document.verdict === 'ok') {
+    return 'The program received no command, so only its start was checked. Add a `workload`.';
+  }
   const violated = invariants.filter(({ verdict }) => verdict === 'violated');
   return [
     `Seed ${seed}: ${figures.answered} of ${counted(figures.commands, 'command')} answered, ${counted(figures.faults, 'fault')}.`,
@@ -111,8 +123,16 @@ function mainSteps(
   return steps.flatMap((step, at) => (isMinor(step, at) && at < steps.length - 1 ? [] : [at]));
 }
 
-function Run(props: { run: RunRecord; plan: PlanDocument | null; startsAtEnd: boolean }) {
-  const { run, plan, startsAtEnd } = props;
+interface RunProps {
+  readonly run: RunRecord;
+  readonly plan: PlanDocument | null;
+  /** The position of the run among the runs, and the step that the address names. */
+  readonly index: number;
+  readonly start: string;
+  readonly startsAtEnd: boolean;
+}
+
+function Run({ run, plan, index, start, startsAtEnd }: RunProps) {
   const { steps, omitted } = run;
   // Any step of a counterexample may be the one that matters.
   const [showsAll, setShowsAll] = useState(startsAtEnd);
@@ -122,7 +142,9 @@ function Run(props: { run: RunRecord; plan: PlanDocument | null; startsAtEnd: bo
   const reply = steps.findIndex(
     ({ kind, node }) => kind === 'receive' && run.initial?.[node] === undefined,
   );
-  const [wanted, setWanted] = useState(startsAtEnd ? steps.length - 1 : reply);
+  const [wanted, setWanted] = useState(
+    positionIn(start, steps.length, startsAtEnd ? steps.length - 1 : reply),
+  );
   const row = Math.max(
     0,
     rows.findLastIndex((at) => at <= wanted),
@@ -131,9 +153,14 @@ function Run(props: { run: RunRecord; plan: PlanDocument | null; startsAtEnd: bo
   const step = steps[position];
   const goTo = (next: number): void =>
     setWanted(rows[Math.max(0, Math.min(rows.length - 1, next))] ?? 0);
+  useArrowKeys((by) => goTo(row + by));
   if (step === undefined) return null;
   const causes = new Set<number | undefined>([step.cause]);
-  for (const cause of causes) causes.add(steps[cause ?? -1]?.cause);
+  for (const cause of causes) {
+    // The chain ends at a client's request.
+    const { from = '', cause: earlier } = steps[cause ?? -1] ?? {};
+    if (run.initial?.[from] !== undefined) causes.add(earlier);
+  }
   return (
     <div class="pair run">
       <Sequence {...{ run, rows, row, causes, goTo }} />
@@ -164,12 +191,14 @@ function Run(props: { run: RunRecord; plan: PlanDocument | null; startsAtEnd: bo
             Step {grouped(omitted + position + 1)} of {grouped(omitted + steps.length)}
             {step.atMs !== undefined && `, at ${step.atMs.toFixed(1)} ms`}
           </h2>
-          <p class="wrapped">{describeStep(step)}.</p>
+          <p class="wrapped">
+            {describeStep(step)}. <a href={`#runs/${index}/${position}`}>Link to this step</a>
+          </p>
         </div>
         {step.cause !== undefined && (
           <p class="faint">
-            It was sent in step {grouped(omitted + step.cause + 1)}. The shaded steps have led to
-            it.
+            It was sent in step {grouped(omitted + step.cause + 1)}. The chain of messages that
+            triggered it is shaded. Other messages, such as earlier votes, may have been needed too.
           </p>
         )}
         <States run={run} position={position} />

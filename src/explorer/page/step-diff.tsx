@@ -18,6 +18,8 @@ interface Line {
   /** Lines with the same key are shown beside each other. The default is the text. */
   readonly key?: string | undefined;
   readonly isGenerated?: boolean;
+  /** The relation that a clause derives. */
+  readonly head?: string;
 }
 
 interface Section {
@@ -75,7 +77,15 @@ function sectionsOf(plan: PlanDocument, index: number): readonly Section[] {
     ];
   });
   const changes = [...before].map(([name, lines]): Section => {
-    return { titles: [`${name}, before`, 'after'], before: lines, after: after.get(name) ?? [] };
+    const now = after.get(name) ?? [];
+    // What replaces a clause of the source stays visible, or the clause would seem to be deleted.
+    const gone = lines.filter(
+      ({ key }) => key !== undefined && now.every((each) => each.key !== key),
+    );
+    const unfolded = now.map((line) =>
+      gone.some(({ head }) => head === line.head) ? { ...line, isGenerated: false } : line,
+    );
+    return { titles: [`${name}, before`, 'after'], before: lines, after: unfolded };
   });
   const own = new Set(original.channels.map(({ name }) => name));
   const [channels = [], channelsAfter = []] = programs.map((program) =>
@@ -96,7 +106,7 @@ function roleLines(plan: PlanDocument, program: Program): Map<string, readonly L
         const isGenerated = start === Number.MAX_VALUE;
         // One statement of the source can become several clauses, with different heads.
         const key = isGenerated ? undefined : `${start} ${clause.head.relation}`;
-        return { text: printClause(clause), key, isGenerated, start };
+        return { text: printClause(clause), key, isGenerated, start, head: clause.head.relation };
       });
       clauses.sort((a, b) => a.start - b.start || compareStrings(a.key ?? '', b.key ?? ''));
       return [name, [{ text: header.trimEnd(), key: name }, ...clauses]];

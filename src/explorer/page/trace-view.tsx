@@ -1,19 +1,22 @@
 /** The rewrite steps as a timeline. The diagram, the diff and the figures follow the selected one. */
 
+import { useEffect, useRef } from 'preact/hooks';
 import { counted } from '../../base/counted.ts';
 import { percent, rate } from '../../base/figures.ts';
 import type { DeploymentSummary, PlanDocument, TraceStep } from '../../plan/document.ts';
 import { asSentence } from '../../plan/wording.ts';
 import { DeploymentDiagram, marksAgainst, timeOf } from './deployment-diagram.tsx';
-import { positionIn, select, type ViewProps } from './route.ts';
+import { positionIn, select, useArrowKeys, type ViewProps } from './route.ts';
 import { StepDiff } from './step-diff.tsx';
 import { Notice, Prose } from './text.tsx';
 
-export function TraceView({ plan, argument, edit }: ViewProps) {
+export function TraceView(props: ViewProps) {
+  if (props.plan.trace.length > 0) return <Timeline {...props} />;
+  return <Notice text="The plan equals the original, so there is no rewrite to show." />;
+}
+
+function Timeline({ plan, argument, edit }: ViewProps) {
   const { trace, original } = plan;
-  if (trace.length === 0) {
-    return <Notice text="The plan equals the original, so there is no rewrite to show." />;
-  }
   const number = positionIn(argument, trace.length + 1, 1);
   const deployments = [original, ...trace.map(({ deployment }) => deployment)];
   const [before, after] = [deployments[number - 1], deployments[number]];
@@ -23,15 +26,16 @@ export function TraceView({ plan, argument, edit }: ViewProps) {
     ...trace,
   ] as const;
   const fastest = Math.max(...points.map((each) => each.after.throughput));
-  const move = ({ key, currentTarget }: KeyboardEvent): void => {
-    const next = number + ({ ArrowLeft: -1, ArrowRight: 1 }[key] ?? 0);
-    if (next === number || points[next] === undefined) return;
-    select('trace', next);
-    (currentTarget as HTMLElement).querySelectorAll('button')[next]?.focus();
-  };
+  useArrowKeys((by) => points[number + by] && select('trace', number + by));
+  const timeline = useRef<HTMLOListElement>(null);
+  useEffect(() => {
+    const card = timeline.current?.querySelectorAll('button')[number];
+    card?.scrollIntoView({ block: 'nearest', inline: 'nearest' });
+    if (timeline.current?.contains(document.activeElement)) card?.focus();
+  }, [number]);
   return (
     <>
-      <ol class="timeline" onKeyDown={move} aria-label="Steps">
+      <ol class="timeline" ref={timeline} aria-label="Steps">
         {points.map(({ rule, after: { throughput, machines } }, at) => (
           <li>
             <button type="button" aria-pressed={at === number} onClick={() => select('trace', at)}>

@@ -53,8 +53,17 @@ export function TradeOffsView({ plan, argument }: ViewProps) {
       }),
     ],
   };
-  const command = `optimize ${plan.program.name}.ir --machines ${selected.machines}`;
-  const caveat = `This plan is not certified. \`${command}\` certifies the best plan within that limit.`;
+  const isFaster = selected.throughput > plan.plan.predicted.throughput;
+  const isTolerated = isFaster && cost.objective === 'throughput' && cost.target === undefined;
+  const caveat = [
+    'This plan is not certified.',
+    selected.machines > (cost.machinesMax ?? selected.machines)
+      ? 'It is over the machine limit.'
+      : isTolerated && "It was passed over, because its gain is within the cost model's error.",
+    `To get it, optimize with \`--target ${Math.floor(selected.throughput)}\` in place of \`--machines\`.`,
+  ]
+    .filter(Boolean)
+    .join(' ');
   return (
     <div class="pair">
       <section class="panel" aria-label="Pareto front">

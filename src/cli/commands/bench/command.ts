@@ -48,7 +48,7 @@ export async function benchCommand(
   if (flags.credentials !== undefined || flags.insecure) {
     return fail('--credentials and --insecure need --peers', EXIT.input);
   }
-  const writable = flags.plot === undefined ? null : checkWritable(flags.plot);
+  const writable = flags.plot === undefined ? null : checkWritable(flags.plot, file);
   if (writable?.kind === 'err') return reportFailure(terminal, writable.error, flags.json);
   const input = await obtainPlan(context, file, flags);
   if (input.kind === 'err') return reportFailure(terminal, input.error, flags.json);

@@ -45,7 +45,8 @@ export async function exploreCommand(
   const fail = (failure: Failure): ExitStatus => reportFailure(terminal, failure, flags.json);
   const port = readInteger('--port', flags.port ?? '0', 0, 65_535);
   if (port.kind === 'err') return fail(inputError(...port.error));
-  const writable = flags.out === undefined ? null : checkWritable(flags.out);
+  const writable =
+    flags.out === undefined ? null : checkWritable(flags.out, given ?? '', ...flags.with);
   if (writable?.kind === 'err') return fail(writable.error);
   const isServed = flags.out === undefined && !flags.json;
   const hasNoPlan = latestPlan() === null && (isServed || flags.with.length > 0);
@@ -128,7 +129,7 @@ async function readAttachments(
       return err(inputError(commandMessages.report('CF0061', undefined, parameters)));
     }
     if (read.value.schema === 'compart/bench@1') bench = read.value;
-    else runs.push({ title: file, document: read.value });
+    else runs.push({ title: file, document: read.value, isForeign: true });
   }
   return ok({ runs, bench });
 }

@@ -52,6 +52,8 @@ const jobRequest = z.object({
     seed: count,
     commands: count,
     faults: z.enum(['none', 'all']).optional(),
+    model: z.enum(['node', 'published']).optional(),
+    set: z.array(z.string().regex(/^\w+=-?\d+$/)).optional(),
     'route-clients': z.boolean().optional(),
   }),
 });
@@ -141,7 +143,9 @@ async function runJob(
   const flags = Object.entries({ ...job.flags, functions: functionsFile }).flatMap(
     ([name, value]) => {
       if (value === true) return [`--${name}`];
-      return value === false || value === null ? [] : [`--${name}=${value}`];
+      return value === false || value === null
+        ? []
+        : [value].flat().map((each) => `--${name}=${each}`);
     },
   );
   const folder = mkdtempSync(join(tmpdir(), 'compart-playground-'));
