@@ -59,7 +59,7 @@ export function leafOf({ time, machines, keys, name }: LeafShape): Leaf {
   const policy = { in: [0] };
   return {
     kind: 'leaf',
-    component: 0 as NodeId,
+    component: nodeId(0),
     view: { component: view.component, role: view.role, channels: program.channels },
     partitioning: keys === null ? null : { node: nodeId(0), rule: 'partition', policy },
     load,
