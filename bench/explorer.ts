@@ -48,7 +48,7 @@ const browser = await chromium.launch({ executablePath });
 const server = spawn(process.execPath, [cli, 'explore', 'latest'], { cwd });
 try {
   const address = /http\S+/.exec(`${await once(server.stdout, 'data')}`)?.[0] ?? '';
-  const page = await browser.newPage({ viewport: { width: 1440, height: 900 } });
+  const page = await browser.newPage({ viewport: { width: 1440, height: 900 }, bypassCSP: true });
   const until = (condition: string) => page.waitForFunction(condition, null, { polling: 'raf' });
   const open = async (file: string, selector: string): Promise<void> => {
     await page.goto('about:blank');
@@ -83,7 +83,7 @@ try {
   });
   await page.goto(`${address}#playground`);
   await page.getByText('no errors').waitFor();
-  await page.getByRole('textbox').press('Control+End');
+  await page.getByRole('textbox', { name: 'Program' }).press('Control+End');
   await time('Diagnostics after a keystroke in `paxos.ir`', 40, async (round) => {
     await page.keyboard.press(round % 2 === 0 ? 'x' : 'Backspace');
     await until(`(document.querySelector('.problems .good') === null) === ${round % 2 === 0}`);

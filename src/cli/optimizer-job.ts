@@ -4,6 +4,7 @@ import { missingFunctions } from '../api/external-functions.ts';
 import { loadBounded } from '../api/load.ts';
 import { err, ok, type Result } from '../base/result.ts';
 import type { Source } from '../base/source.ts';
+import type { Program } from '../ir/program.ts';
 import { type Optimized, optimize } from '../optimize.ts';
 import type { PlanDocument } from '../plan/document.ts';
 import type { Context } from './context.ts';
@@ -18,7 +19,7 @@ import { progressView } from './terminal/optimize-progress.ts';
 export interface JobResult {
   readonly optimized: Optimized;
   readonly document: PlanDocument;
-
+  readonly original: Program;
   /** 130 or 143 if a signal ended the search early, otherwise null. */
   readonly interrupted: ExitStatus | null;
 }
@@ -62,7 +63,7 @@ export async function runJob(
     return ok({
       optimized: result.value,
       document: withTiming(result.value.document, interrupt, elapsedMs),
-
+      original: original.value.program,
       interrupted: interrupt.status(),
     });
   } finally {

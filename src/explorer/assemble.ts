@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import { missingFunctions } from '../api/external-functions.ts';
-import { loadPlan } from '../api/load.ts';
+import type { LoadedPlan } from '../api/load.ts';
 import { simulateAndCheck, simulationDocument } from '../api/simulate.ts';
 import { describeJson, fieldName, parseJson, valueAt } from '../base/json-document.ts';
 import { err, ok, type Result } from '../base/result.ts';
@@ -22,36 +22,37 @@ export function explorerDocument(
   return { schema: EXPLORER_SCHEMA, plan, edit, egraph: null, runs: [], bench: null, ...parts };
 }
 
-/**
- * Simulates a few commands: once in the plan, or also with faults and in the original. Returns no
- * run if an external function is missing.
- */
+/** Simulates a few commands in the plan, with and without faults, and in the original. */
 export async function sampleRuns(
-  document: PlanDocument,
+  { document, program, original }: LoadedPlan,
   functions: ExternalFunctions,
-  extent: 'one' | 'all',
 ): Promise<readonly TitledRun[]> {
-  const loaded = loadPlan(document, document.program.name);
-  if (loaded.kind === 'err' || missingFunctions(loaded.value.program, functions) !== null)
-    return [];
-  const run = async (title: string, program: Program, faults: readonly FaultName[]) => {
-    const result = await simulateAndCheck(program, {
-      commands: faults.length === 0 ? 2 : 20,
-      faults,
-      functions,
-      clients: 2,
-      records: true,
-      limitTicks: 10_000,
-      limits: { ticksMax: 20_000, drainUsMax: 20_000 },
-    });
-    return { title, document: simulationDocument(result, faults) };
-  };
-  const { program, original } = loaded.value;
-  const runs = [await run('The plan, without faults', program, [])];
-  if (extent === 'one') return runs;
-  runs.push(await run('The plan, with faults', program, faultNames));
-  if (document.trace.length > 0) runs.push(await run('The original, without faults', original, []));
-  return runs;
+  const isChanged = document.trace.length > 0;
+  return [
+    ...(await sampleRun('The plan, without faults', program, functions)),
+    ...(await sampleRun('The plan, with faults', program, functions, faultNames)),
+    ...(isChanged ? await sampleRun('The original, without faults', original, functions) : []),
+  ];
+}
+
+/** Returns no run if an external function is missing. */
+export async function sampleRun(
+  title: string,
+  program: Program,
+  functions: ExternalFunctions,
+  faults: readonly FaultName[] = [],
+): Promise<readonly TitledRun[]> {
+  if (missingFunctions(program, functions) !== null) return [];
+  const result = await simulateAndCheck(program, {
+    commands: faults.length === 0 ? 2 : 20,
+    faults,
+    functions,
+    clients: 2,
+    records: true,
+    limitTicks: 10_000,
+    limits: { ticksMax: 20_000, drainUsMax: 20_000 },
+  });
+  return [{ title, document: simulationDocument(result, faults) }];
 }
 
 const texts = z.array(z.string());

@@ -3,7 +3,7 @@
 import { resolve } from 'node:path';
 import type { Result } from '../../base/result.ts';
 import type { ExternalFunctions } from '../../exec/functions.ts';
-import { explorerDocument, sampleRuns } from '../../explorer/assemble.ts';
+import { explorerDocument, sampleRun } from '../../explorer/assemble.ts';
 import { pageText } from '../../explorer/html.ts';
 import { printEGraph } from '../../extract/print-egraph.ts';
 import { writePlan } from '../../plan/codec.ts';
@@ -48,7 +48,7 @@ async function writeResults(
   { terminal, argv }: Context,
   file: string,
   flags: OptimizeFlags,
-  { optimized, document, interrupted }: JobResult,
+  { optimized, document, original, interrupted }: JobResult,
   functions: ExternalFunctions,
 ): Promise<ExitStatus> {
   const written =
@@ -60,7 +60,9 @@ async function writeResults(
   const name = planName(document);
   const save = async (): Promise<Result<string, string>> => {
     const egraph = printEGraph(optimized.saturated, optimized.extracted);
-    const runs = interrupted === null ? await sampleRuns(document, functions, 'one') : [];
+    // Compiling the plan as well would make the command noticeably slower.
+    const title = 'The original (optimize explore adds runs of the plan)';
+    const runs = interrupted === null ? await sampleRun(title, original, functions) : [];
     const page = pageText(explorerDocument(document, { egraph: JSON.parse(egraph), runs }));
     return saveRun({ document, optimized, name, argv, exitStatus: status, egraph, page });
   };

@@ -109,7 +109,7 @@ async function collect(
       saturated && extracted
         ? JSON.parse(printEGraph(saturated, extracted))
         : savedEGraph(plan.file, document),
-    runs: [...runs, ...(await sampleRuns(document, functions.value, 'all'))],
+    runs: [...runs, ...(await sampleRuns(plan, functions.value))],
     bench: bench ?? savedBench(document),
   };
   return ok({ document: explorerDocument(document, parts), interrupted });
