@@ -8,7 +8,7 @@ import { compiledPath } from '../support/compiled.ts';
 export const attack = '</script><img src=x onerror=alert(1)><!--<script>`"\'&';
 
 /** A small program with a violated invariant, and with `attack` in a comment and in its facts. */
-export const hostileProgram = `// ${attack}
+export const hostileProgram: string = `// ${attack}
 role client external
 role server[2] {
   relation seen(id: int, text: string)
