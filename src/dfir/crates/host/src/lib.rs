@@ -1,0 +1,3 @@
+//! Runs one node of a compart deployment.
+
+pub mod evaluator;
