@@ -46,7 +46,7 @@ function isDurable({ program }: Topology, { role }: TopologyNode): boolean {
 }
 
 /** Returns the peers outside a node's member, which record the identity of its folder. */
-function witnessesOf(topology: Topology, node: TopologyNode): readonly TopologyNode[] {
+export function witnessesOf(topology: Topology, node: TopologyNode): readonly TopologyNode[] {
   const areLinked = (other: TopologyNode): boolean =>
     sendsBetween(topology, node, other).length + sendsBetween(topology, other, node).length > 0;
   return topology.nodes.filter((each) => each.domain !== node.domain && areLinked(each));
