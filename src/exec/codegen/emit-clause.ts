@@ -14,7 +14,7 @@ import { emitFlushCall, emitGroupTable, emitGroupUpdate } from './aggregate/emit
 import { emitRankComparators, emitRankedRows } from './aggregate/emit-rank.ts';
 import { groupKind } from './aggregate/group-kind.ts';
 import { ownRecord } from './carry-clause.ts';
-import { deltaJoin, deltaOrder } from './emit-delta-join.ts';
+import { deltaJoin } from './emit-delta-join.ts';
 import { typeUnder } from './emit-expression.ts';
 import { emitJoinFunction, JoinWriter, type Mode } from './join-writer.ts';
 import { block, comment, identifier, indent, type Lines, list, range } from './js-source.ts';
@@ -27,6 +27,7 @@ import {
   targetOf,
 } from './module-context.ts';
 import type { ClausePlan } from './plan/clause-plan.ts';
+import { deltaOrder } from './plan/delta-join.ts';
 import { isEmptyWhenIdle } from './plan/idle-tick.ts';
 import { always } from './storage/dirty-bits.ts';
 

@@ -21,6 +21,7 @@ import { JoinWriter } from './join-writer.ts';
 import { block, indent, type Lines, list } from './js-source.ts';
 import { joinOrder, type ModuleContext } from './module-context.ts';
 import type { ClausePlan } from './plan/clause-plan.ts';
+import { startingArguments } from './plan/delta-join.ts';
 import { equation, isPartial, type ThreeValuedBody, threeValued } from './plan/partial.ts';
 
 /**
@@ -122,8 +123,9 @@ class FaultSearch {
       return variable(`computed ${column}`);
     });
     this.#writer.open(`${this.#context.join.tableOf(slot).eachChange('e')} if (e.n === 1)`);
-    this.#writer.unifyFirst('e', slot, plain);
-    return [...tests, ...this.#writer.deferred];
+    const start = startingArguments(plain, this.#writer.bound);
+    this.#writer.unifyFirst('e', slot, plain, start.args);
+    return [...tests, ...start.deferred];
   }
 
   /** Joins the goals, and throws the first failure of a valuation that none of them rejects. */

@@ -14,6 +14,7 @@ import { emitJoinFunction, JoinWriter } from './join-writer.ts';
 import { block, comment, factOf, type Lines, list, range } from './js-source.ts';
 import { joinOrder, type ModuleContext } from './module-context.ts';
 import type { ClausePlan } from './plan/clause-plan.ts';
+import { startingArguments } from './plan/delta-join.ts';
 import type { Stratum } from './plan/role-plan.ts';
 
 /** Emits a recursive stratum. `number` is its position among the strata. */
@@ -101,8 +102,9 @@ function emitVariant(context: ModuleContext, plan: ClausePlan, at: number, name:
   const goal = defined(plan.goals[at], 'a goal');
   if (goal.kind !== 'match') return [];
   const writer = new JoinWriter(context.join);
-  writer.unifyFirst('e', goal.slot, goal.args);
-  const rest = [...plan.goals.filter((_, other) => other !== at), ...writer.deferred];
+  const { args, deferred } = startingArguments(goal.args, writer.bound);
+  writer.unifyFirst('e', goal.slot, goal.args, args);
+  const rest = [...plan.goals.filter((_, other) => other !== at), ...deferred];
   for (const next of joinOrder(context, rest, writer.bound)) {
     writer.goal({ goal: defined(rest[next], 'a goal'), mode: 'n' });
   }

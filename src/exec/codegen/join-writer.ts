@@ -6,10 +6,10 @@
  */
 
 import { defined, invariant } from '../../base/assert.ts';
-import { type Expression, variable } from '../../ir/expression.ts';
+import type { Expression } from '../../ir/expression.ts';
 import type { Type } from '../../ir/type.ts';
 import type { AbsentGoal, MatchGoal } from '../goal.ts';
-import { bindingOf, canMatch, type Goal, isKnown } from '../goal.ts';
+import { bindingOf, type Goal, isKnown } from '../goal.ts';
 import type { IsTotal } from '../total.ts';
 import {
   type Bindings,
@@ -95,9 +95,6 @@ export class JoinWriter {
   readonly #pieces: Piece[] = [];
   /** The counter for fresh names, shared with nested writers. */
   readonly #names: { count: number };
-
-  /** Tests that `unifyFirst` deferred. The caller must join them. */
-  readonly deferred: Goal[] = [];
 
   /** The moving bound, if any. Set it before joining the goal that it bounds. */
   moved: MovedBound | null = null;
@@ -187,26 +184,14 @@ export class JoinWriter {
     }
   }
 
-  /**
-   * Like `unify`, for the record that a join starts from. Arguments that cannot be evaluated yet
-   * become tests in `deferred`.
-   */
-  unifyFirst(record: string, slot: number, args: readonly Expression[]): void {
+  /** Like `unify`, for the record that a join starts from. `simple` is from `startingArguments`. */
+  unifyFirst(
+    record: string,
+    slot: number,
+    args: readonly Expression[],
+    simple: readonly Expression[],
+  ): void {
     this.records.set(args, record);
-    const bound = this.bound;
-    const simple = args.map((arg, column): Expression => {
-      if (canMatch(arg, bound)) return arg;
-      // No identifier of a program contains `#`.
-      const name = `column#${column}`;
-      const expression: Expression = {
-        kind: 'binary',
-        operator: '==',
-        left: variable(name),
-        right: arg,
-      };
-      this.deferred.push({ kind: 'test', expression });
-      return variable(name);
-    });
     this.unify(record, slot, simple);
   }
 

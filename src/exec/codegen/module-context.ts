@@ -5,13 +5,14 @@
 import { defined } from '../../base/assert.ts';
 import { outboundChannels } from '../../ir/schema.ts';
 import type { Type } from '../../ir/type.ts';
-import { type Goal, orderGoals } from '../goal.ts';
+import type { Goal } from '../goal.ts';
 import type { ExecLimits } from '../node-code.ts';
 import { type ExpressionContext, FunctionWriter } from './emit-expression.ts';
 import type { JoinContext } from './join-writer.ts';
 import { type Lines, list, literal } from './js-source.ts';
 import { accessesOf, probedColumns } from './plan/access-patterns.ts';
 import type { ClausePlan } from './plan/clause-plan.ts';
+import { joinOrderIn } from './plan/delta-join.ts';
 import { logClause, tailColumn } from './plan/logs.ts';
 import type { RolePlan } from './plan/role-plan.ts';
 import { solutionsDiffer } from './plan/solutions.ts';
@@ -294,9 +295,5 @@ export function joinOrder(
   goals: readonly Goal[],
   bound: Iterable<string>,
 ): readonly number[] {
-  return orderGoals(goals, {
-    bound,
-    first: null,
-    isSmall: (slot) => context.plan.isSmall[slot] === true,
-  });
+  return joinOrderIn(context.plan, goals, bound);
 }

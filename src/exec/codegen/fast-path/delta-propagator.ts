@@ -11,13 +11,14 @@ import { emitFlushCall, emitGroupUpdate } from '../aggregate/emit-groups.ts';
 import { groupKind, isIncrementalAggregate } from '../aggregate/group-kind.ts';
 import { carriedGoal, ownGoal, ownRecord } from '../carry-clause.ts';
 import { emitCanFire, emitRows, functionName, type PendingInsertions } from '../emit-clause.ts';
-import { deltaJoin, deltaOrder } from '../emit-delta-join.ts';
+import { deltaJoin } from '../emit-delta-join.ts';
 import { emitSendOnInsert, isKnownFromState } from '../emit-send.ts';
 import type { JoinWriter } from '../join-writer.ts';
 import { block, type Lines, list, range } from '../js-source.ts';
 import { type ModuleContext, supportOf } from '../module-context.ts';
 import { boundTestsOf } from '../plan/bounds.ts';
 import type { ClausePlan } from '../plan/clause-plan.ts';
+import { deltaOrder } from '../plan/delta-join.ts';
 import {
   carriersOf,
   countGoalsOn,
