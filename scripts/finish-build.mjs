@@ -59,8 +59,11 @@ await build({
 await writeFile(join(image, 'package.json'), '{ "type": "module" }\n');
 await cp('LICENSE', join(image, 'LICENSE'));
 
+// A file that has left a crate must not stay in its copy.
+await rm('dist/src/dfir/crates', { recursive: true, force: true });
 const copied = [
   { folder: 'src', extensions: ['.mjs'] },
+  { folder: 'src/dfir/crates', extensions: ['.rs', 'Cargo.toml', 'Cargo.lock'] },
   { folder: 'protocols', extensions: ['.ir'] },
   { folder: 'cost-models/calibration/node', extensions: ['.ir'] },
 ];

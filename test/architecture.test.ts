@@ -31,6 +31,7 @@ const libraryLayers: Readonly<Record<string, readonly string[]>> = {
   'src/client': inSrc('base ir exec wire'),
   'src/gateway': inSrc('base exec wire client runtime'),
   'src/runtime': inSrc('base ir plan exec wire'),
+  'src/dfir': inSrc('base ir exec wire runtime'),
   'src/migrate': inSrc('base ir syntax plan certify exec wire runtime'),
   'src/measure': inSrc('base ir plan exec sim verify wire client runtime'),
 };
@@ -70,6 +71,7 @@ const packageOwners: Readonly<Record<string, readonly string[]>> = {
   'node:child_process': [
     'src/cli/',
     'src/api/verify-worker.ts',
+    'src/dfir/build.ts',
     'src/runtime/supervisor/child.ts',
     'src/measure/load-child.ts',
   ],
@@ -78,6 +80,8 @@ const packageOwners: Readonly<Record<string, readonly string[]>> = {
     'cost-models/',
     'src/api/import-files.ts',
     'src/client/connect.ts',
+    'src/dfir/build.ts',
+    'src/dfir/crate-files.ts',
     'src/explorer/html.ts',
     'src/lsp/workspace.ts',
     'src/smt/reply-cache.ts',

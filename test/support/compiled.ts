@@ -39,7 +39,9 @@ export function compileSources(): string {
     mkdirSync(dirname(path), { recursive: true });
     writeFileSync(path, text.replace(/((?:from |import\(?) ?"\.[^"]*)\.ts"/g, '$1.js"'));
   }
-  for (const path of sources(['.mjs', '.json'])) cpSync(join(root, path), join(folder, path));
+  for (const path of sources(['.mjs', '.json', '.rs', '.toml', '.lock'])) {
+    cpSync(join(root, path), join(folder, path));
+  }
   execFileSync(process.execPath, [join(root, 'scripts/build-page.mjs'), folder], { cwd: root });
   cpSync(join(root, 'package.json'), join(folder, 'package.json'));
   for (const name of ['node_modules', 'protocols']) {

@@ -1,0 +1,157 @@
+/** The names, types and indexes that the generated code of one role shares. */
+
+import { at, defined } from '../../base/assert.ts';
+import { probedColumns } from '../../exec/codegen/plan/access-patterns.ts';
+import type { ClausePlan } from '../../exec/codegen/plan/clause-plan.ts';
+import { isPersist, planRole, type RolePlan } from '../../exec/codegen/plan/role-plan.ts';
+import { layoutOf } from '../../exec/layout.ts';
+import { constantIn } from '../../ir/constant.ts';
+import type { Expression } from '../../ir/expression.ts';
+import { printClause } from '../../ir/print/clause.ts';
+import type { Channel, Program, Role } from '../../ir/program.ts';
+import { channelNamed } from '../../ir/schema.ts';
+import type { Column } from '../../ir/type.ts';
+import type { Functions } from './functions.ts';
+import { comment, Names } from './rust-source.ts';
+import { type RustType, rowType, rustTypeOf } from './types.ts';
+
+/** Returns where a clause is written, such as `paxos.ir:141`, or null if that is unknown. */
+export type Locate = (clauseId: string) => string | null;
+
+/** The table of one slot. */
+export interface Table {
+  readonly slot: number;
+  /** The field of `Tables`, and the name of the relation's node in the flow. */
+  readonly name: string;
+  readonly columns: readonly Column[];
+  readonly types: readonly RustType[];
+  readonly isLattice: boolean;
+  readonly kind: 'Derived' | 'Persisted' | 'PerTick' | 'Given';
+  /** The columns of each index. Joins add to it while they are emitted. */
+  readonly indexes: (readonly number[])[];
+}
+
+/** The messages of one channel. */
+export interface Outbox {
+  readonly name: string;
+  readonly channel: Channel;
+  readonly types: readonly RustType[];
+}
+
+export interface RoleContext {
+  readonly program: Program;
+  readonly plan: RolePlan;
+  readonly functions: Functions;
+  readonly locate: Locate;
+  /** The clauses that have code. The others are inlined, or are a flag of their table. */
+  readonly clauses: readonly ClausePlan[];
+  /** The clauses that read the recursion that they belong to. */
+  readonly recursive: ReadonlySet<ClausePlan>;
+  /** The tables that the role needs, by slot. */
+  readonly tables: ReadonlyMap<number, Table>;
+  readonly outboxes: ReadonlyMap<string, Outbox>;
+  /** Hands out the names of fields, flow nodes and clause functions. */
+  readonly names: Names;
+  /** The declarations of the fields of `Tables` that are not in `tables`. Emitters add to it. */
+  readonly fields: string[];
+}
+
+/** The identifiers that generated code or the `dfir_syntax!` macro uses itself. */
+const reserved = `attempt bags changes context db decode df fact flow groups hash join key moved
+  partition rank ranks round row search tick weight`.split(/\s+/);
+
+export function roleContext(
+  program: Program,
+  role: Role,
+  functions: Functions,
+  locate: Locate,
+): RoleContext {
+  const constant = (expression: Expression): number => constantIn(program, expression);
+  const plan = planRole(program, role, layoutOf(program, role, constant), constant, false);
+  const { layout } = plan;
+  const isFlag = ({ clause, slot }: ClausePlan): boolean => isPersist(clause) && !plan.isLattice[slot];
+  const clauses = plan.clauses.filter((each) => each.strategy !== 'view' && !isFlag(each));
+  const recursive = new Set(
+    plan.strata.flatMap(({ slots, clauses: its }) =>
+      its.filter(({ reads }) => reads.some((slot) => slots.includes(slot))),
+    ),
+  );
+  const needed = new Set([
+    ...clauses.flatMap(({ slot, reads }) => (slot === -1 ? reads : [slot, ...reads])),
+    ...layout.stable.keys(),
+    ...plan.watched,
+    ...layout.sites.flatMap(({ source, slot }) => [source, slot]),
+  ]);
+  const remembered = new Set([
+    ...layout.sites.map(({ source }) => source),
+    ...[...recursive].flatMap(({ reads }) => reads),
+  ]);
+  const given = new Set([
+    ...[...layout.statics, ...layout.members].map(({ slot }) => slot),
+    ...Array.from(layout.stable).flatMap(([slot, stable]) => (plan.carried.has(slot) ? [stable] : [])),
+  ]);
+  const kindOf = (slot: number): Table['kind'] => {
+    if (given.has(slot)) return 'Given';
+    if (plan.isPerTick[slot] && !remembered.has(slot)) return 'PerTick';
+    return plan.persisted.has(slot) && !plan.isLattice[slot] ? 'Persisted' : 'Derived';
+  };
+  const names = new Names(reserved);
+  const typesOf = (columns: readonly Column[]): readonly RustType[] =>
+    columns.map(({ type }) => rustTypeOf(type, program));
+  const tables = new Map<number, Table>();
+  for (const slot of [...needed].sort((a, b) => a - b)) {
+    const columns = at(layout.columns, slot);
+    const isLattice = plan.isLattice[slot] === true;
+    const plain = [...columns.keys()].filter((column) => columns[column]?.type.kind !== 'lattice');
+    const indexes = [isLattice ? plain : at(plan.keyColumns, slot)];
+    const name = names.take(at(layout.names, slot));
+    tables.set(slot, { slot, name, columns, types: typesOf(columns), isLattice, kind: kindOf(slot), indexes });
+  }
+  const outboxes = new Map<string, Outbox>();
+  for (const { kind, head } of role.clauses) {
+    if (kind !== 'send' || outboxes.has(head.relation)) continue;
+    const channel = defined(channelNamed(program, head.relation), 'a declared channel');
+    const name = names.take(`${channel.name} out`);
+    outboxes.set(channel.name, { name, channel, types: typesOf(channel.columns) });
+  }
+  return { program, plan, functions, locate, clauses, recursive, tables, outboxes, names, fields: [] };
+}
+
+export function tableOf({ tables }: RoleContext, slot: number): Table {
+  return defined(tables.get(slot), 'every slot that a clause uses has a table');
+}
+
+/** Emits the `Relation` that clauses read. `owner` is the `Tables`. */
+export function relationOf({ name, isLattice }: Table, owner = 'db'): string {
+  return `${owner}.${name}${isLattice ? '.merged' : ''}`;
+}
+
+/** Emits the parameter through which a function reads a table. */
+export function parameterOf({ name, types }: Table): string {
+  return `${name}: &Relation<${rowType(types)}>`;
+}
+
+/**
+ * Returns the index by which a goal with these bound columns probes a table, or null for a scan. A
+ * missing index is added if `mayAdd` is true.
+ */
+export function indexFor(
+  table: Table,
+  { args, known }: { readonly args: readonly Expression[]; readonly known: readonly number[] },
+  mayAdd: boolean,
+): number | null {
+  const columns = table.kind === 'PerTick' ? probedColumns(args, known) : known;
+  if (columns.length === 0) return null;
+  const found = table.indexes.findIndex(
+    (its, number) =>
+      its.every((column) => columns.includes(column)) &&
+      (number === 0 || !mayAdd || its.length === columns.length),
+  );
+  if (found !== -1) return found;
+  return mayAdd ? table.indexes.push(columns) - 1 : null;
+}
+
+/** Emits a clause and its place in the source as a comment. */
+export function sourceComment({ locate }: RoleContext, { clause }: ClausePlan, marker: string): string {
+  return comment(marker, `${locate(clause.id) ?? clause.id}  ${printClause(clause)}`);
+}
