@@ -4,6 +4,7 @@ import type { Address } from '../wire/stream.ts';
 import type { NodeFailure, NodeSettings } from './serve-node.ts';
 import type { NodeStatus } from './status.ts';
 import type { ThrottleSetting } from './throttle.ts';
+import { recordBytes } from './volume.ts';
 
 /** The first message to a process. */
 export interface StartNode {
@@ -24,6 +25,18 @@ export type ToNode =
   | { readonly kind: 'metrics' }
   | { readonly kind: 'throttle'; readonly setting: ThrottleSetting }
   | { readonly kind: 'stop' };
+
+/** Encodes a message for a compiled engine, which has the program already (docs/dfir-host.md). */
+export function controlLine(message: ToNode): string {
+  if (message.kind !== 'start') return `${JSON.stringify(message)}\n`;
+  const { program, source: _, texts, plan, ...rest } = message.settings;
+  const settings = {
+    ...rest,
+    programRecord: recordBytes(texts).toString(),
+    retryMs: program.workload?.retryMs ?? null,
+  };
+  return `${JSON.stringify({ ...message, plan, settings })}\n`;
+}
 
 export type FromNode =
   | {

@@ -42,7 +42,7 @@ export interface NodeSettings {
   readonly plan: string;
   readonly name: string;
   /** The code of the node's role, if it is at hand. Generating it is a third of the start-up. */
-  readonly source?: RoleSource;
+  readonly source?: RoleSource | undefined;
   /** Path of the module that implements the external functions, or null if there is none. */
   readonly functionsFile: string | null;
   /** The number of clients that a clause finds when it lists an external role without a size. */

@@ -1,7 +1,9 @@
 /** The supervisor's handle on one node process, with its IPC channel. */
-import { type ChildProcess, fork } from 'node:child_process';
+import { type ChildProcess, fork, spawn } from 'node:child_process';
 import { closeSync, openSync } from 'node:fs';
-import type { FromNode, ToNode } from '../control.ts';
+import { createInterface } from 'node:readline';
+import type { Duplex } from 'node:stream';
+import { controlLine, type FromNode, type ToNode } from '../control.ts';
 import { NODE_ENTRY, NODE_FLAG } from '../node-process.ts';
 
 export interface ChildEvents {
@@ -14,6 +16,8 @@ export interface ChildEvents {
 }
 
 export interface ChildOptions {
+  /** Path of a compiled engine to run instead of Node.js, or null. */
+  readonly binary: string | null;
   /** Path of the entry module, or null for `node-process.ts`. */
   readonly entry: string | null;
   /** Receives the standard output and standard error of the process. */
@@ -38,19 +42,15 @@ export const collectorFlags: readonly string[] = [
 
 export class NodeChild {
   readonly #process: ChildProcess;
+  readonly send: (message: ToNode) => void;
 
-  /** Forks the process. Throws the system error if that fails. */
+  /** Starts the process. Throws the system error if that fails. */
   constructor(options: ChildOptions, events: ChildEvents) {
-    const log = openSync(options.logFile, 'a', 0o600);
-    // With this variable, Node.js parses all root certificates at start-up. Nodes use none.
-    const { NODE_EXTRA_CA_CERTS: _, ...env } = process.env;
+    const { binary, logFile } = options;
+    const log = openSync(logFile, 'a', 0o600);
     try {
-      this.#process = fork(options.entry ?? NODE_ENTRY, [NODE_FLAG], {
-        stdio: ['ignore', log, log, 'ipc'],
-        serialization: 'advanced',
-        env,
-        execArgv: [...collectorFlags, ...(options.execArgv ?? process.execArgv)],
-      });
+      [this.#process, this.send] =
+        binary === null ? forkNode(options, log, events) : spawnBinary(binary, log, events);
     } finally {
       closeSync(log);
     }
@@ -60,24 +60,59 @@ export class NodeChild {
       hasExited = true;
       events.onExit(how);
     };
-    this.#process.on('message', (message) => events.onMessage(message as FromNode));
     this.#process.on('error', (error) => {
       if (this.#process.pid === undefined) reportExit(error.message);
     });
-    this.#process.on('exit', (code, signal) => reportExit(signal ?? `status ${code}`));
+    // The last lines of a binary may arrive after `exit`, but not after `close`.
+    this.#process.on(binary === null ? 'exit' : 'close', (code, signal) =>
+      reportExit(signal ?? `status ${code}`),
+    );
   }
 
   get pid(): number | null {
     return this.#process.pid ?? null;
   }
 
-  send(message: ToNode): void {
-    if (!this.#process.connected) return;
-    // The process may die during the send. The exit event reports that.
-    this.#process.send(message, () => undefined);
-  }
-
   kill(): void {
     this.#process.kill('SIGKILL');
+  }
+}
+
+/** A process, and the function that sends to it. Sending to a dead process does nothing. */
+type Started = readonly [ChildProcess, (message: ToNode) => void];
+
+function forkNode({ entry, execArgv }: ChildOptions, log: number, events: ChildEvents): Started {
+  // With this variable, Node.js parses all root certificates at start-up. Nodes use none.
+  const { NODE_EXTRA_CA_CERTS: _, ...env } = process.env;
+  const child = fork(entry ?? NODE_ENTRY, [NODE_FLAG], {
+    stdio: ['ignore', log, log, 'ipc'],
+    serialization: 'advanced',
+    env,
+    execArgv: [...collectorFlags, ...(execArgv ?? process.execArgv)],
+  });
+  child.on('message', (message) => events.onMessage(message as FromNode));
+  return [child, (message) => child.connected && child.send(message, () => undefined)];
+}
+
+/** The messages are JSON lines on file descriptor 3, so that external functions may print. */
+function spawnBinary(binary: string, log: number, events: ChildEvents): Started {
+  const child = spawn(binary, [NODE_FLAG], { stdio: ['ignore', log, log, 'pipe'] });
+  const socket = child.stdio[3] as Duplex;
+  createInterface({ input: socket })
+    .on('error', () => undefined)
+    .on('line', (line) => {
+      const message = parseLine(line);
+      if (message !== null) events.onMessage(message);
+    });
+  socket.on('error', () => undefined);
+  return [child, (message) => socket.write(controlLine(message))];
+}
+
+/** Returns null for the incomplete line of a process that was killed while it wrote. */
+function parseLine(line: string): FromNode | null {
+  try {
+    return JSON.parse(line);
+  } catch {
+    return null;
   }
 }

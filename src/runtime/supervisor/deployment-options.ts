@@ -1,6 +1,8 @@
 /** Options for running a program as processes on this machine. */
 
 import type { ExternalFunctions } from '../../exec/functions.ts';
+import type { TopologyNode } from '../../exec/topology.ts';
+import type { Program } from '../../ir/program.ts';
 import type { Address } from '../../wire/stream.ts';
 import type { RuntimeLimits } from '../limits.ts';
 import { defaultRuntimeLimits } from '../limits.ts';
@@ -40,6 +42,8 @@ export interface DeploymentOptions {
   readonly graceMs: number;
   /** Interval between the status reports of each process. */
   readonly statusMs: number;
+  /** Returns the path of the compiled engine that runs a node, or null to run it on Node.js. */
+  readonly binaryOf: (program: Program, node: TopologyNode) => string | null;
   /** Path of the entry module of the processes, or null for `node-process.ts`. */
   readonly entry: string | null;
   /** Node.js flags for the processes, or null to inherit those of this process. */
@@ -80,6 +84,7 @@ export const defaultDeploymentOptions: Omit<DeploymentOptions, 'folder'> = {
   leaseMs: 15_000,
   graceMs: 5_000,
   statusMs: 1_000,
+  binaryOf: () => null,
   entry: null,
   execArgv: null,
   onEvent: () => undefined,

@@ -238,10 +238,11 @@ export class Supervisor {
     record.onMetrics = [];
     record.upSince = null;
     record.lastMessageAt = systemClock.now();
+    const binary = this.#options.binaryOf(this.topology.program, identity);
     let child: NodeChild;
     try {
       child = new NodeChild(
-        { ...this.#options, logFile: this.#folder.logFile(identity) },
+        { ...this.#options, binary, logFile: this.#folder.logFile(identity) },
         {
           onMessage: (message) => this.#handleMessage(record, message),
           onExit: (how) => this.#handleExit(record, how),
@@ -254,7 +255,7 @@ export class Supervisor {
       return;
     }
     record.child = child;
-    this.#sendStart(record, child);
+    this.#sendStart(record, child, binary === null ? this.#sourceOf(identity.role) : undefined);
     // During startup, `start` applies one deadline to all processes.
     if (this.#phase === 'starting') return;
     this.#schedule(listenDeadlineMs(record.recentRestarts, this.#options.leaseMs), () => {
@@ -262,13 +263,18 @@ export class Supervisor {
     });
   }
 
-  #sendStart(record: NodeRecord, child: NodeChild): void {
+  #sourceOf(name: string): RoleSource {
+    const { program } = this.topology;
+    const role = defined(roleNamed(program, name), 'the plan has this role');
+    const source = this.#sources.get(name) ?? roleSource(program, role, this.#options.limits.exec);
+    this.#sources.set(name, source);
+    return source;
+  }
+
+  #sendStart(record: NodeRecord, child: NodeChild, source: RoleSource | undefined): void {
     const { identity, credentials } = record;
     const { functionsFile, clients, batching, durability, limits, seed, statusMs } = this.#options;
     const { program } = this.topology;
-    const role = defined(roleNamed(program, identity.role), 'the plan has this role');
-    const source = this.#sources.get(role.name) ?? roleSource(program, role, limits.exec);
-    this.#sources.set(role.name, source);
     const address = this.#addressFor(record);
     if (address.kind === 'unix') rmSync(address.path, { force: true });
     const settings = {
