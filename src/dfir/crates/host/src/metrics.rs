@@ -6,8 +6,7 @@ use crate::net::Listener;
 use crate::net::socket::Socket;
 use crate::node::Node;
 use crate::status::resident_bytes;
-use serde::Serialize;
-use std::collections::BTreeMap;
+use serde::{Serialize, Serializer};
 use std::future::poll_fn;
 use std::io;
 use std::sync::Arc;
@@ -60,8 +59,13 @@ pub struct Metric {
 #[serde(rename_all = "camelCase")]
 struct Series {
     metric_name: String,
-    labels: BTreeMap<&'static str, String>,
+    #[serde(serialize_with = "as_map")]
+    labels: Vec<(&'static str, String)>,
     value: f64,
+}
+
+fn as_map<S: Serializer>(labels: &[(&str, String)], to: S) -> Result<S::Ok, S::Error> {
+    to.collect_map(labels.iter().cloned())
 }
 
 pub fn collect(node: &Node) -> Vec<Metric> {
