@@ -13,6 +13,7 @@ import { defineCredentials, defineNode } from './commands/node/options.ts';
 import { defineRun } from './commands/run/options.ts';
 import type { Context } from './context.ts';
 import type { ExitStatus } from './exit-status.ts';
+import { engineOption } from './options/engine.ts';
 import {
   functionsOption,
   limitTicksOption,
@@ -247,6 +248,7 @@ function defineEmit(program: Command, context: Context, record: RecordStatus): v
     .option('-o, --out <folder>', 'write into this folder instead of to stdout')
     .optionsGroup('For kubernetes and compose:')
     .option('--image <name>', "the image's name (default: the program's, with a hash as the tag)")
+    .option('--engine <engine>', 'execution engine of the nodes: node (the default) or dfir')
     .addOption(functionsOption())
     .optionsGroup('For kubernetes:')
     .option('--namespace <name>', 'the namespace (default: that of kubectl)')
@@ -294,7 +296,7 @@ model of this machine. The machine should be idle.
   optimize calibrate --out server.json --repeats 10
   optimize paxos.ir --model cost-model.json`,
     )
-    .option('--engine <engine>', 'execution engine: node', 'node')
+    .addOption(engineOption())
     .option('-o, --out <file>', 'where to write the model', 'cost-model.json')
     .option('--repeats <n>', 'measurement windows per program', '5')
     .action(async (flags) => {

@@ -7,6 +7,7 @@ import {
   type Files,
   gatewayArguments,
   nodeArguments,
+  nodeEntryPoint,
   paths,
   peersFile,
   ports,
@@ -32,6 +33,7 @@ export function composeFiles(deployment: Deployment, user: string): Files {
     each.name,
     {
       ...service(nodeArguments(deployment, each.node), ports.metrics),
+      entrypoint: nodeEntryPoint(deployment),
       networks: ['nodes'],
       volumes: [
         { type: 'volume', source: each.name, target: paths.volume },

@@ -55,6 +55,8 @@ export interface Deployment {
   readonly gatewayIdentities: readonly string[];
   /** The file name of the external functions in the image, or null. */
   readonly functions: string | null;
+  /** True if the nodes run the binary of the DFIR engine. Gateways always run on Node.js. */
+  readonly isCompiled: boolean;
 }
 
 /** Kubernetes appends 11 characters to the name of a StatefulSet, and allows 63 in all. */
@@ -70,7 +72,7 @@ export function dnsLabel(name: string, lengthMax: number = 20): string {
 export function describeDeployment(
   { plan }: PlanDocument,
   topology: Topology,
-  options: Pick<Deployment, 'name' | 'image' | 'functions' | 'gatewayIdentities'>,
+  options: Pick<Deployment, 'name' | 'image' | 'functions' | 'gatewayIdentities' | 'isCompiled'>,
 ): Deployment {
   const gateway = `${options.name}-gateway`;
   const namer = () => {
@@ -138,21 +140,33 @@ export const credentialsOf = {
   token: 'credentials/token',
 } as const;
 
+/** The folder of the Cargo project in the output, and the name of its binary. */
+export const enginePaths = { project: 'engine', binary: 'compart-node' } as const;
+
+function connectionArguments(port: number): readonly string[] {
+  return ['--peers=peers.json', `--credentials=${paths.credentials}`, `--listen=0.0.0.0:${port}`];
+}
+
 function argumentsOf(command: string, { functions }: Deployment, port: number): readonly string[] {
   return [
     command,
     'plan.json',
-    '--peers=peers.json',
-    `--credentials=${paths.credentials}`,
-    `--listen=0.0.0.0:${port}`,
+    ...connectionArguments(port),
     ...(functions === null ? [] : [`--functions=${functions}`]),
   ];
+}
+
+/** Returns what replaces the image's entry point for a node, or undefined if nothing does. */
+export function nodeEntryPoint({ isCompiled }: Deployment): string[] | undefined {
+  return isCompiled ? [`/app/${enginePaths.binary}`] : undefined;
 }
 
 /** The arguments of the image for a node. */
 export function nodeArguments(deployment: Deployment, node: string): string[] {
   return [
-    ...argumentsOf('node', deployment, ports.node),
+    ...(deployment.isCompiled
+      ? connectionArguments(ports.node)
+      : argumentsOf('node', deployment, ports.node)),
     `--metrics=0.0.0.0:${ports.metrics}`,
     `--folder=${nodeFolder}`,
     `--name=${node}`,
@@ -173,20 +187,32 @@ export function peersFile(deployment: Deployment, hostOf: (each: Container) => s
   return printPeers(new Map(entries));
 }
 
-/** The files that build the image from the folder `app`. `nodeFlags` are options of Node.js. */
-export function imageFiles(nodeFlags: readonly string[]): Files {
+/**
+ * The files that build the image from the folder `app`. `nodeFlags` are options of Node.js. With a
+ * `rustVersion`, a first stage compiles the Cargo project in `engine`.
+ */
+export function imageFiles(nodeFlags: readonly string[], rustVersion: string | null): Files {
+  const { project, binary } = enginePaths;
+  const ifCompiled = (text: string): string => (rustVersion === null ? '' : text);
+  const buildStage = `ARG RUST_IMAGE=rust:${rustVersion}-slim-bookworm
+FROM \${RUST_IMAGE} AS build
+COPY ${project} /build
+WORKDIR /build
+RUN cargo build --release --locked --target-dir target
+
+`;
   const entryPoint = ['node', ...nodeFlags, '/app/compart/src/cli/main.js'];
   return {
     Dockerfile: `ARG BASE_IMAGE=node:20-bookworm-slim
-FROM \${BASE_IMAGE}
+${ifCompiled(buildStage)}FROM \${BASE_IMAGE}
 # A new Docker volume inherits this mode, so that any user can create its private folder there.
 RUN mkdir -m 1777 ${paths.volume}
 COPY app /app
-WORKDIR /app
+${ifCompiled(`COPY --from=build /build/target/release/${binary} /app/\n`)}WORKDIR /app
 USER ${USER_ID}:${USER_ID}
 ENTRYPOINT ${JSON.stringify(entryPoint)}
 `,
-    '.dockerignore': '# Credentials must never reach the image or its builder.\n*\n!app\n',
+    '.dockerignore': `# Credentials must never reach the image or its builder.\n*\n!app\n${ifCompiled(`!${project}\n${project}/target\n`)}`,
     '.gitignore': 'credentials/\n',
   };
 }

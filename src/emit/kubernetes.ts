@@ -24,6 +24,7 @@ import {
   type Group,
   gatewayArguments,
   nodeArguments,
+  nodeEntryPoint,
   paths,
   peersFile,
   ports,
@@ -325,8 +326,10 @@ function withVolumes(
 
 function nodeSet(settings: Settings, group: Group): StatefulSet {
   const { pod, container } = serving(group.name, 'metrics');
+  const command = nodeEntryPoint(settings);
   return withVolumes(settings, group, pod, {
     name: 'node',
+    ...(command === undefined ? {} : { command }),
     args: nodeArguments(settings, at(group.nodes, 0).replace(':0', ':$(MEMBER)')),
     ports: [
       { name: 'node', containerPort: ports.node },

@@ -25,7 +25,7 @@ export interface BenchDocument extends Pick<DeploymentOptions, 'batching' | 'dur
   readonly ratio: Comparison['ratio'] & { readonly predicted: number };
   readonly program: string;
   readonly parameters: Readonly<Record<string, number>>;
-  readonly engine: 'node';
+  readonly engine: 'node' | 'dfir';
   /** The cost model that chose the plan and made the predictions. */
   readonly model: string;
   readonly rewrites: number;
@@ -44,7 +44,13 @@ export function benchDocument(
   plan: PlanDocument,
   { trials, share }: CapacityRun,
   { verdict, ratio, sides, obstacles, notes }: Comparison,
-  { batching, durability, seed, cores }: DeploymentOptions & { readonly cores: number },
+  {
+    batching,
+    durability,
+    seed,
+    engine,
+    cores,
+  }: DeploymentOptions & Pick<BenchDocument, 'engine'> & { readonly cores: number },
 ): BenchDocument {
   const predicted = plan.plan.predicted.throughput / plan.original.predicted.throughput;
   return {
@@ -54,7 +60,7 @@ export function benchDocument(
     ratio: { ...ratio, predicted },
     program: plan.program.name,
     parameters: plan.program.parameters,
-    engine: 'node',
+    engine,
     model: plan.cost.model,
     rewrites: plan.trace.length,
     plan: plan.certificate.digest,

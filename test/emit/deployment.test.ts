@@ -53,6 +53,7 @@ const deployment = describeDeployment(
     name: 'no',
     image: 'no:1',
     functions: 'functions.mjs',
+    isCompiled: false,
     gatewayIdentities: ['gateway-0', 'gateway-1'],
   },
 );

@@ -7,7 +7,7 @@ import { root } from '../support/files.ts';
 import { integration, soak } from '../support/tiers.ts';
 
 test.each([
-  [['--engine', 'dfir'], 'there is no engine `dfir`'],
+  [['--engine', 'flink'], 'there is no engine `flink`'],
   [['--mode', 'paced'], 'unknown option `--mode`'],
   [['--batching', 'some'], 'there is no batching `some`'],
   [['--durability', 'always'], 'there is no durability `always`'],

@@ -6,15 +6,24 @@ import { expect, onTestFinished, test } from 'vitest';
 import { shippedText } from '../../bench/shipped.ts';
 import { migrate } from '../../src/migrate/migrate.ts';
 import type { Lineage } from '../../src/runtime/volume.ts';
+import { type Engines, runningOn } from '../dfir/support/binaries.ts';
 import { TestCluster } from '../runtime/support/cluster.ts';
 import { compiledPath } from '../support/compiled.ts';
-import { soak } from '../support/tiers.ts';
+import { integration, soak } from '../support/tiers.ts';
 import { asWritten, migrationOptions, optimized, withPartitions } from './support.ts';
 
 const clients = [0, 1, 2, 3, 4, 5, 6, 7];
 const putsPerClient = 25;
 
-test('Paxos keeps every acknowledged write through its plan and back', soak, async () => {
+test('Paxos keeps every acknowledged write through its plan and back', soak, () =>
+  migrateAround('node'),
+);
+
+test('the same holds with both engines in each deployment', integration, () =>
+  migrateAround('both'),
+);
+
+async function migrateAround(engines: Engines): Promise<void> {
   const plan = await optimized(shippedText('paxos'));
   const original = asWritten(plan.original);
   const root = mkdtempSync(join(tmpdir(), 'compart-migrate-'));
@@ -24,7 +33,12 @@ test('Paxos keeps every acknowledged write through its plan and back', soak, asy
 
   const serve = async (origin: Lineage, folder: string, stage: number): Promise<void> => {
     const entry = compiledPath('src/runtime/node-process.ts');
-    const options = { folder, origin, startMs: 300_000 };
+    const options = {
+      folder,
+      origin,
+      startMs: 300_000,
+      ...(await runningOn(engines, origin.program)),
+    };
     const cluster = new TestCluster(origin.program, entry, options);
     onTestFinished(() => cluster.remove());
     await cluster.start();
@@ -60,4 +74,4 @@ test('Paxos keeps every acknowledged write through its plan and back', soak, asy
     }
     await serve(target, to, stage);
   }
-});
+}

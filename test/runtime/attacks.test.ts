@@ -1,5 +1,5 @@
 /**
- * The attacks of docs/faults.md, against nodes that run on their own (`optimize node`) with the
+ * The attacks of docs/faults.md, against nodes of both engines that run on their own, with the
  * credentials of `optimize credentials`.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
@@ -21,8 +21,9 @@ import { programCodecs, writeMessage } from '../../src/wire/program-codecs.ts';
 import { dialer, insecure, type Listener, listenAt } from '../../src/wire/sockets.ts';
 import { type Address, printAddress } from '../../src/wire/stream.ts';
 import { freshFolder, run } from '../cli/support.ts';
+import { binaryOf } from '../dfir/support/binaries.ts';
 import { compiledPath } from '../support/compiled.ts';
-import { soak } from '../support/tiers.ts';
+import { integration, soak } from '../support/tiers.ts';
 import { pause } from './faults/fault-cluster.ts';
 import { programOf } from './support/values.ts';
 
@@ -49,10 +50,15 @@ type Name = 'leader' | 'replica';
 const peers = new Map<Name, { address: Address; metrics: Address }>();
 const processes = new Map<Name, { child: ChildProcess; log: string }>();
 const entryOf = (name: Name) => defined(peers.get(name), 'a node');
+/** The compiled engine under test, or null for `optimize node`. */
+let binary: string | null = null;
 
 function startNode(name: Name, ...flags: readonly string[]): Promise<number | null> {
-  const argv = ['node', 'relay.ir', '--name', name, '--peers', 'peers.json', '--folder', name];
-  const child = spawn(process.execPath, [compiledPath('src/cli/main.ts'), ...argv, ...flags]);
+  const argv = ['--name', name, '--peers', 'peers.json', '--folder', name, ...flags];
+  const child =
+    binary === null
+      ? spawn(process.execPath, [compiledPath('src/cli/main.ts'), 'node', 'relay.ir', ...argv])
+      : spawn(binary, argv);
   const started = { child, log: '' };
   processes.set(name, started);
   child.stderr.on('data', (data) => {
@@ -159,7 +165,8 @@ async function expectService(...requests: readonly (readonly [number, string])[]
   for (const session of [front, back]) session.close();
 }
 
-beforeAll(async () => {
+/** Writes the program, the credentials and the peers file to a new working directory. */
+async function prepareFolder(): Promise<void> {
   freshFolder();
   writeFileSync('relay.ir', text);
   const ids = ['--client', 'alice=0-9', '--client', 'mallory=10-19'];
@@ -178,15 +185,19 @@ beforeAll(async () => {
   }
   for (const { close } of listeners) close();
   writeFileSync('peers.json', printPeers(peers));
-  for (const name of peers.keys()) void startNode(name);
-  for (const name of peers.keys()) await untilReady(name);
-});
+}
 
-afterAll(() => {
-  for (const { child } of processes.values()) child.kill('SIGKILL');
-});
+function attacks(): void {
+  beforeAll(async () => {
+    await prepareFolder();
+    for (const name of peers.keys()) void startNode(name);
+    for (const name of peers.keys()) await untilReady(name);
+  });
 
-describe('attacks', () => {
+  afterAll(() => {
+    for (const { child } of processes.values()) child.kill('SIGKILL');
+  });
+
   test('a peer without a certificate of this deployment learns nothing', async () => {
     const foreign = { ...readCredentials('foreign/nodes/leader'), ca: of('clients/alice').ca };
     const anonymous = { ...foreign, cert: '', key: '' };
@@ -281,51 +292,85 @@ describe('attacks', () => {
     expect(paths).toContain(join('replica', 'node.json'));
     expect(paths.filter((path) => (statSync(path).mode & 0o077) !== 0)).toEqual([]);
   });
-});
 
-test(
-  'a node restarts from its folder with other settings, but not from an empty one',
-  soak,
-  async () => {
-    await stopNode('replica', 'SIGKILL');
-    await until(async () => (await page('leader', '/readyz')).includes('503 waiting for half of'));
-    expect(await page('leader', '/healthz')).toBe('200 ok\n');
-    void startNode('replica', '--clients', '5000', '--durability', 'each');
-    await untilReady('leader');
-    await expectService();
-    expect(JSON.parse(readFileSync('replica/node.json', 'utf8'))).toMatchObject({ incarnation: 1 });
-    expect(await stopNode('replica', 'SIGTERM')).toBe(0);
-    rmSync('replica', { recursive: true });
-    expect(await startNode('replica')).toBe(4);
-    expect(processes.get('replica')?.log).toContain('leader knew this node with another folder');
-  },
-);
-
-test.each([
-  [['--name', 'replca'], 'did you mean `replica`'],
-  [['--peers', 'relay.ir'], 'relay.ir cannot be used: it is not JSON'],
-  [['--listen', '7000'], '--listen got `7000`, expected HOST:PORT'],
-  [['--credentials', 'nowhere'], 'optimize credentials relay.ir --out nowhere'],
-  [
-    ['--credentials', 'credentials/nodes/leader'],
-    'is for URI:urn:compart:node:leader, not for replica',
-  ],
-] as const)('node %j is rejected before anything starts', async ([flag, value], message) => {
-  const flags = { '--name': 'replica', '--peers': 'peers.json', '--folder': 'x', [flag]: value };
-  const { status, err } = await run('node', 'relay.ir', ...Object.entries(flags).flat());
-  expect([status, err.replace(/\s+/g, ' ')]).toEqual([2, expect.stringContaining(message)]);
-});
-
-test.each([
-  [['a=0-9', 'b=9-12'], 'ids of its own, but b has 9-12'],
-  [['a=2000-2100'], 'gateway-0 has 2048-3071'],
-  [['a=0-5000'], 'ids below 4096'],
-  [['../a=0-1'], 'a new name and ids'],
-])('the client identities %j are rejected', async (texts, message) => {
-  const { status, err } = await run(
-    'credentials',
-    'relay.ir',
-    ...texts.flatMap((each) => ['--client', each]),
+  test(
+    'a node restarts from its folder with other settings, but not from an empty one',
+    soak,
+    async () => {
+      await stopNode('replica', 'SIGKILL');
+      await until(async () =>
+        (await page('leader', '/readyz')).includes('503 waiting for half of'),
+      );
+      expect(await page('leader', '/healthz')).toBe('200 ok\n');
+      void startNode('replica', '--clients', '5000', '--durability', 'each');
+      await untilReady('leader');
+      await expectService();
+      expect(JSON.parse(readFileSync('replica/node.json', 'utf8'))).toMatchObject({
+        incarnation: 1,
+      });
+      expect(await stopNode('replica', 'SIGTERM')).toBe(0);
+      rmSync('replica', { recursive: true });
+      expect(await startNode('replica')).toBe(4);
+      expect(processes.get('replica')?.log).toContain('leader knew this node with another folder');
+    },
   );
-  expect([status, err.replace(/\s+/g, ' ')]).toEqual([2, expect.stringContaining(message)]);
+}
+
+describe('attacks on Node.js', attacks);
+
+describe('attacks on DFIR', integration, () => {
+  beforeAll(async () => {
+    binary = await binaryOf(program);
+  }, 0);
+
+  attacks();
+
+  test.each([
+    [['--name', 'replca'], 'must be one of leader, replica'],
+    [['--peers', 'relay.ir'], 'cannot use relay.ir: it is not JSON'],
+    [['--listen', '7000'], 'must be HOST:PORT'],
+    [['--durability', 'some'], 'must be none, group or each'],
+    [['--set', 'f=2'], 'unknown argument `--set`'],
+    [['--credentials', 'nowhere'], 'issue them with `optimize credentials`'],
+    [
+      ['--credentials', 'credentials/nodes/leader'],
+      'is for urn:compart:node:leader, not for replica',
+    ],
+  ])('the binary rejects %j before anything starts', async (flags, message) => {
+    const status = await startNode('replica', ...flags);
+    expect([status, processes.get('replica')?.log]).toEqual([2, expect.stringContaining(message)]);
+  });
+});
+
+describe('bad arguments', () => {
+  beforeAll(prepareFolder);
+
+  test.each([
+    [['--name', 'replca'], 'did you mean `replica`'],
+    [['--peers', 'relay.ir'], 'relay.ir cannot be used: it is not JSON'],
+    [['--listen', '7000'], '--listen got `7000`, expected HOST:PORT'],
+    [['--credentials', 'nowhere'], 'optimize credentials relay.ir --out nowhere'],
+    [
+      ['--credentials', 'credentials/nodes/leader'],
+      'is for URI:urn:compart:node:leader, not for replica',
+    ],
+  ] as const)('node %j is rejected before anything starts', async ([flag, value], message) => {
+    const flags = { '--name': 'replica', '--peers': 'peers.json', '--folder': 'x', [flag]: value };
+    const { status, err } = await run('node', 'relay.ir', ...Object.entries(flags).flat());
+    expect([status, err.replace(/\s+/g, ' ')]).toEqual([2, expect.stringContaining(message)]);
+  });
+
+  test.each([
+    [['a=0-9', 'b=9-12'], 'ids of its own, but b has 9-12'],
+    [['a=2000-2100'], 'gateway-0 has 2048-3071'],
+    [['a=0-5000'], 'ids below 4096'],
+    [['../a=0-1'], 'a new name and ids'],
+  ])('the client identities %j are rejected', async (texts, message) => {
+    const { status, err } = await run(
+      'credentials',
+      'relay.ir',
+      ...texts.flatMap((each) => ['--client', each]),
+    );
+    expect([status, err.replace(/\s+/g, ' ')]).toEqual([2, expect.stringContaining(message)]);
+  });
 });

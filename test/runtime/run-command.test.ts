@@ -4,7 +4,9 @@ import { expect, test } from 'vitest';
 import { freshFolder, run, runProcess } from '../cli/support.ts';
 
 test.each([
-  [['--engine', 'dfir'], 'there is no engine `dfir`'],
+  [['--engine', 'flink'], 'there is no engine `flink`'],
+  [['--engine', 'dfir='], 'dfir=ROLE,NODE'],
+  [['--engine', 'dfir=leadr'], 'did you mean `leader`'],
   [['--durability', 'always'], 'there is no durability `always`'],
   [['--transport', 'udp'], 'there is no transport `udp`'],
   [['--batching', 'some'], 'there is no batching `some`'],

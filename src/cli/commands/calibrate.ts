@@ -18,8 +18,10 @@ import { loadProgram } from '../../syntax/load.ts';
 import type { Context } from '../context.ts';
 import { EXIT, type ExitStatus } from '../exit-status.ts';
 import { inputError, reportFailure } from '../failure.ts';
+import { obtainBinaries } from '../input/dfir-engine.ts';
 import { checkWritable, writeAtomically } from '../input/files.ts';
-import { oneOf, readInteger } from '../options/values.ts';
+import { readEngine } from '../options/engine.ts';
+import { readInteger } from '../options/values.ts';
 import { field, reportStream, textOf, verdictLines } from '../report/common.ts';
 import { watchInterrupts } from '../terminal/interrupt.ts';
 import { table } from '../terminal/layout.ts';
@@ -36,15 +38,19 @@ export interface CalibrateFlags {
 const errorMax = 0.5;
 
 export async function calibrateCommand(
-  { terminal }: Context,
+  context: Context,
   flags: CalibrateFlags,
 ): Promise<ExitStatus> {
-  const engine = oneOf('engine', flags.engine, ['node']);
+  const { terminal } = context;
+  const engine = readEngine(flags.engine);
   if (engine.kind === 'err') return reportFailure(terminal, inputError(...engine.error), false);
   const rounds = readInteger('--repeats', flags.repeats, 1, 1000);
   if (rounds.kind === 'err') return reportFailure(terminal, inputError(...rounds.error), false);
   const writable = checkWritable(flags.out);
   if (writable.kind === 'err') return reportFailure(terminal, writable.error, false);
+  const programs = calibrationPrograms();
+  const binaryOf = await obtainBinaries(context, engine.value, programs, null);
+  if (binaryOf.kind === 'err') return reportFailure(terminal, binaryOf.error, false);
   const fail = (message: string, status: ExitStatus): ExitStatus => {
     terminal.err.write(`error: ${message}; ${flags.out} was not written\n`);
     return status;
@@ -60,23 +66,23 @@ export async function calibrateCommand(
     rounds: rounds.value,
     budgetMs: Number.POSITIVE_INFINITY,
     measuresLatency: true,
-    deployment: { ...defaultDeploymentOptions, folder },
+    deployment: { ...defaultDeploymentOptions, folder, binaryOf: binaryOf.value },
   };
   try {
     const host = localHost(interrupt.signal, countdown.step);
-    const observed = await observe(calibrationPrograms(), settings, host).finally(() =>
-      countdown.end(),
-    );
+    const observed = await observe(programs, settings, host).finally(() => countdown.end());
     if (observed === null) return fail('interrupted', interrupt.status() ?? EXIT.interrupted);
-    const machine = `${cpus()[0]?.model.trim() ?? 'unknown processor'}, Node ${process.versions.node}`;
-    const { model, residuals } = fitModel(observed, machine, publishedModel.dollarsPerMachineHour);
+    const software = engine.value === 'node' ? `Node ${process.versions.node}` : 'DFIR';
+    const machine = `${cpus()[0]?.model.trim() ?? 'unknown processor'}, ${software}`;
+    const fit = fitModel(observed, machine, publishedModel.dollarsPerMachineHour);
+    const model = { ...fit.model, name: engine.value };
     if (model.tolerance > errorMax) {
       return fail('the measurements do not fit; try again on a quieter machine', EXIT.environment);
     }
     const written = writeAtomically(flags.out, writeCostModel(model));
     if (written.kind === 'err') return reportFailure(terminal, written.error, false);
     terminal.out.write(
-      textOf(reportLines(model, residuals, flags.out, reportStream(terminal.out))),
+      textOf(reportLines(model, fit.residuals, flags.out, reportStream(terminal.out))),
     );
     return EXIT.yes;
   } catch (thrown) {

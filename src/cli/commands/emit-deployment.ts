@@ -9,11 +9,15 @@ import { counted } from '../../base/counted.ts';
 import { sha256 } from '../../base/digest.ts';
 import { rate as rateText } from '../../base/figures.ts';
 import { err, ok, type Result } from '../../base/result.ts';
+import { crateFiles, lockFile } from '../../dfir/crate-files.ts';
+import { manifestOf } from '../../dfir/manifest.ts';
+import { cargoManifest, generateSources, rustVersionMin } from '../../dfir/project.ts';
 import { composeFiles } from '../../emit/compose.ts';
 import {
   type Deployment,
   describeDeployment,
   dnsLabel,
+  enginePaths,
   type Files,
   imageFiles,
   rolesWithoutSpare,
@@ -27,8 +31,10 @@ import { makeFolder } from '../../runtime/make-folder.ts';
 import { collectorFlags } from '../../runtime/supervisor/child.ts';
 import { EXIT } from '../exit-status.ts';
 import { type Failure, inputError } from '../failure.ts';
+import { readExterns } from '../input/dfir-engine.ts';
 import { checkWritableFolder, exists, isDirectory, writeFailure } from '../input/files.ts';
 import { commandMessages } from '../messages.ts';
+import { readEngine } from '../options/engine.ts';
 import { badValue, optional, type Parsed, readFunctionsFlag, readRate } from '../options/values.ts';
 import { field, nameList, reportStream, textOf, verdictLines } from '../report/common.ts';
 import type { Stream } from '../terminal/terminal.ts';
@@ -38,6 +44,7 @@ export type DeploymentTarget = 'kubernetes' | 'compose';
 export interface DeploymentFlags {
   readonly out?: string;
   readonly image?: string;
+  readonly engine?: string;
   readonly functions?: string;
   readonly namespace?: string;
   readonly rate?: string;
@@ -48,8 +55,8 @@ export interface DeploymentFlags {
 export const deploymentFlags: Readonly<
   Record<DeploymentTarget, readonly (keyof DeploymentFlags)[]>
 > = {
-  kubernetes: ['image', 'functions', 'namespace', 'rate', 'storage'],
-  compose: ['image', 'functions'],
+  kubernetes: ['image', 'engine', 'functions', 'namespace', 'rate', 'storage'],
+  compose: ['image', 'engine', 'functions'],
 };
 
 /** Its presence shows that the files of a folder may be overwritten. */
@@ -69,7 +76,9 @@ export async function emitDeployment(
   }
   const settings = await readSettings(flags, plan);
   if (settings.kind === 'err') return err(inputError(...settings.error));
-  const { functions, ...sizes } = settings.value;
+  const { functions, isCompiled, ...sizes } = settings.value;
+  const engine = isCompiled ? engineFiles(plan, flags.functions) : ok({});
+  if (engine.kind === 'err') return engine;
   const bundle = imageBundleFolders.find(exists);
   if (bundle === undefined) {
     const unbuilt = inputError(commandMessages.report('CF0043', undefined, {}));
@@ -79,6 +88,7 @@ export async function emitDeployment(
     flags.functions === undefined ? null : `functions${extname(flags.functions)}`;
   const app: Files = {
     [PLAN_FILE]: writePlan(document),
+    ...engine.value,
     ...(flags.functions === undefined
       ? {}
       : { [`app/${functionsFile}`]: readFileSync(flags.functions, 'utf8') }),
@@ -94,16 +104,34 @@ export async function emitDeployment(
     name,
     image: flags.image ?? `${name}:${sha256(JSON.stringify(contents)).slice(0, 12)}`,
     functions: functionsFile,
+    isCompiled,
   });
   const user = `${process.getuid?.() ?? USER_ID}:${process.getgid?.() ?? USER_ID}`;
   const written = writeFolder(out, bundle, {
     ...app,
-    ...imageFiles(collectorFlags),
+    ...imageFiles(collectorFlags, isCompiled ? rustVersionMin : null),
     ...(target === 'compose' ? composeFiles(deployment, user) : kubernetesFiles(deployment, sizes)),
   });
   if (written.kind === 'err') return written;
   const sizedFor = target === 'compose' ? null : sizes.rate;
   return ok(report(deployment, { out, plan: plan.file, sizedFor }, reportStream(stream)));
+}
+
+/** Returns the Cargo project that the image builds. */
+function engineFiles(plan: LoadedPlan, functionsFile: string | undefined): Result<Files, Failure> {
+  const { program, original, document } = plan;
+  const externs = readExterns(program, functionsFile);
+  if (externs.kind === 'err') return externs;
+  const manifest = manifestOf(program, { original, steps: document.trace });
+  const files = [
+    ...generateSources(program, { manifest, externs: externs.value?.text }),
+    ...Array.from(crateFiles(), ([path, text]) => [`crates/${path}`, text]),
+    ['Cargo.toml', cargoManifest(enginePaths.binary, 'crates')],
+    ['Cargo.lock', lockFile()],
+  ];
+  return ok(
+    Object.fromEntries(files.map(([path, text]) => [`${enginePaths.project}/${path}`, text])),
+  );
 }
 
 async function readSettings(flags: DeploymentFlags, { document, program }: LoadedPlan) {
@@ -133,22 +161,25 @@ async function readSettings(flags: DeploymentFlags, { document, program }: Loade
     /^[1-9]\d*[MGT]i?$/,
     'a size, such as `10Gi`',
   );
+  const engine = optional(flags.engine, readEngine);
   const rate = optional(flags.rate, readReachable);
   const functions = await readFunctionsFlag(flags.functions);
   if (
     image.kind === 'err' ||
     namespace.kind === 'err' ||
     storage.kind === 'err' ||
+    engine.kind === 'err' ||
     rate.kind === 'err' ||
     functions.kind === 'err'
   ) {
-    const read = [image, namespace, storage, rate, functions];
+    const read = [image, namespace, storage, engine, rate, functions];
     return err(read.flatMap((each) => (each.kind === 'err' ? each.error : [])));
   }
   const missing = missingFunctions(program, functions.value);
   if (missing !== null) return err([missing]);
   return ok({
     functions: functions.value,
+    isCompiled: engine.value === 'dfir',
     namespace: namespace.value,
     storage: storage.value ?? '1Gi',
     // The default fits a development cluster.

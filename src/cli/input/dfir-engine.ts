@@ -3,21 +3,27 @@
 import { readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join, parse, resolve } from 'node:path';
+import { defined } from '../../base/assert.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import type { Source } from '../../base/source.ts';
 import { buildEngine } from '../../dfir/build.ts';
 import { dfirMessages } from '../../dfir/messages.ts';
 import { hasExterns } from '../../dfir/project.ts';
 import type { Program } from '../../ir/program.ts';
+import type { DeploymentOptions } from '../../runtime/supervisor/deployment-options.ts';
 import type { Context } from '../context.ts';
 import { EXIT } from '../exit-status.ts';
 import { type Failure, inputError } from '../failure.ts';
+import type { Engine } from '../options/engine.ts';
 import { exists, isDirectory } from './files.ts';
 
 /** Returns the folder in which builds are cached. */
 export function engineCache(): string {
   const { COMPART_CACHE, XDG_CACHE_HOME } = process.env;
-  return resolve(COMPART_CACHE || join(XDG_CACHE_HOME || join(homedir(), '.cache'), 'compart'), 'dfir');
+  return resolve(
+    COMPART_CACHE || join(XDG_CACHE_HOME || join(homedir(), '.cache'), 'compart'),
+    'dfir',
+  );
 }
 
 /**
@@ -31,7 +37,8 @@ export function readExterns(
   if (!hasExterns(program)) return ok(undefined);
   const module = functionsFile == null ? null : parse(functionsFile);
   const file = module && join(module.dir, `${module.name}.rs`);
-  if (file !== null && exists(file) && !isDirectory(file)) return ok({ name: file, text: readFileSync(file, 'utf8') });
+  if (file !== null && exists(file) && !isDirectory(file))
+    return ok({ name: file, text: readFileSync(file, 'utf8') });
   const names = program.functions.flatMap(({ name, body }) => (body === null ? [name] : []));
   return err(inputError(dfirMessages.report('CF0072', undefined, { names, file })));
 }
@@ -56,4 +63,21 @@ export async function obtainEngine(
   if (built.kind === 'ok') return ok(built.value.binary);
   const { diagnostic, isInput } = built.error;
   return err({ ...inputError(diagnostic), status: isInput ? EXIT.input : EXIT.environment });
+}
+
+/** Builds what it takes to run all nodes of these programs on an engine. */
+export async function obtainBinaries(
+  context: Context,
+  engine: Engine,
+  programs: readonly Program[],
+  functionsFile: string | null,
+): Promise<Result<DeploymentOptions['binaryOf'], Failure>> {
+  if (engine === 'node') return ok(() => null);
+  const binaries = new Map<Program, string>();
+  for (const program of programs) {
+    const binary = await obtainEngine(context, program, functionsFile);
+    if (binary.kind === 'err') return binary;
+    binaries.set(program, binary.value);
+  }
+  return ok((program) => defined(binaries.get(program), 'each program was built'));
 }

@@ -14,9 +14,10 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeAll, expect, test } from 'vitest';
+import { afterEach, beforeAll, describe, expect, test } from 'vitest';
 import type { DeploymentOptions } from '../../../src/runtime/supervisor/deployment-options.ts';
 import { systemClock } from '../../../src/wire/sockets.ts';
+import { type Engines, runningOn } from '../../dfir/support/binaries.ts';
 import { compiledPath } from '../../support/compiled.ts';
 import { root } from '../../support/files.ts';
 import { integration, soak } from '../../support/tiers.ts';
@@ -25,6 +26,10 @@ import { FaultCluster, pause } from './fault-cluster.ts';
 import { FaultyDisk } from './faulty-disk.ts';
 
 const seed = 40;
+const engineTiers = [
+  ['node', soak],
+  ['dfir', integration],
+] as const;
 const nodeEntry = compiledPath('src/runtime/node-process.ts');
 let disk: FaultyDisk;
 let current: FaultCluster | null = null;
@@ -40,9 +45,11 @@ afterEach(() => {
 
 async function started(
   entry: string,
-  deployment: Partial<DeploymentOptions>,
+  settings: Partial<DeploymentOptions>,
+  engines: Engines = 'node',
 ): Promise<FaultCluster> {
   const program = programOf(readFileSync(join(root, 'protocols/paxos.ir'), 'utf8'), 'paxos');
+  const deployment = { ...settings, ...(await runningOn(engines, program)) };
   current = new FaultCluster({ program, entry, seed, clients: 12, network: false, deployment });
   await current.start();
   await current.progress();
@@ -128,52 +135,54 @@ async function phaseAfterRestart(cluster: FaultCluster, name: string): Promise<s
   return cluster.node(name).phase;
 }
 
-test(
-  `a torn write is discarded, and a corrupt log or an empty folder keeps its member down (seed ${seed})`,
-  soak,
-  async () => {
-    const restart = { backoffMs: 400, backoffMaxMs: 400, healthyMs: 1 };
-    const cluster = await started(nodeEntry, { restart });
-    await killAfterFlushes(cluster, 'acceptor:0');
-    const torn = logOf(cluster, 'acceptor-0');
-    const bytes = readFileSync(torn);
-    // Append the start of a record, as a torn write would leave it.
-    appendFileSync(torn, bytes.subarray(8, 8 + 30));
-    await cluster.until(() => cluster.isHealthy);
-    expect(cluster.events.join('\n')).toContain(
-      'acceptor:0 up: discarded a torn write: the last record',
-    );
-    await cluster.progress();
+describe.each(engineTiers)('on %s', (engines, tier) => {
+  test(
+    `a torn write is discarded, and a corrupt log or an empty folder keeps its member down (seed ${seed})`,
+    tier,
+    async () => {
+      const restart = { backoffMs: 400, backoffMaxMs: 400, healthyMs: 1 };
+      const cluster = await started(nodeEntry, { restart }, engines);
+      await killAfterFlushes(cluster, 'acceptor:0');
+      const torn = logOf(cluster, 'acceptor-0');
+      const bytes = readFileSync(torn);
+      // Append the start of a record, as a torn write would leave it.
+      appendFileSync(torn, bytes.subarray(8, 8 + 30));
+      await cluster.until(() => cluster.isHealthy);
+      expect(cluster.events.join('\n')).toContain(
+        'acceptor:0 up: discarded a torn write: the last record',
+      );
+      await cluster.progress();
 
-    await killAfterFlushes(cluster, 'acceptor:1');
-    const damaged = logOf(cluster, 'acceptor-1');
-    const whole = readFileSync(damaged);
-    const middle = whole.length >> 1;
-    whole[middle] = (whole[middle] ?? 0) ^ 1;
-    writeFileSync(damaged, whole);
-    expect(await phaseAfterRestart(cluster, 'acceptor:1')).toBe('failed');
-    await cluster.progress();
+      await killAfterFlushes(cluster, 'acceptor:1');
+      const damaged = logOf(cluster, 'acceptor-1');
+      const whole = readFileSync(damaged);
+      const middle = whole.length >> 1;
+      whole[middle] = (whole[middle] ?? 0) ^ 1;
+      writeFileSync(damaged, whole);
+      expect(await phaseAfterRestart(cluster, 'acceptor:1')).toBe('failed');
+      await cluster.progress();
 
-    await killAfterFlushes(cluster, 'replica:0');
-    rmSync(join(cluster.folder, 'data', 'replica-0'), { recursive: true });
-    expect(await phaseAfterRestart(cluster, 'replica:0')).toBe('failed');
-    await cluster.progress();
-    expect(cluster.supervisor.failures).toEqual([
-      {
-        kind: 'log',
-        message: expect.stringMatching(/acceptor-1\/acceptor-0\/log-\d+ is corrupt at byte \d+/),
-      },
-      {
-        kind: 'log',
-        message: expect.stringMatching(/replica-0\/replica-0 is empty, so the durable/),
-      },
-    ]);
-    // The replica does not start empty after a restart of the whole deployment either.
-    writeFileSync(damaged, withBitFlipped(whole, middle));
-    await expect(cluster.restartAll()).rejects.toThrow(/replica:0: .*is empty/);
-    expect(cluster.violations()).toEqual([]);
-  },
-);
+      await killAfterFlushes(cluster, 'replica:0');
+      rmSync(join(cluster.folder, 'data', 'replica-0'), { recursive: true });
+      expect(await phaseAfterRestart(cluster, 'replica:0')).toBe('failed');
+      await cluster.progress();
+      expect(cluster.supervisor.failures).toEqual([
+        {
+          kind: 'log',
+          message: expect.stringMatching(/acceptor-1\/acceptor-0\/log-\d+ is corrupt at byte \d+/),
+        },
+        {
+          kind: 'log',
+          message: expect.stringMatching(/replica-0\/replica-0 is empty, so the durable/),
+        },
+      ]);
+      // The replica does not start empty after a restart of the whole deployment either.
+      writeFileSync(damaged, withBitFlipped(whole, middle));
+      await expect(cluster.restartAll()).rejects.toThrow(/replica:0: .*is empty/);
+      expect(cluster.violations()).toEqual([]);
+    },
+  );
+});
 
 function withBitFlipped(whole: Buffer, flipped: number): Buffer {
   const bytes = Buffer.from(whole);
@@ -196,10 +205,10 @@ function mountSmallDisk(folder: string): (() => void) | null {
   }
 }
 
-test(
-  `a full file system stops its node while the others continue (seed ${seed})`,
+test.for(['node', 'dfir'] as const)(
+  `a full file system stops its %s process while the others continue (seed ${seed})`,
   integration,
-  async (context) => {
+  async (engines, context) => {
     const folder = mkdtempSync(join(tmpdir(), 'compart-full-'));
     const remove = mountSmallDisk(join(folder, 'data', 'acceptor-2'));
     try {
@@ -207,10 +216,10 @@ test(
         context.skip('file systems cannot be mounted here');
         return;
       }
-      const cluster = await started(nodeEntry, { folder });
+      const cluster = await started(nodeEntry, { folder }, engines);
       await cluster.until(failed(cluster, 'acceptor:2'));
       expect(cluster.supervisor.failures).toEqual([
-        { kind: 'disk', message: expect.stringContaining('ENOSPC') },
+        { kind: 'disk', message: expect.stringMatching(/no space left on device/i) },
       ]);
       await cluster.progress();
       expect(await cluster.finish()).toEqual([]);

@@ -6,7 +6,7 @@
 import { readFileSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
 import { join } from 'node:path';
-import { afterEach, expect, test } from 'vitest';
+import { afterEach, describe, expect, test } from 'vitest';
 import { Prng } from '../../../src/base/prng.ts';
 import { ClientConnection } from '../../../src/client/connection.ts';
 import { defaultRuntimeLimits, type RuntimeLimits } from '../../../src/runtime/limits.ts';
@@ -14,9 +14,10 @@ import { ByteWriter } from '../../../src/wire/byte-writer.ts';
 import { PROTOCOL_VERSION, TAG, writeJsonFrame } from '../../../src/wire/handshake.ts';
 import { systemClock } from '../../../src/wire/sockets.ts';
 import type { Address } from '../../../src/wire/stream.ts';
+import { type Engines, runningOn } from '../../dfir/support/binaries.ts';
 import { compiledPath } from '../../support/compiled.ts';
 import { root } from '../../support/files.ts';
-import { soak } from '../../support/tiers.ts';
+import { integration, soak } from '../../support/tiers.ts';
 import { TestCluster } from '../support/cluster.ts';
 import { programOf } from '../support/values.ts';
 import { FaultCluster, pause } from './fault-cluster.ts';
@@ -30,6 +31,10 @@ const limits: RuntimeLimits = {
   connectionsMax: 60,
   clientQueueBytes: 512 << 10,
 };
+const engineTiers = [
+  ['node', soak],
+  ['dfir', integration],
+] as const;
 const nodeEntry = compiledPath('src/runtime/node-process.ts');
 let current: FaultCluster | null = null;
 
@@ -38,10 +43,11 @@ afterEach(() => {
   current = null;
 });
 
-async function started(path = 'protocols/paxos.ir'): Promise<FaultCluster> {
-  const program = programOf(readFileSync(join(root, path), 'utf8'), 'paxos');
+async function started(engines: Engines = 'node'): Promise<FaultCluster> {
+  const program = programOf(readFileSync(join(root, 'protocols/paxos.ir'), 'utf8'), 'paxos');
   const options = { program, entry: nodeEntry, seed, clients: 8, network: false };
-  current = new FaultCluster({ ...options, deployment: { limits, isSecure: false } });
+  const deployment = { limits, isSecure: false, ...(await runningOn(engines, program)) };
+  current = new FaultCluster({ ...options, deployment });
   await current.start();
   await current.progress();
   return current;
@@ -79,80 +85,83 @@ function hello(cluster: FaultCluster, to: string, changes: object): Buffer {
   return Buffer.from(writer.written());
 }
 
-test(
-  `hostile connections are closed without affecting other peers (seed ${seed})`,
-  soak,
-  async () => {
-    const cluster = await started();
-    const prng = Prng.fromSeed(seed);
-    const before = cluster.nodes.map(({ pid }) => pid);
-    const rawPeers: RawPeer[] = [];
-    for (const { identity, address } of cluster.nodes) {
-      const helloWith = (changes: object): Buffer => hello(cluster, identity.name, changes);
-      const noise = Buffer.from(Array.from({ length: 4000 }, () => prng.below(256)));
-      const corpus = [
-        [u32(0)],
-        [u32(2 ** 31)],
-        [u32(2 ** 32 - 1)],
-        [noise],
-        [Buffer.from('GET / HTTP/1.1\r\n\r\n')],
-        [helloWith({}).subarray(0, 20)],
-        [helloWith({ compart: 7 })],
-        [helloWith({ plan: 'another' })],
-        [helloWith({ from: { kind: 'node', role: 'acceptor', member: 9, part: 0 } })],
-        [helloWith({}), u32(1)],
-        [helloWith({}), Buffer.from([8, 0, 0, 0, 99, 0, 1, 2, 3, 4, 5, 6])],
-        // The remaining peers never finish a frame, send nothing, or half-close the connection.
-        [helloWith({}), u32(100), Buffer.alloc(10)],
-        [],
-      ];
-      rawPeers.push(...corpus.map((chunks) => rawPeer(address, ...chunks)));
-      const half = rawPeer(address);
-      half.socket.end();
-      rawPeers.push(half);
-    }
-    // These peers send one byte at a time.
-    const slow = cluster.nodes.map(({ identity, address }) => ({
-      ...rawPeer(address),
-      bytes: hello(cluster, identity.name, {}),
-    }));
-    for (let at = 0; !slow.every(({ isClosed }) => isClosed()); at++) {
-      for (const { socket, bytes } of slow) socket.write(bytes.subarray(at % 100, (at % 100) + 1));
-      await pause(50);
-      if (at > 40) for (const { socket } of slow) socket.pause();
-      if (at > 60) break;
-    }
-    await cluster.until(() => rawPeers.every(({ isClosed }) => isClosed()));
-    await cluster.progress();
-    await cluster.until(() =>
-      cluster.nodes.every(({ status }) => (status?.counters.malformed ?? 0) > 5),
-    );
-    await cluster.until(() =>
-      cluster.nodes.every(({ status }) => (status?.counters.timedOut ?? 0) > 1),
-    );
-    expect(cluster.nodes.map(({ status }) => status?.counters.refused)).toEqual(
-      cluster.nodes.map(() => ({ 'protocol-version': 1, 'plan-hash': 1 })),
-    );
+describe.each(engineTiers)('on %s', (engines, tier) => {
+  test(
+    `hostile connections are closed without affecting other peers (seed ${seed})`,
+    tier,
+    async () => {
+      const cluster = await started(engines);
+      const prng = Prng.fromSeed(seed);
+      const before = cluster.nodes.map(({ pid }) => pid);
+      const rawPeers: RawPeer[] = [];
+      for (const { identity, address } of cluster.nodes) {
+        const helloWith = (changes: object): Buffer => hello(cluster, identity.name, changes);
+        const noise = Buffer.from(Array.from({ length: 4000 }, () => prng.below(256)));
+        const corpus = [
+          [u32(0)],
+          [u32(2 ** 31)],
+          [u32(2 ** 32 - 1)],
+          [noise],
+          [Buffer.from('GET / HTTP/1.1\r\n\r\n')],
+          [helloWith({}).subarray(0, 20)],
+          [helloWith({ compart: 7 })],
+          [helloWith({ plan: 'another' })],
+          [helloWith({ from: { kind: 'node', role: 'acceptor', member: 9, part: 0 } })],
+          [helloWith({}), u32(1)],
+          [helloWith({}), Buffer.from([8, 0, 0, 0, 99, 0, 1, 2, 3, 4, 5, 6])],
+          // The remaining peers never finish a frame, send nothing, or half-close the connection.
+          [helloWith({}), u32(100), Buffer.alloc(10)],
+          [],
+        ];
+        rawPeers.push(...corpus.map((chunks) => rawPeer(address, ...chunks)));
+        const half = rawPeer(address);
+        half.socket.end();
+        rawPeers.push(half);
+      }
+      // These peers send one byte at a time.
+      const slow = cluster.nodes.map(({ identity, address }) => ({
+        ...rawPeer(address),
+        bytes: hello(cluster, identity.name, {}),
+      }));
+      for (let at = 0; !slow.every(({ isClosed }) => isClosed()); at++) {
+        for (const { socket, bytes } of slow)
+          socket.write(bytes.subarray(at % 100, (at % 100) + 1));
+        await pause(50);
+        if (at > 40) for (const { socket } of slow) socket.pause();
+        if (at > 60) break;
+      }
+      await cluster.until(() => rawPeers.every(({ isClosed }) => isClosed()));
+      await cluster.progress();
+      await cluster.until(() =>
+        cluster.nodes.every(({ status }) => (status?.counters.malformed ?? 0) > 5),
+      );
+      await cluster.until(() =>
+        cluster.nodes.every(({ status }) => (status?.counters.timedOut ?? 0) > 1),
+      );
+      expect(cluster.nodes.map(({ status }) => status?.counters.refused)).toEqual(
+        cluster.nodes.map(() => ({ 'protocol-version': 1, 'plan-hash': 1 })),
+      );
 
-    // A connection flood leaves existing connections alone, and new ones succeed once it is over.
-    const flood = cluster.nodes.flatMap(({ address }) =>
-      Array.from({ length: 2 * limits.connectionsMax }, () => rawPeer(address)),
-    );
-    await cluster.progress();
-    await cluster.until(() => flood.every(({ isClosed }) => isClosed()));
-    await cluster.until(() =>
-      cluster.nodes.every(
-        ({ status }) => (status?.counters.refused['too-many-connections'] ?? 0) > 9,
-      ),
-    );
-    const late = clientsOf(cluster, 40, 1, () => undefined);
-    await late.ready();
-    late.close();
-    expect(cluster.nodes.map(({ pid }) => pid)).toEqual(before);
-    for (const { status } of cluster.nodes) expect(status?.residentBytes).toBeLessThan(400 << 20);
-    expect(await cluster.finish()).toEqual([]);
-  },
-);
+      // A connection flood leaves existing connections alone, and new ones succeed once it is over.
+      const flood = cluster.nodes.flatMap(({ address }) =>
+        Array.from({ length: 2 * limits.connectionsMax }, () => rawPeer(address)),
+      );
+      await cluster.progress();
+      await cluster.until(() => flood.every(({ isClosed }) => isClosed()));
+      await cluster.until(() =>
+        cluster.nodes.every(
+          ({ status }) => (status?.counters.refused['too-many-connections'] ?? 0) > 9,
+        ),
+      );
+      const late = clientsOf(cluster, 40, 1, () => undefined);
+      await late.ready();
+      late.close();
+      expect(cluster.nodes.map(({ pid }) => pid)).toEqual(before);
+      for (const { status } of cluster.nodes) expect(status?.residentBytes).toBeLessThan(400 << 20);
+      expect(await cluster.finish()).toEqual([]);
+    },
+  );
+});
 
 function clientsOf(
   cluster: FaultCluster,
@@ -208,67 +217,69 @@ test(
   },
 );
 
-test(
-  `huge values and a client that never reads do not affect other clients (seed ${seed})`,
-  soak,
-  async () => {
-    const cluster = await started();
-    let stored = 0;
-    const writer = clientsOf(cluster, 40, 1, (_, id) => {
-      stored = Math.max(stored, id);
-    });
-    await writer.ready();
-    const large = 'x'.repeat(256 << 10);
-    for (let attempt = 0; stored < 1; attempt++) {
-      writer.send('put', attempt % 2, [40, 1, 901, large]);
-      for (let waits = 0; waits < 50 && stored < 1; waits++) await pause(20);
-    }
-    expect(() => writer.send('put', 0, [40, 2, 901, 'x'.repeat(65 << 20)])).toThrow();
-    // This client connects to the replicas and never reads, while a second connection keeps sending
-    // its requests.
-    const replicas = cluster.nodes.filter(({ identity }) => identity.role === 'replica');
-    const greedy = replicas.map(({ identity, address }) => {
-      const peer = rawPeer(address, hello(cluster, identity.name, {}));
-      peer.socket.removeAllListeners('data');
-      peer.socket.pause();
-      return peer;
-    });
-    const { topology, plan } = cluster.supervisor;
-    const requester = new ClientConnection({
-      topology,
-      plan,
-      addresses: () =>
-        cluster.supervisor.addresses.map((address, index) =>
-          replicas.some(({ identity }) => identity.index === index) ? null : address,
-        ),
-      role: 'client',
-      first: 60,
-      count: 1,
-      token: 'stranger',
-      onAnswer: () => undefined,
-      limits: defaultRuntimeLimits,
-      dial: cluster.supervisor.dial,
-      clock: systemClock,
-      prng: Prng.fromSeed(60),
-      defer: null,
-    });
-    const areCutOff = (): boolean =>
-      replicas.every(
-        ({ identity }) => (cluster.node(identity.name).status?.counters.cutOff ?? 0) > 0,
-      );
-    for (let id = 1; !areCutOff(); id++) {
-      for (const member of [0, 1]) requester.send('get', member, [60, id, 901]);
-      await pause(20);
-    }
-    for (const { socket } of greedy) socket.destroy();
-    requester.close();
-    writer.close();
-    await cluster.progress();
-    for (const { status } of cluster.nodes) expect(status?.residentBytes).toBeLessThan(600 << 20);
-    expect(cluster.events).toEqual([]);
-    expect(await cluster.finish()).toEqual([]);
-  },
-);
+describe.each(engineTiers)('on %s', (engines, tier) => {
+  test(
+    `huge values and a client that never reads do not affect other clients (seed ${seed})`,
+    tier,
+    async () => {
+      const cluster = await started(engines);
+      let stored = 0;
+      const writer = clientsOf(cluster, 40, 1, (_, id) => {
+        stored = Math.max(stored, id);
+      });
+      await writer.ready();
+      const large = 'x'.repeat(256 << 10);
+      for (let attempt = 0; stored < 1; attempt++) {
+        writer.send('put', attempt % 2, [40, 1, 901, large]);
+        for (let waits = 0; waits < 50 && stored < 1; waits++) await pause(20);
+      }
+      expect(() => writer.send('put', 0, [40, 2, 901, 'x'.repeat(65 << 20)])).toThrow();
+      // This client connects to the replicas and never reads, while a second connection keeps sending
+      // its requests.
+      const replicas = cluster.nodes.filter(({ identity }) => identity.role === 'replica');
+      const greedy = replicas.map(({ identity, address }) => {
+        const peer = rawPeer(address, hello(cluster, identity.name, {}));
+        peer.socket.removeAllListeners('data');
+        peer.socket.pause();
+        return peer;
+      });
+      const { topology, plan } = cluster.supervisor;
+      const requester = new ClientConnection({
+        topology,
+        plan,
+        addresses: () =>
+          cluster.supervisor.addresses.map((address, index) =>
+            replicas.some(({ identity }) => identity.index === index) ? null : address,
+          ),
+        role: 'client',
+        first: 60,
+        count: 1,
+        token: 'stranger',
+        onAnswer: () => undefined,
+        limits: defaultRuntimeLimits,
+        dial: cluster.supervisor.dial,
+        clock: systemClock,
+        prng: Prng.fromSeed(60),
+        defer: null,
+      });
+      const areCutOff = (): boolean =>
+        replicas.every(
+          ({ identity }) => (cluster.node(identity.name).status?.counters.cutOff ?? 0) > 0,
+        );
+      for (let id = 1; !areCutOff(); id++) {
+        for (const member of [0, 1]) requester.send('get', member, [60, id, 901]);
+        await pause(20);
+      }
+      for (const { socket } of greedy) socket.destroy();
+      requester.close();
+      writer.close();
+      await cluster.progress();
+      for (const { status } of cluster.nodes) expect(status?.residentBytes).toBeLessThan(600 << 20);
+      expect(cluster.events).toEqual([]);
+      expect(await cluster.finish()).toEqual([]);
+    },
+  );
+});
 
 test(
   'under tenfold overload it keeps replying, sheds load cheaply, and uses bounded memory',

@@ -6,9 +6,10 @@ import { join } from 'node:path';
 import { afterEach, describe, expect, test } from 'vitest';
 import type { DeploymentOptions } from '../../../src/runtime/supervisor/deployment-options.ts';
 import { systemClock } from '../../../src/wire/sockets.ts';
+import { type Engines, runningOn } from '../../dfir/support/binaries.ts';
 import { compiledPath } from '../../support/compiled.ts';
 import { root } from '../../support/files.ts';
-import { soak } from '../../support/tiers.ts';
+import { integration, soak } from '../../support/tiers.ts';
 import { isAlive } from '../support/cluster.ts';
 import { programOf } from '../support/values.ts';
 import { FaultCluster, pause } from './fault-cluster.ts';
@@ -24,9 +25,11 @@ afterEach(() => {
 
 async function started(
   path: string,
-  deployment: Partial<DeploymentOptions> = {},
+  engines: Engines,
+  settings: Partial<DeploymentOptions> = {},
 ): Promise<FaultCluster> {
   const program = programOf(readFileSync(join(root, path), 'utf8'), 'paxos');
+  const deployment = { ...settings, ...(await runningOn(engines, program)) };
   const options = { program, entry: nodeEntry, seed, clients: 12, network: false, deployment };
   current = new FaultCluster(options);
   await current.start();
@@ -54,14 +57,15 @@ async function killAndExpectNoReplies(
 }
 
 describe.each([
-  ['paxos', 'protocols/paxos.ir'],
-  ['a plan of paxos', 'test/data/runtime/paxos.plan.ir'],
-] as const)('%s', (_, path) => {
+  ['paxos', 'protocols/paxos.ir', 'node', soak],
+  ['a plan of paxos', 'test/data/runtime/paxos.plan.ir', 'node', soak],
+  ['a plan of paxos on both engines', 'test/data/runtime/paxos.plan.ir', 'both', integration],
+] as const)('%s', (_, path, engines, tier) => {
   test(
     `keeps replying and loses or repeats no write when each process is killed (seed ${seed})`,
-    soak,
+    tier,
     async () => {
-      const cluster = await started(path);
+      const cluster = await started(path, engines);
       await cluster.progress();
       for (const { identity, pid } of cluster.nodes) {
         cluster.signal(identity.name, 'SIGKILL');
@@ -77,10 +81,10 @@ describe.each([
 
   test(
     `stops replying while two members of a role are down, then recovers (seed ${seed})`,
-    soak,
+    tier,
     async () => {
       const restart = { backoffMs: 1600, backoffMaxMs: 1600, healthyMs: 1 };
-      const cluster = await started(path, { restart });
+      const cluster = await started(path, engines, { restart });
       await cluster.progress();
       for (const kind of ['acceptor', 'proposer']) {
         const pair = [`${kind}:0`, `${kind}:1`];
@@ -95,9 +99,9 @@ describe.each([
 
   test(
     `loses no write when all processes are killed at once, three times (seed ${seed})`,
-    soak,
+    tier,
     async () => {
-      const cluster = await started(path);
+      const cluster = await started(path, engines);
       for (let time = 0; time < 3; time++) {
         await cluster.progress();
         for (const { identity } of cluster.nodes) cluster.signal(identity.name, 'SIGKILL');

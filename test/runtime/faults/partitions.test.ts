@@ -6,9 +6,10 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, test } from 'vitest';
 import { systemClock } from '../../../src/wire/sockets.ts';
+import { type Engines, runningOn } from '../../dfir/support/binaries.ts';
 import { compiledPath } from '../../support/compiled.ts';
 import { root } from '../../support/files.ts';
-import { soak } from '../../support/tiers.ts';
+import { integration, soak } from '../../support/tiers.ts';
 import { programOf } from '../support/values.ts';
 import { FaultCluster, pause } from './fault-cluster.ts';
 import { CLIENTS } from './fault-network.ts';
@@ -22,11 +23,12 @@ afterEach(() => {
   current = null;
 });
 
-async function started(path: string): Promise<FaultCluster> {
+async function started(path: string, engines: Engines): Promise<FaultCluster> {
   const program = programOf(readFileSync(join(root, path), 'utf8'), 'paxos');
   const options = { program, entry: nodeEntry, seed, clients: 12, network: true };
   // The long lease keeps the supervisor from killing paused or slow processes.
-  current = new FaultCluster({ ...options, deployment: { leaseMs: 600_000 } });
+  const deployment = { leaseMs: 600_000, ...(await runningOn(engines, program)) };
+  current = new FaultCluster({ ...options, deployment });
   await current.start();
   return current;
 }
@@ -41,14 +43,15 @@ function halves(cluster: FaultCluster): readonly [readonly number[], readonly nu
 }
 
 describe.each([
-  ['paxos', 'protocols/paxos.ir'],
-  ['a plan of paxos', 'test/data/runtime/paxos.plan.ir'],
-] as const)('%s', (_, path) => {
+  ['paxos', 'protocols/paxos.ir', 'node', soak],
+  ['a plan of paxos', 'test/data/runtime/paxos.plan.ir', 'node', soak],
+  ['a plan of paxos on both engines', 'test/data/runtime/paxos.plan.ir', 'both', integration],
+] as const)('%s', (_, path, engines, tier) => {
   test(
     `stays correct on a faulty network and recovers when it heals (seed ${seed})`,
-    soak,
+    tier,
     async () => {
-      const cluster = await started(path);
+      const cluster = await started(path, engines);
       const { network } = cluster;
       await cluster.progress();
       const [minority, majority] = halves(cluster);
@@ -96,9 +99,9 @@ describe.each([
 
   test(
     `a replica that crashed behind a partition catches up and can reply alone (seed ${seed})`,
-    soak,
+    tier,
     async () => {
-      const cluster = await started(path);
+      const cluster = await started(path, engines);
       const { network } = cluster;
       await cluster.progress();
       const [minority, majority] = halves(cluster);
@@ -117,9 +120,9 @@ describe.each([
 
   test(
     `a paused leader is replaced, and does no harm when it resumes (seed ${seed})`,
-    soak,
+    tier,
     async () => {
-      const cluster = await started(path);
+      const cluster = await started(path, engines);
       await cluster.progress();
       const proposers = cluster.nodes.filter(({ identity }) =>
         identity.role.startsWith('proposer'),

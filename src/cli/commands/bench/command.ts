@@ -11,6 +11,7 @@ import { makeFolder } from '../../../runtime/make-folder.ts';
 import type { Context } from '../../context.ts';
 import { EXIT, type ExitStatus } from '../../exit-status.ts';
 import { errorDocument, reportFailure } from '../../failure.ts';
+import { obtainBinaries } from '../../input/dfir-engine.ts';
 import { checkWritable, writeAtomically } from '../../input/files.ts';
 import { obtainPlan } from '../../input/obtain-plan.ts';
 import { benchFolder } from '../../input/saved-runs.ts';
@@ -23,7 +24,7 @@ import { Countdown, localHost } from '../../terminal/measurement-host.ts';
 import { benchDeployed } from './deployed.ts';
 import { type BenchFlags, readBenchFlags } from './options.ts';
 
-/** The longest default run, including the optimizer. It leaves time to stop within 3 minutes. */
+/** The longest default run, with the optimizer but without cargo. It must stop within 3 minutes. */
 const defaultBudgetMs = 165_000;
 
 export async function benchCommand(
@@ -62,6 +63,11 @@ export async function benchCommand(
   if ((plan.original.workload?.commands.length ?? 0) === 0) {
     return fail(`${file} has no commands to send; add a \`workload\` block`, EXIT.input);
   }
+  const spentMs = performance.now() - began;
+  const { engine, deployment } = options.value;
+  const programs = [plan.original, plan.program];
+  const binaryOf = await obtainBinaries(context, engine, programs, deployment.functionsFile);
+  if (binaryOf.kind === 'err') return reportFailure(terminal, binaryOf.error, flags.json);
   const folder = flags.folder ?? freshFolder(plan.original.name);
   try {
     makeFolder(folder);
@@ -71,8 +77,8 @@ export async function benchCommand(
   const isDefault = flags.repeats === undefined && flags.duration === undefined;
   const settings = {
     ...options.value,
-    budgetMs: isDefault ? defaultBudgetMs - (performance.now() - began) : Number.POSITIVE_INFINITY,
-    deployment: { ...options.value.deployment, folder },
+    budgetMs: isDefault ? defaultBudgetMs - spentMs : Number.POSITIVE_INFINITY,
+    deployment: { ...deployment, folder, binaryOf: binaryOf.value },
   };
   const interrupt = watchInterrupts(terminal, null, 'stopping all processes');
   try {
@@ -91,7 +97,7 @@ export async function benchCommand(
 async function measure(
   { terminal }: Context,
   plan: LoadedPlan,
-  settings: CapacitySettings,
+  settings: CapacitySettings & Pick<BenchDocument, 'engine'>,
   signal: AbortSignal,
 ): Promise<BenchDocument | null> {
   const programs = new Map([
@@ -100,7 +106,7 @@ async function measure(
   ]);
   const countdown = new Countdown(terminal);
   const host = localHost(signal, countdown.step);
-  const { deployment } = settings;
+  const { deployment, engine } = settings;
   // A deployment resumes from the data in its folder, which would contradict the new history.
   const removeData = (): void => {
     for (const name of programs.keys()) {
@@ -113,7 +119,11 @@ async function measure(
     const run = await measureCapacity(programs, settings, host);
     const comparison = compare(run, host.cores);
     if (comparison === null) return null;
-    return benchDocument(plan.document, run, comparison, { ...deployment, cores: host.cores });
+    return benchDocument(plan.document, run, comparison, {
+      ...deployment,
+      engine,
+      cores: host.cores,
+    });
   } finally {
     countdown.end();
     removeData();

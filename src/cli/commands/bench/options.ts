@@ -11,6 +11,7 @@ import {
 } from '../../../runtime/supervisor/deployment-options.ts';
 import { type Failure, inputError } from '../../failure.ts';
 import type { PlanFlags } from '../../input/obtain-plan.ts';
+import { type Engine, engineOption, readEngine } from '../../options/engine.ts';
 import {
   functionsOption,
   machinesOption,
@@ -34,6 +35,7 @@ const localOnly = [
   'machines',
   'routeClients',
   'model',
+  'engine',
   'batching',
   'durability',
   'cap',
@@ -64,7 +66,7 @@ the same share of a core. The default run takes at most 3 minutes.
     .addOption(modelOption())
     .optionsGroup('Processes:')
     .addOption(functionsOption())
-    .option('--engine <engine>', 'execution engine: node', 'node')
+    .addOption(engineOption())
     .option('--batching <kind>', 'tick or none, as in `run`', defaultDeploymentOptions.batching)
     .option(
       '--durability <kind>',
@@ -112,6 +114,7 @@ export interface BenchFlags extends PlanFlags {
 }
 
 export interface BenchOptions extends Omit<CapacitySettings, 'budgetMs' | 'deployment'> {
+  readonly engine: Engine;
   readonly deployment: Omit<DeploymentOptions, 'folder'>;
 }
 
@@ -128,9 +131,9 @@ export async function readBenchFlags(flags: BenchFlags): Promise<Result<BenchOpt
       optional(text, (given) => readInteger(flag, given, min, max)),
       null,
     );
-  take(oneOf('engine', flags.engine, ['node']), 'node');
   const percent = integer('--cap', flags.cap, 1, 100);
   const options: BenchOptions = {
+    engine: take(readEngine(flags.engine), 'node'),
     share: percent === null ? null : percent / 100,
     clients: integer('--clients', flags.clients, 1, 100_000),
     windowMs: 1000 * (integer('--duration', flags.duration, 1, 100_000) ?? defaultWindowSeconds),

@@ -5,6 +5,7 @@
 import { join } from 'node:path';
 import { counted } from '../../../base/counted.ts';
 import type { Diagnostic } from '../../../base/diagnostic.ts';
+import { wireTopology } from '../../../exec/topology.ts';
 import type { Program } from '../../../ir/program.ts';
 import { machinesOf } from '../../../ir/size.ts';
 import type { DeploymentEvent } from '../../../runtime/supervisor/deployment-options.ts';
@@ -12,8 +13,10 @@ import { Supervisor } from '../../../runtime/supervisor/supervisor.ts';
 import type { Context } from '../../context.ts';
 import { EXIT, type ExitStatus } from '../../exit-status.ts';
 import { errorDocument, inputError, reportFailure } from '../../failure.ts';
+import { obtainEngine } from '../../input/dfir-engine.ts';
 import { readDeployable } from '../../input/read-program.ts';
 import { commandMessages } from '../../messages.ts';
+import { nodesOnDfir } from '../../options/engine.ts';
 import { describeSystemError } from '../../system-error.ts';
 import { watchShutdown } from '../../terminal/shutdown.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
@@ -44,6 +47,12 @@ export async function runCommand(
   const http = port === null ? null : prepareHttp(read.value, port, functions);
   if (http?.kind === 'err') return reportFailure(terminal, http.error, flags.json);
   const startHttp = http?.value ?? null;
+  const onDfir = nodesOnDfir(options.value.engine, wireTopology(program, functions).nodes);
+  if (onDfir.kind === 'err')
+    return reportFailure(terminal, inputError(...onDfir.error), flags.json);
+  const binary =
+    onDfir.value.size === 0 ? null : await obtainEngine(context, program, deployment.functionsFile);
+  if (binary?.kind === 'err') return reportFailure(terminal, binary.error, flags.json);
   const folder = options.value.folder ?? freshFolder(program.name);
   const events: DeploymentEvent[] = [];
   let supervisor: Supervisor;
@@ -52,6 +61,7 @@ export async function runCommand(
       ...deployment,
       folder,
       origin: read.value,
+      binaryOf: (_, { name }) => (binary !== null && onDfir.value.has(name) ? binary.value : null),
       onEvent: (event) => {
         events.push(event);
         terminal.err.write(`${[event.node, event.kind].join(' ').trim()}: ${event.text}\n`);

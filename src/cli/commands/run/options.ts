@@ -7,6 +7,7 @@ import {
   defaultDeploymentOptions,
 } from '../../../runtime/supervisor/deployment-options.ts';
 import { type Failure, inputError } from '../../failure.ts';
+import { type EngineMix, engineOption, readEngineMix } from '../../options/engine.ts';
 import { addRuntimeOptions, type RuntimeFlags, readRuntimeFlags } from '../../options/runtime.ts';
 import { functionsOption, setOption } from '../../options/shared.ts';
 import { oneOf, optional, readInteger } from '../../options/values.ts';
@@ -22,10 +23,11 @@ one process, and the processes communicate over loopback.
 
   optimize run paxos.ir --http 8080
   optimize run plan.json --load 64 --for 10
+  optimize run plan.json --engine dfir
   optimize run latest --transport unix --durability each`,
     )
     .argument('<plan>', 'a plan, a program, or latest')
-    .option('--engine <engine>', 'execution engine: node', 'node')
+    .addOption(engineOption('; `dfir=ROLE,NODE` leaves the other nodes on Node.js'))
     .option('--transport <kind>', 'tcp or unix', 'tcp')
     .option('--port <n>', 'first of the consecutive ports to listen on (default: any free ports)')
     .option('--http <port>', 'also serve requests as HTTP and JSON on this loopback port')
@@ -51,6 +53,7 @@ export interface RunFlags extends RuntimeFlags {
 
 export interface RunOptions {
   readonly deployment: Omit<DeploymentOptions, 'folder' | 'onEvent'>;
+  readonly engine: EngineMix;
   readonly folder: string | null;
   /** The gateway's port, or null for no gateway. Port 0 is any free one. */
   readonly http: number | null;
@@ -61,7 +64,7 @@ export interface RunOptions {
 }
 
 export async function readRunFlags(flags: RunFlags): Promise<Result<RunOptions, Failure>> {
-  const engine = oneOf('engine', flags.engine, ['node'] as const);
+  const engine = readEngineMix(flags.engine);
   const transport = oneOf('transport', flags.transport, ['tcp', 'unix'] as const);
   const port = optional(flags.port, (text) => readInteger('--port', text, 1, 65_535));
   const http = optional(flags.http, (text) => readInteger('--http', text, 0, 65_535));
@@ -90,6 +93,7 @@ export async function readRunFlags(flags: RunFlags): Promise<Result<RunOptions, 
       // The load must stay within the first half of the ids, since gateways have the second.
       clients: Math.max(settings.clients, 2 * (load.value ?? 0)),
     },
+    engine: engine.value,
     folder: flags.folder ?? null,
     http: http.value,
     forMs: seconds.value === null ? null : seconds.value * 1000,
