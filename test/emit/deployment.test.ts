@@ -59,8 +59,8 @@ const deployment = describeDeployment(
 );
 const files = kubernetesFiles(deployment, { namespace: null, rate: 4000, storage: '1Gi' });
 
-function manifests<T>(kind: string): readonly T[] {
-  return Object.entries(files)
+function manifests<T>(kind: string, from = files): readonly T[] {
+  return Object.entries(from)
     .filter(([path]) => path.startsWith('manifests/'))
     .flatMap(([, text]) => parseAllDocuments(text, { version: '1.1' }).map((each) => each.toJS()))
     .filter((manifest) => manifest.kind === kind);
@@ -163,4 +163,22 @@ test('each Compose service mounts its own volume and credentials', () => {
     ]);
   }
   expect(yaml + Object.values(files).join('')).not.toContain('ca.key');
+});
+
+test('on DFIR, nodes start the binary without a plan, and gateways stay on Node.js', () => {
+  const compiled = { ...deployment, isCompiled: true };
+  const { services } = parse(composeFiles(compiled, '7:8')['compose.yaml'] ?? '');
+  const onKubernetes = kubernetesFiles(compiled, { namespace: null, rate: 4000, storage: '1Gi' });
+  const starts = [
+    ...Object.values<{ entrypoint?: string[]; command: string[] }>(services).map(
+      ({ entrypoint = [], command }) => [...entrypoint, ...command],
+    ),
+    ...manifests<StatefulSet>('StatefulSet', onKubernetes).map(({ spec }) => {
+      const { command = [], args = [] } = spec?.template.spec?.containers[0] ?? {};
+      return [...command, ...args];
+    }),
+  ];
+  expect(new Set(starts.map((argv) => argv.slice(0, 2).join(' ')))).toEqual(
+    new Set(['/app/compart-node --peers=peers.json', 'gateway plan.json']),
+  );
 });
