@@ -245,6 +245,15 @@ test('statics, parameters, functions, members and `me` have their declared value
   expect(node.settle(message('in', 7, 0))).toEqual(['out@0(0, 7)']);
 });
 
+test('a static table with a lattice column holds in every tick', () => {
+  const program = roleOf(`
+  static limit(k: int, high: max<int>) { (0, 1), (0, 4) }
+  out@p(x, high) :~ ping(x), limit(_, high), left(p)
+`);
+  const node = runnerOf(program, 'n');
+  for (const x of [1, 2]) expect(node.settle(message('ping', x))).toEqual([`out@0(${x}, 4)`]);
+});
+
 test('a tick does not modify its input state, and equal states have equal keys', () => {
   const code = codeOf(voting, 'leader');
   const start = initialState(code, 0);

@@ -133,8 +133,9 @@ function slotTables(plan: RolePlan, slot: number, make: MakeTable): SlotTables {
   const isRecursive = plan.strata.some(
     (stratum) => stratum.recursive && stratum.slots.includes(slot),
   );
+  const isStatic = [...layout.statics, ...layout.members].some((each) => each.slot === slot);
   if (plan.isLattice[slot] === true) {
-    const derived = make(`${name} before merging`, slot, 'next');
+    const derived = make(`${name} before merging`, slot, isStatic ? 'given' : 'next');
     const holds = make(name, slot, 'none', { isRecursive });
     if (!plan.carried.has(slot))
       return { holds, derived, nextDerived: derived, nextHolds: derived };
@@ -142,7 +143,6 @@ function slotTables(plan: RolePlan, slot: number, make: MakeTable): SlotTables {
     const nextHolds = make(`${name} in the next tick`, slot, 'none');
     return { holds, derived, nextDerived, nextHolds };
   }
-  const isStatic = [...layout.statics, ...layout.members].some((each) => each.slot === slot);
   const stableOf = Array.from(layout.stable).find(([, stable]) => stable === slot)?.[0];
   const isGiven = isStatic || (stableOf !== undefined && plan.carried.has(stableOf));
   const carry: Carry = isGiven
