@@ -31,7 +31,7 @@ const libraryLayers: Readonly<Record<string, readonly string[]>> = {
   'src/client': inSrc('base ir exec wire'),
   'src/gateway': inSrc('base exec wire client runtime'),
   'src/runtime': inSrc('base ir plan exec wire'),
-  'src/dfir': inSrc('base ir exec wire runtime'),
+  'src/dfir': inSrc('base ir syntax plan exec wire runtime'),
   'src/migrate': inSrc('base ir syntax plan certify exec wire runtime'),
   'src/measure': inSrc('base ir plan exec sim verify wire client runtime'),
 };

@@ -232,18 +232,19 @@ function defineEmit(program: Command, context: Context, record: RecordStatus): v
     .command('emit')
     .summary('write a plan as a program, a diagram or a deployment')
     .description(
-      `Writes a plan as a program, as JSON, as a diagram, or as a folder that deploys it.
+      `Writes a plan as a program, as JSON, as a diagram, as a Rust project, or as a folder that deploys it.
 
   optimize emit plan.json --target ir > paxos.plan.ir
   optimize emit plan.json --target svg --out diagrams
   optimize emit latest --target mermaid
   optimize emit plan.json --target client --out src
+  optimize emit plan.json --target dfir --out paxos-rs
   optimize emit plan.json --target kubernetes --out deploy`,
     )
-    .argument('<plan>', 'a plan, or latest; for client and service, also a program')
+    .argument('<plan>', 'a plan, or latest; for client, service and dfir, also a program')
     .requiredOption(
       '-t, --target <target>',
-      'ir, json, dot, mermaid, svg, client, service, kubernetes or compose',
+      'ir, json, dot, mermaid, svg, client, service, dfir, kubernetes or compose',
     )
     .option('-o, --out <folder>', 'write into this folder instead of to stdout')
     .optionsGroup('For kubernetes and compose:')

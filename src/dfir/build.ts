@@ -18,7 +18,13 @@ import { makeFolder } from '../runtime/make-folder.ts';
 import { crateFiles, lockFile } from './crate-files.ts';
 import { manifestOf } from './manifest.ts';
 import { dfirMessages } from './messages.ts';
-import { cargoManifest, externsPath, type Files, generateSources, rustVersionMin } from './project.ts';
+import {
+  cargoManifest,
+  externsPath,
+  type Files,
+  generateSources,
+  rustVersionMin,
+} from './project.ts';
 
 export interface BuildOptions {
   /** The folder of the cache. It is created if it is missing. */
@@ -42,7 +48,10 @@ export type Built = Result<{ readonly binary: string }, BuildFailure>;
 /** Returns the path of a binary that runs any node of the program under a supervisor. */
 export function buildEngine(program: Program, options: BuildOptions): Promise<Built> {
   const manifest = manifestOf(program);
-  return buildSources(generateSources(program, { manifest, externs: options.externs?.text }), options);
+  return buildSources(
+    generateSources(program, { manifest, externs: options.externs?.text }),
+    options,
+  );
 }
 
 /** Builds a project with these files in `src`. */
@@ -52,8 +61,14 @@ export async function buildSources(sources: Files, options: BuildOptions): Promi
   const cratesName = `crates-${digestOf(crates)}`;
   const manifestOfCargo = (binary: string): string =>
     cargoManifest(binary, `../${cratesName}`) +
-    (isOptimized ? '' : '\n[profile.release.package.compart-node]\nopt-level = 0\noverflow-checks = true\n');
-  const files = new Map([...sources, ['Cargo.lock', lockFile()], ['Cargo.toml', manifestOfCargo('')]]);
+    (isOptimized
+      ? ''
+      : '\n[profile.release.package.compart-node]\nopt-level = 0\noverflow-checks = true\n');
+  const files = new Map([
+    ...sources,
+    ['Cargo.lock', lockFile()],
+    ['Cargo.toml', manifestOfCargo('')],
+  ]);
   const name = `node_${digestOf(files)}`;
   const binary = join(cache, 'bin', name);
   if (existsSync(binary)) return ok({ binary });
@@ -66,17 +81,23 @@ export async function buildSources(sources: Files, options: BuildOptions): Promi
     writeOnce(join(cache, cratesName), crates);
     writeOnce(project, files.set('Cargo.toml', manifestOfCargo(name)));
     options.onBuild?.(readdirSync(dirname(binary)).length === 0);
-    const output = await cargo(['build', '--release', '--locked', '--quiet', '--target-dir', target], project);
+    const output = await cargo(
+      ['build', '--release', '--locked', '--quiet', '--target-dir', target],
+      project,
+    );
     // Another process may have built the same binary, and removed the project, in the meantime.
     if (existsSync(binary)) return ok({ binary });
     if (output !== null) return buildFailure(output, project, options.externs);
     renameSync(join(target, 'release', name), binary);
-    for (const path of [project, ...filesOfBuild(target, name)]) rmSync(path, { recursive: true, force: true });
+    for (const path of [project, ...filesOfBuild(target, name)])
+      rmSync(path, { recursive: true, force: true });
     return ok({ binary });
   } catch (thrown) {
     if (!(thrown instanceof Error && 'syscall' in thrown)) throw thrown;
     if (existsSync(binary)) return ok({ binary });
-    return failure(dfirMessages.report('CF0074', undefined, { folder: cache, problem: thrown.message }));
+    return failure(
+      dfirMessages.report('CF0074', undefined, { folder: cache, problem: thrown.message }),
+    );
   }
 }
 
@@ -114,19 +135,28 @@ function filesOfBuild(target: string, name: string): readonly string[] {
 /** Runs cargo. Returns null if it succeeds, and its error output otherwise. */
 function cargo(args: readonly string[], cwd: string): Promise<string | null> {
   return new Promise((resolve) => {
-    execFile('cargo', ['--color', 'never', ...args], { cwd, maxBuffer: 2 ** 28 }, (error, _, stderr) =>
-      resolve(error === null ? null : stderr || error.message),
+    execFile(
+      'cargo',
+      ['--color', 'never', ...args],
+      { cwd, maxBuffer: 2 ** 28 },
+      (error, _, stderr) => resolve(error === null ? null : stderr || error.message),
     );
   });
 }
 
 function buildFailure(text: string, project: string, externs: Source | undefined): Built {
   const lines = text.split('\n').filter((line) => line.trim() !== '');
-  const first = Math.max(0, lines.findIndex((line) => line.startsWith('error')));
+  const first = Math.max(
+    0,
+    lines.findIndex((line) => line.startsWith('error')),
+  );
   const output = lines.slice(first, first + 12);
   if (externs === undefined || !output.some((line) => line.includes(`--> ${externsPath}`))) {
     return failure(dfirMessages.report('CF0071', undefined, { project, output }));
   }
   const own = output.map((line) => line.replace(externsPath, externs.name));
-  return err({ isInput: true, diagnostic: dfirMessages.report('CF0073', undefined, { file: externs.name, output: own }) });
+  return err({
+    isInput: true,
+    diagnostic: dfirMessages.report('CF0073', undefined, { file: externs.name, output: own }),
+  });
 }

@@ -8,16 +8,18 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { Files } from './project.ts';
 
 const folder = fileURLToPath(new URL('../dfir/crates', import.meta.url));
 
 /** Returns the files of the crates `flow` and `host`, by their paths from the folder of both. */
-export function crateFiles(): Files {
+export function crateFiles(): ReadonlyMap<string, string> {
   const paths = ['flow', 'host'].flatMap((crate) => {
     const sources = readdirSync(join(folder, crate, 'src'), { recursive: true, encoding: 'utf8' });
     const modules = sources.filter((path) => path.endsWith('.rs')).sort();
-    return [`${crate}/Cargo.toml`, ...modules.map((path) => `${crate}/src/${path.replaceAll(sep, '/')}`)];
+    return [
+      `${crate}/Cargo.toml`,
+      ...modules.map((path) => `${crate}/src/${path.replaceAll(sep, '/')}`),
+    ];
   });
   return new Map(paths.map((path) => [path, readFileSync(join(folder, path), 'utf8')]));
 }

@@ -35,24 +35,48 @@ const functions: ExternalFunctions = {
   owner: (x) => Math.abs(Number(x)),
 };
 
-test(`the examples of the reference, values and recursions (seed ${seed})`, integration, async () => {
-  const prng = Prng.fromSeed(seed);
-  const examples = codeBlocks('docs/language.md')
-    .filter(({ info, text }) => info.join(' ') === 'ir' && !text.includes('import "'))
-    .map(({ text }, number): Case => ({ name: `example ${number}`, program: programOf(text), scripts: [] }))
-    .filter(({ program }) => !hasExterns(program));
-  const own = [{ ...caseOf('values.ir'), functions, externs: read('values.rs') }, caseOf('recursions.ir')];
-  for (const its of examples) addRandomRuns(its, 10, prng);
-  for (const its of own) addRandomRuns(its, 100, prng);
-  expect(examples.length).toBeGreaterThan(15);
-  expect(await expectSameEffects([...own, ...examples])).toBeGreaterThan(50_000);
-});
+test(
+  `the examples of the reference, values and recursions (seed ${seed})`,
+  integration,
+  async () => {
+    const prng = Prng.fromSeed(seed);
+    const examples = codeBlocks('docs/language.md')
+      .filter(({ info, text }) => info.join(' ') === 'ir' && !text.includes('import "'))
+      .map(
+        ({ text }, number): Case => ({
+          name: `example ${number}`,
+          program: programOf(text),
+          scripts: [],
+        }),
+      )
+      .filter(({ program }) => !hasExterns(program));
+    const own = [
+      { ...caseOf('values.ir'), functions, externs: read('values.rs') },
+      caseOf('recursions.ir'),
+    ];
+    for (const its of examples) addRandomRuns(its, 10, prng);
+    for (const its of own) addRandomRuns(its, 100, prng);
+    expect(examples.length).toBeGreaterThan(15);
+    expect(await expectSameEffects([...own, ...examples])).toBeGreaterThan(50_000);
+  },
+);
 
 test('a node goes on after a request that exceeds a limit', integration, async () => {
   const its = caseOf('limits.ir');
-  const request = (channel: string, value: Value): readonly NodeInput[] => [{ kind: 'message', channel, fact: [value] }];
-  const limits = { factsPerTickMax: 50, factsHeldMax: 50, joinStepsMax: 500, settleTicksMax: 10_000 };
-  const excessive = [request('count', 99), request('defer', 99), request('square', [1, 2, 3, 4, 5, 6, 7, 8, 9, 10])];
+  const request = (channel: string, value: Value): readonly NodeInput[] => [
+    { kind: 'message', channel, fact: [value] },
+  ];
+  const limits = {
+    factsPerTickMax: 50,
+    factsHeldMax: 50,
+    joinStepsMax: 500,
+    settleTicksMax: 10_000,
+  };
+  const excessive = [
+    request('count', 99),
+    request('defer', 99),
+    request('square', [1, 2, 3, 4, 5, 6, 7, 8, 9, 10]),
+  ];
   const faults: (string | undefined)[] = [];
   for (const onFault of ['skip', 'stop'] as const) {
     const code = codeOf(its.program, 'server', { limits: { ...limits, onFault } });
@@ -63,12 +87,20 @@ test('a node goes on after a request that exceeds a limit', integration, async (
       faults.push(fault?.kind ?? `skipped ${skipped[0]?.kind}`);
       if (fault !== null) continue;
       const expiry = [{ kind: 'expiry', site: 0, fact: [1] }] as const;
-      const later = [request('keep', 3), expiry, request('count', 5), request('defer', 5), request('square', [1, 2])];
-      for (const after of later) expect(script.batch(after).ticks.flatMap(({ outbox }) => outbox)).not.toEqual([]);
+      const later = [
+        request('keep', 3),
+        expiry,
+        request('count', 5),
+        request('defer', 5),
+        request('square', [1, 2]),
+      ];
+      for (const after of later)
+        expect(script.batch(after).ticks.flatMap(({ outbox }) => outbox)).not.toEqual([]);
     }
   }
   const endless = ['never-settles', 'tick-limit'];
-  const diverges = (prefix: string): readonly string[] => excessive.map(() => `${prefix}tick-diverges`);
+  const diverges = (prefix: string): readonly string[] =>
+    excessive.map(() => `${prefix}tick-diverges`);
   expect(faults).toEqual([...diverges('skipped '), ...endless, ...diverges(''), ...endless]);
   await expectSameEffects([its]);
 });

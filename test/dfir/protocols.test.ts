@@ -32,7 +32,12 @@ function recorder(its: Case, prng: Prng): EvaluatorFactory {
       } while (!script.machine.settled);
       return { ticks, skipped: [], fault: null };
     };
-    return { evaluate, durableFacts: () => script.inspect(), newlyArmed: () => [], isArmed: () => false };
+    return {
+      evaluate,
+      durableFacts: () => script.inspect(),
+      newlyArmed: () => [],
+      isArmed: () => false,
+    };
   };
 }
 

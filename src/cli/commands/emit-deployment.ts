@@ -9,9 +9,7 @@ import { counted } from '../../base/counted.ts';
 import { sha256 } from '../../base/digest.ts';
 import { rate as rateText } from '../../base/figures.ts';
 import { err, ok, type Result } from '../../base/result.ts';
-import { crateFiles, lockFile } from '../../dfir/crate-files.ts';
-import { manifestOf } from '../../dfir/manifest.ts';
-import { cargoManifest, generateSources, rustVersionMin } from '../../dfir/project.ts';
+import { rustVersionMin, standaloneProject } from '../../dfir/project.ts';
 import { composeFiles } from '../../emit/compose.ts';
 import {
   type Deployment,
@@ -38,6 +36,7 @@ import { readEngine } from '../options/engine.ts';
 import { badValue, optional, type Parsed, readFunctionsFlag, readRate } from '../options/values.ts';
 import { field, nameList, reportStream, textOf, verdictLines } from '../report/common.ts';
 import type { Stream } from '../terminal/terminal.ts';
+import { describePlan } from './emit-dfir.ts';
 
 export type DeploymentTarget = 'kubernetes' | 'compose';
 
@@ -119,18 +118,11 @@ export async function emitDeployment(
 
 /** Returns the Cargo project that the image builds. */
 function engineFiles(plan: LoadedPlan, functionsFile: string | undefined): Result<Files, Failure> {
-  const { program, original, document } = plan;
-  const externs = readExterns(program, functionsFile);
+  const externs = readExterns(plan.program, functionsFile);
   if (externs.kind === 'err') return externs;
-  const manifest = manifestOf(program, { original, steps: document.trace });
-  const files = [
-    ...generateSources(program, { manifest, externs: externs.value?.text }),
-    ...Array.from(crateFiles(), ([path, text]) => [`crates/${path}`, text]),
-    ['Cargo.toml', cargoManifest(enginePaths.binary, 'crates')],
-    ['Cargo.lock', lockFile()],
-  ];
+  const files = standaloneProject(describePlan(plan), enginePaths.binary, externs.value?.text);
   return ok(
-    Object.fromEntries(files.map(([path, text]) => [`${enginePaths.project}/${path}`, text])),
+    Object.fromEntries([...files].map(([path, text]) => [`${enginePaths.project}/${path}`, text])),
   );
 }
 

@@ -20,6 +20,7 @@ import { readWithTypes } from '../input/read-program.ts';
 import { commandMessages } from '../messages.ts';
 import { unknownName } from '../options/values.ts';
 import { type DeploymentFlags, deploymentFlags, emitDeployment } from './emit-deployment.ts';
+import { emitDfir } from './emit-dfir.ts';
 
 export interface EmitFlags extends DeploymentFlags {
   readonly target: string;
@@ -27,10 +28,10 @@ export interface EmitFlags extends DeploymentFlags {
 
 const targets = ['ir', 'json', 'dot', 'mermaid', 'svg', 'client', 'service'] as const;
 type Target = (typeof targets)[number];
-const allTargets = [...targets, 'kubernetes', 'compose'] as const;
+const allTargets = [...targets, 'kubernetes', 'compose', 'dfir'] as const;
 
 /** Targets whose names are reserved but which are not implemented yet. */
-const plannedTargets = ['dfir', 'hydroscope'];
+const plannedTargets = ['hydroscope'];
 
 const extensions: Readonly<Record<Target, string>> = {
   ir: 'plan.ir',
@@ -55,8 +56,10 @@ export async function emitCommand(
   const stray = deploymentFlags.kubernetes
     .filter((flag) => flags[flag] !== undefined)
     .filter((flag) => !(isDeployment && deploymentFlags[target].includes(flag)))
+    .filter((flag) => !(target === 'dfir' && flag === 'functions'))
     .map((flag) => commandMessages.report('CF0041', undefined, { flag: `--${flag}`, target }));
   if (stray.length > 0) return reportFailure(terminal, inputError(...stray), false);
+  if (target === 'dfir') return emitDfir(context, file, flags);
   if (target === 'client' || target === 'service') {
     // A program can be deployed as it is, so its clients need no plan.
     const read = await readWithTypes(context, file, {});

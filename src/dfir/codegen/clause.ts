@@ -59,16 +59,28 @@ export function emitClause(context: RoleContext, plan: ClausePlan, name: string)
   const tables = plan.reads.map((slot) => tableOf(context, slot));
   if (plan.strategy === 'recompute' && !isRecursive) {
     const result = context.names.take(`${name} result`);
-    context.fields.push(`${result}: Recomputed<${headType(context, plan)}> = Recomputed::default();`);
-    body = [...(isIdle === '' ? body : block(`if !(${isIdle})`, body)), `db.${result}.replace(join);`];
-    const changes = ['db.context.is_first()', ...tables.map((each) => `${each.name}.has_changed()`)];
+    context.fields.push(
+      `${result}: Recomputed<${headType(context, plan)}> = Recomputed::default();`,
+    );
+    body = [
+      ...(isIdle === '' ? body : block(`if !(${isIdle})`, body)),
+      `db.${result}.replace(join);`,
+    ];
+    const changes = [
+      'db.context.is_first()',
+      ...tables.map((each) => `${each.name}.has_changed()`),
+    ];
     const staysEmpty = isIdle === '' ? [] : [`(${isIdle}) && db.${result}.is_empty()`];
     isIdle = [`!(${changes.join(' || ')})`, ...staysEmpty].join(' || ');
   }
   const target = targetOf(context, plan, name);
-  const when = plan.clause.kind === 'next' ? 'Next' : 'Now';
+  const when = plan.clause.kind === 'next' && !context.plan.isLattice[plan.slot] ? 'Next' : 'Now';
   const support = `Support::${when}${plan.strategy === 'event' ? 'Once' : ''}`;
-  const parameters = ['db: &Tables', ...(isRecursive ? ['round: Round'] : []), ...tables.map(parameterOf)];
+  const parameters = [
+    'db: &Tables',
+    ...(isRecursive ? ['round: Round'] : []),
+    ...tables.map(parameterOf),
+  ];
   const lines = [
     sourceComment(context, plan, '//'),
     `pub fn ${name}(`,
@@ -76,7 +88,11 @@ export function emitClause(context: RoleContext, plan: ClausePlan, name: string)
     ...block(`) -> Changes<${headType(context, plan)}>`, [
       ...tables.map((each) => `let ${each.name} = ${each.name}.read();`),
       ...(isIdle === '' ? [] : block(`if ${isIdle}`, ['return Changes::NONE;'])),
-      ...block(`db.${target}.derive(&db.context, ${plan.index}, ${support}, |join|`, [...body, 'Ok(())'], ')'),
+      ...block(
+        `db.${target}.derive(&db.context, ${plan.index}, ${support}, |join|`,
+        [...body, 'Ok(())'],
+        ')',
+      ),
     ]),
   ];
   const canFail = body.some((line) => line.includes('join.attempt('));
@@ -86,8 +102,12 @@ export function emitClause(context: RoleContext, plan: ClausePlan, name: string)
 
 function targetOf(context: RoleContext, plan: ClausePlan, name: string): string {
   const { kind, head } = plan.clause;
-  if (kind !== 'send') return tableOf(context, plan.slot).name;
-  if (plan.strategy === 'event') return defined(context.outboxes.get(head.relation), 'a channel').name;
+  if (kind !== 'send') {
+    const table = tableOf(context, plan.slot);
+    return kind === 'next' ? (table.next ?? table.name) : table.name;
+  }
+  if (plan.strategy === 'event')
+    return defined(context.outboxes.get(head.relation), 'a channel').name;
   const sent = context.names.take(`${name} sent`);
   const value = 'Relation::new("sent", Kind::Sent, &[|row| hash(row)])';
   context.fields.push(`${sent}: Relation<${headType(context, plan)}> = ${value};`);
@@ -103,7 +123,9 @@ function constraintsOf(context: RoleContext, plan: ClausePlan): readonly Constra
     if (goal.kind === 'absent') {
       return [...ofAtom(goal), ...goal.tests.map((test): Constraint => [test, null])];
     }
-    return [[{ kind: 'binary', operator: '==', left: variable(goal.variable), right: goal.value }, null]];
+    return [
+      [{ kind: 'binary', operator: '==', left: variable(goal.variable), right: goal.value }, null],
+    ];
   };
   return [
     ...plan.goals.flatMap(ofGoal),
@@ -133,7 +155,10 @@ function lacksFacts({ context, plan }: Emission): readonly string[] {
 }
 
 function fromScratch(emission: Emission): Evaluation {
-  return { idle: lacksFacts(emission), joins: joinAll(emission, emission.join(), emission.plan.goals) };
+  return {
+    idle: lacksFacts(emission),
+    joins: joinAll(emission, emission.join(), emission.plan.goals),
+  };
 }
 
 /** Emits one join per positive goal, from the facts that the previous round has added to it. */
@@ -176,7 +201,8 @@ function emitDeltaJoin(emission: Emission, { changed, start, steps, bounded }: D
   };
   const weighNegation = (args: readonly Expression[]): void => {
     invariant(changed.kind === 'absent', 'only a negation is weighed by its matches');
-    const exists = (view: View): string => `i32::from(${writer.exists({ ...changed, args }, view)})`;
+    const exists = (view: View): string =>
+      `i32::from(${writer.exists({ ...changed, args }, view)})`;
     weigh(`${exists('OLD')} - ${exists('NEW')}`);
   };
   if (start.kind === 'fact') {

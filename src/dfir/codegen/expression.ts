@@ -95,7 +95,8 @@ export function comparison(left: Code, operator: keyof typeof opposites, right: 
 
 /** Emits the conjunction of conditions. */
 export function allOf(conditions: readonly Code[]): string {
-  const isLoose = ({ form, negated }: Code): boolean => form === 'compound' && negated === undefined;
+  const isLoose = ({ form, negated }: Code): boolean =>
+    form === 'compound' && negated === undefined;
   const texts = conditions.map((each) => (isLoose(each) ? operand(each) : owned(each)));
   return texts.join(' && ') || 'true';
 }
@@ -113,9 +114,15 @@ export function emitExpression(expression: Expression, scope: Scope): Code {
     canFail ||= code.canFail;
     return code;
   };
-  const value = (text: string, form: Code['form'] = 'value'): Code => ({ text, type, form, canFail });
+  const value = (text: string, form: Code['form'] = 'value'): Code => ({
+    text,
+    type,
+    form,
+    canFail,
+  });
   const values = (items: readonly Expression[]): readonly string[] => items.map(of).map(owned);
-  if (isEmptyLiteral(expression)) return value(`${printRustType(type).replace('<', '::<')}::of([])`);
+  if (isEmptyLiteral(expression))
+    return value(`${printRustType(type).replace('<', '::<')}::of([])`);
   switch (expression.kind) {
     case 'int':
       return integer(expression.value, type);
@@ -131,7 +138,10 @@ export function emitExpression(expression: Expression, scope: Scope): Code {
       return value('db.context.me');
     case 'unary': {
       const inner = of(expression.operand);
-      return value(expression.operator === '!' ? negation(inner) : `-${operand(inner)}`, 'compound');
+      return value(
+        expression.operator === '!' ? negation(inner) : `-${operand(inner)}`,
+        'compound',
+      );
     }
     case 'binary':
       return emitBinary(of(expression.left), expression.operator, of(expression.right), type);

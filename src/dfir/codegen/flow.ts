@@ -10,7 +10,13 @@ import { at, defined } from '../../base/assert.ts';
 import type { Stratum } from '../../exec/codegen/plan/role-plan.ts';
 import { solutionsDiffer } from '../../exec/codegen/plan/solutions.ts';
 import type { ClauseCode } from './clause.ts';
-import { type RoleContext, relationOf, sourceComment, type Table, tableOf } from './role-context.ts';
+import {
+  type RoleContext,
+  relationOf,
+  sourceComment,
+  type Table,
+  tableOf,
+} from './role-context.ts';
 import { block, indent, type Lines, paragraphs } from './rust-source.ts';
 
 const eachTick = 'iter_ref(#tick)';
@@ -26,12 +32,16 @@ export function emitFlow(context: RoleContext, clauses: readonly ClauseCode[]): 
   });
   const ofKind = (kind: string): readonly ClauseCode[] =>
     clauses.filter((each) => each.plan.clause.kind === kind);
-  const titled = (title: Lines, lines: Lines): Lines => (lines.length > 0 ? [...title, ...lines] : []);
+  const titled = (title: Lines, lines: Lines): Lines =>
+    lines.length > 0 ? [...title, ...lines] : [];
   return paragraphs([
     ["tick = source_iter([()]) -> persist::<'static>() -> handoff();"],
     titled(
       ['// Inputs, static tables, and relations that are only carried from the previous tick.'],
-      given.map((table) => `${table.name} = ${eachTick} -> map(|_| db.${table.name}${seal(table)}) -> singleton();`),
+      given.map(
+        (table) =>
+          `${table.name} = ${eachTick} -> map(|_| db.${table.name}${seal(table)}) -> singleton();`,
+      ),
     ),
     ...strata,
     titled(
@@ -60,15 +70,16 @@ function emitSink(context: RoleContext, clause: ClauseCode, sink: string): Lines
   ];
 }
 
+/** Emits the node that applies the changes of some clauses to their common target. */
 function emitRelation(context: RoleContext, clauses: readonly ClauseCode[]): Lines {
   const first = at(clauses, 0);
-  const table = tableOf(context, first.plan.slot);
-  const { name } = table;
+  const name = first.target;
+  const sealed = seal(tableOf(context, first.plan.slot));
   if (clauses.length === 1) {
     return [
       sourceComment(context, first.plan, '//'),
       `${name} = ${operatorOf(context, first)}`,
-      `    -> map(|changes| db.${name}.apply(changes)${seal(table)}) -> singleton();`,
+      `    -> map(|changes| db.${name}.apply(changes)${sealed}) -> singleton();`,
     ];
   }
   return [
@@ -77,22 +88,30 @@ function emitRelation(context: RoleContext, clauses: readonly ClauseCode[]): Lin
       `${operatorOf(context, each)} -> ${name};`,
     ]),
     `${name} = union() -> fold(|| (), |_, changes| _ = db.${name}.apply(changes))`,
-    `    -> map(|()| db.${name}${seal(table)}) -> singleton();`,
+    `    -> map(|()| db.${name}${sealed}) -> singleton();`,
   ];
 }
 
 /** Emits a loop in which a `Round` circulates until the relations stop growing. */
-function emitRecursion(context: RoleContext, { slots }: Stratum, clauses: readonly ClauseCode[]): Lines {
+function emitRecursion(
+  context: RoleContext,
+  { slots }: Stratum,
+  clauses: readonly ClauseCode[],
+): Lines {
   const own = slots.map((slot) => tableOf(context, slot));
   const named = (part: string): string => context.names.take(`${at(own, 0).name} ${part}`);
-  const [state, base, entry, rounds, all, fixpoint] = 'recursion base entry round rounds fixpoint'.split(' ').map(named);
+  const [state, base, entry, rounds, all, fixpoint] = 'recursion base entry round rounds fixpoint'
+    .split(' ')
+    .map(named);
   const isPersisted = slots.every((slot) => context.plan.persisted.has(slot));
   context.fields.push(`${state}: Recursion = Recursion::new(${isPersisted});`);
   const recursive = clauses.filter(({ plan }) => context.recursive.has(plan));
   const others = clauses.filter((each) => !recursive.includes(each));
   const inputs = (kind: 'match' | 'absent'): string => {
     const goals = recursive.flatMap(({ plan }) => plan.goals);
-    const read = goals.flatMap((goal) => (goal.kind === kind && !slots.includes(goal.slot) ? [goal.slot] : []));
+    const read = goals.flatMap((goal) =>
+      goal.kind === kind && !slots.includes(goal.slot) ? [goal.slot] : [],
+    );
     return `&[${[...new Set(read)].map((slot) => `*#${tableOf(context, slot).name}`).join(', ')}]`;
   };
   const relations = `&[${own.map(({ name }) => `&db.${name}`).join(', ')}]`;
@@ -121,7 +140,11 @@ function emitRecursion(context: RoleContext, { slots }: Stratum, clauses: readon
           [
             `${entry} -> batch() -> ${rounds};`,
             `${rounds} = union() -> tee();`,
-            ...block(`${rounds} -> filter_map(|round|`, [...steps, advance], `) -> defer_tick() -> ${rounds};`),
+            ...block(
+              `${rounds} -> filter_map(|round|`,
+              [...steps, advance],
+              `) -> defer_tick() -> ${rounds};`,
+            ),
           ],
           ';',
         ),
@@ -130,30 +153,49 @@ function emitRecursion(context: RoleContext, { slots }: Stratum, clauses: readon
       ';',
     ),
     `${fixpoint} = ${all} -> all_iterations() -> fold(|| (), |_, _| ()) -> handoff();`,
-    ...own.map(({ name }) => `${name} = iter_ref(#${fixpoint}) -> map(|_| db.${name}.seal_fixpoint()) -> singleton();`),
+    ...own.map(
+      ({ name }) =>
+        `${name} = iter_ref(#${fixpoint}) -> map(|_| db.${name}.seal_fixpoint()) -> singleton();`,
+    ),
   ];
 }
 
 function emitCarry(context: RoleContext, clauses: readonly ClauseCode[]): Lines {
   const { plan, tables } = context;
   const flags = plan.clauses.filter(
-    (each) => each.clause.kind === 'next' && !context.clauses.includes(each) && tables.has(each.slot),
+    (each) =>
+      each.clause.kind === 'next' && !context.clauses.includes(each) && tables.has(each.slot),
   );
+  const lattices = [...tables.values()].flatMap(({ name, next }) => {
+    if (next === null) return [];
+    const own = clauses.filter(({ target }) => target === next);
+    return [
+      ...emitRelation(context, own),
+      `${next} -> for_each(|facts| db.${name}.unmerged.mirror(facts));`,
+    ];
+  });
   const mirrors = Array.from(plan.layout.stable).flatMap(([slot, stable]) => {
     if (plan.carried.has(slot)) return [];
     const [source, view] = [tableOf(context, slot).name, tableOf(context, stable).name];
     return [`${eachTick} -> for_each(|_| db.${view}.mirror(#${source}));`];
   });
   return [
-    ...flags.flatMap((each) => [sourceComment(context, each, '//'), ...indent(['// See `Kind::Persisted`.'])]),
-    ...clauses.flatMap((each) => emitSink(context, each, `_ = db.${each.target}.apply(changes)`)),
+    ...flags.flatMap((each) => [
+      sourceComment(context, each, '//'),
+      ...indent(['// See `Kind::Persisted`.']),
+    ]),
+    ...clauses
+      .filter((each) => !plan.isLattice[each.plan.slot])
+      .flatMap((each) => emitSink(context, each, `_ = db.${each.target}.apply(changes)`)),
+    ...lattices,
     ...mirrors,
   ];
 }
 
 function sendOf({ outboxes }: RoleContext, { plan, target }: ClauseCode): string {
   const { name } = defined(outboxes.get(plan.clause.head.relation), 'a channel');
-  if (plan.strategy !== 'event') return `db.${name}.send_new(${plan.index}, &db.${target}, changes)`;
+  if (plan.strategy !== 'event')
+    return `db.${name}.send_new(${plan.index}, &db.${target}, changes)`;
   const { shape } = plan.head;
   const areDistinct = shape === 'aggregate' || (shape === 'plain' && solutionsDiffer(plan));
   return `db.${name}.send(changes, ${areDistinct})`;

@@ -56,7 +56,8 @@ export class Functions {
     const { element, parameters, merge } = defined(found, 'the checker resolves every lattice');
     const name = `merge ${lattice.name}`;
     const columns = parameters.map((each) => ({ name: each, type: element }));
-    const { path, canFail } = this.#callees.get(name) ?? this.#define(name, columns, element, merge);
+    const { path, canFail } =
+      this.#callees.get(name) ?? this.#define(name, columns, element, merge);
     const type = rustTypeOf(element, this.#program);
     const args = [a, b].map((text) => passed({ text, type, form: 'reference', canFail: false }));
     return `${path}(${args.join(', ')})${canFail ? '?' : ''}`;
@@ -157,7 +158,8 @@ export class Functions {
       tests.filter((test) => test !== null).join(' && ') || null;
     if (type.kind === 'int') return `int::is_valid(${place})`;
     if (type.kind === 'opaque') return `${place}.is_valid()`;
-    if (type.kind === 'id') return `${place}.0 < ${memberCount(this.#program, type.role, 2 ** 32 - 1)}`;
+    if (type.kind === 'id')
+      return `${place}.0 < ${memberCount(this.#program, type.role, 2 ** 32 - 1)}`;
     if (type.kind === 'list') return each('iter', type.item);
     if (type.kind === 'tuple') {
       const { items } = type;

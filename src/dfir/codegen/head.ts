@@ -30,7 +30,10 @@ export interface HeadWriter {
 /** Returns the types of the head's columns, which start with the destination of a message. */
 function columnsOf(context: RoleContext, { clause, slot }: ClausePlan): readonly RustType[] {
   if (clause.kind !== 'send') return tableOf(context, slot).types;
-  return [typeNamed('Id'), ...defined(context.outboxes.get(clause.head.relation), 'a channel').types];
+  return [
+    typeNamed('Id'),
+    ...defined(context.outboxes.get(clause.head.relation), 'a channel').types,
+  ];
 }
 
 /** Emits a head fact from its columns. A message is a pair of destination and fact. */
@@ -52,7 +55,7 @@ function packed(items: readonly Expression[]): Expression {
   return items.length === 1 ? at(items, 0) : { kind: 'tuple', items };
 }
 
-function valueOf({ head }: ClausePlan, part: HeadPart): Expression {
+function expressionOf({ head }: ClausePlan, part: HeadPart): Expression {
   return packed(head.row.slice(part.at, part.at + (part.kind === 'plain' ? 1 : part.width)));
 }
 
@@ -65,7 +68,10 @@ export function headConstraints(context: RoleContext, plan: ClausePlan): readonl
     const name = part.kind === 'aggregate' ? part.aggregate : part.kind;
     const item = name === 'collect' ? at(itemTypes(result), 0) : result;
     const fallback = plan.head.fallbacks.find((each) => each.part === number)?.row.at(-1);
-    const own: Constraint = [valueOf(plan, part), ['count', 'sum', 'index'].includes(name) ? null : item];
+    const own: Constraint = [
+      expressionOf(plan, part),
+      ['count', 'sum', 'index'].includes(name) ? null : item,
+    ];
     return fallback === undefined ? [own] : [own, [fallback, result]];
   });
 }
@@ -98,12 +104,12 @@ function plainHead(context: RoleContext, plan: ClausePlan): HeadWriter {
 function rankedHead(plan: ClausePlan): HeadWriter {
   const { parts } = plan.head;
   const plain = parts.filter(({ kind }) => kind === 'plain');
-  const ranked = parts.flatMap((part) => (part.kind === 'plain' ? [] : [valueOf(plan, part)]));
+  const ranked = parts.flatMap((part) => (part.kind === 'plain' ? [] : [expressionOf(plan, part)]));
   const column = (part: HeadPart): string =>
     part.kind === 'plain' ? `key${itemPath(plain.indexOf(part), plain.length)}.clone()` : 'rank';
   return {
     found: (writer) => {
-      const key = tuple(plain.map((part) => owned(writer.value(valueOf(plan, part)))));
+      const key = tuple(plain.map((part) => owned(writer.value(expressionOf(plan, part)))));
       return writer.text([`ranks.push(${owned(writer.value(packed(ranked)))}, ${key});`]);
     },
     around: () => ({
@@ -158,7 +164,13 @@ function aggregateHead(context: RoleContext, plan: ClausePlan, name: string): He
       return [`let mut ${lists[number]} = Defaults::default();`, ...writer.text([insert])];
     });
     const fallback = (part: Aggregate): Code =>
-      reference(part, at(values, fallbacks.findIndex((each) => parts[each.part] === part)));
+      reference(
+        part,
+        at(
+          values,
+          fallbacks.findIndex((each) => parts[each.part] === part),
+        ),
+      );
     return [
       ...domains,
       ...block(`for key in ${lists[0]}.keys()`, [
@@ -175,8 +187,8 @@ function aggregateHead(context: RoleContext, plan: ClausePlan, name: string): He
   };
   return {
     found: (writer, weight) => {
-      const key = plain.map((part) => writer.value(valueOf(plan, part)));
-      const values = aggregates.map((part) => writer.value(valueOf(plan, part)));
+      const key = plain.map((part) => writer.value(expressionOf(plan, part)));
+      const values = aggregates.map((part) => writer.value(expressionOf(plan, part)));
       [keyTypes, valueTypes] = [key.map(({ type }) => type), values.map(({ type }) => type)];
       const adds = aggregates.map((part, number) => {
         const value = at(values, number);
@@ -184,7 +196,10 @@ function aggregateHead(context: RoleContext, plan: ClausePlan, name: string): He
         const addend = part.width === 1 ? value : itemOf(value, 0);
         return `${bagOf(part)}.add_to_sum(${owned(addend)}, ${owned(value)}, ${weight});`;
       });
-      return writer.text([`let bags = groups.update(${tuple(key.map(owned))}, ${weight});`, ...adds]);
+      return writer.text([
+        `let bags = groups.update(${tuple(key.map(owned))}, ${weight});`,
+        ...adds,
+      ]);
     },
     around: (join) => {
       const field = context.names.take(`${name} groups`);

@@ -150,7 +150,10 @@ export class JoinWriter {
     if (this.bounded?.args === goal.args && !goal.args.some((arg) => isKnown(arg, bound))) {
       const { column } = this.bounded;
       const index = indexFor(table, { args: goal.args, known: [column] }, true);
-      this.each(goal, `${table.name}.near(${view}, ${index}, ${columnReader(table, column)}, moved)`);
+      this.each(
+        goal,
+        `${table.name}.near(${view}, ${index}, ${columnReader(table, column)}, moved)`,
+      );
       return;
     }
     // A computed argument is evaluated once, before the loop.

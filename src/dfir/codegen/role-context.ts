@@ -5,6 +5,7 @@ import { probedColumns } from '../../exec/codegen/plan/access-patterns.ts';
 import type { ClausePlan } from '../../exec/codegen/plan/clause-plan.ts';
 import { isPersist, planRole, type RolePlan } from '../../exec/codegen/plan/role-plan.ts';
 import { layoutOf } from '../../exec/layout.ts';
+import type { Clause } from '../../ir/clause.ts';
 import { constantIn } from '../../ir/constant.ts';
 import type { Expression } from '../../ir/expression.ts';
 import { printClause } from '../../ir/print/clause.ts';
@@ -16,7 +17,7 @@ import { comment, Names } from './rust-source.ts';
 import { type RustType, rowType, rustTypeOf } from './types.ts';
 
 /** Returns where a clause is written, such as `paxos.ir:141`, or null if that is unknown. */
-export type Locate = (clauseId: string) => string | null;
+export type Locate = (role: Role, clause: Clause) => string | null;
 
 /** The table of one slot. */
 export interface Table {
@@ -26,6 +27,8 @@ export interface Table {
   readonly columns: readonly Column[];
   readonly types: readonly RustType[];
   readonly isLattice: boolean;
+  /** The field in which the facts for the next tick are merged. Null unless a lattice is carried. */
+  readonly next: string | null;
   readonly kind: 'Derived' | 'Persisted' | 'PerTick' | 'Given';
   /** The columns of each index. Joins add to it while they are emitted. */
   readonly indexes: (readonly number[])[];
@@ -69,7 +72,8 @@ export function roleContext(
   const constant = (expression: Expression): number => constantIn(program, expression);
   const plan = planRole(program, role, layoutOf(program, role, constant), constant, false);
   const { layout } = plan;
-  const isFlag = ({ clause, slot }: ClausePlan): boolean => isPersist(clause) && !plan.isLattice[slot];
+  const isFlag = ({ clause, slot }: ClausePlan): boolean =>
+    isPersist(clause) && !plan.isLattice[slot];
   const clauses = plan.clauses.filter((each) => each.strategy !== 'view' && !isFlag(each));
   const recursive = new Set(
     plan.strata.flatMap(({ slots, clauses: its }) =>
@@ -88,7 +92,9 @@ export function roleContext(
   ]);
   const given = new Set([
     ...[...layout.statics, ...layout.members].map(({ slot }) => slot),
-    ...Array.from(layout.stable).flatMap(([slot, stable]) => (plan.carried.has(slot) ? [stable] : [])),
+    ...Array.from(layout.stable).flatMap(([slot, stable]) =>
+      plan.carried.has(slot) ? [stable] : [],
+    ),
   ]);
   const kindOf = (slot: number): Table['kind'] => {
     if (given.has(slot)) return 'Given';
@@ -105,7 +111,16 @@ export function roleContext(
     const plain = [...columns.keys()].filter((column) => columns[column]?.type.kind !== 'lattice');
     const indexes = [isLattice ? plain : at(plan.keyColumns, slot)];
     const name = names.take(at(layout.names, slot));
-    tables.set(slot, { slot, name, columns, types: typesOf(columns), isLattice, kind: kindOf(slot), indexes });
+    tables.set(slot, {
+      slot,
+      name,
+      columns,
+      types: typesOf(columns),
+      isLattice,
+      next: isLattice && plan.carried.has(slot) ? names.take(`${name} next`) : null,
+      kind: kindOf(slot),
+      indexes,
+    });
   }
   const outboxes = new Map<string, Outbox>();
   for (const { kind, head } of role.clauses) {
@@ -114,7 +129,18 @@ export function roleContext(
     const name = names.take(`${channel.name} out`);
     outboxes.set(channel.name, { name, channel, types: typesOf(channel.columns) });
   }
-  return { program, plan, functions, locate, clauses, recursive, tables, outboxes, names, fields: [] };
+  return {
+    program,
+    plan,
+    functions,
+    locate,
+    clauses,
+    recursive,
+    tables,
+    outboxes,
+    names,
+    fields: [],
+  };
 }
 
 export function tableOf({ tables }: RoleContext, slot: number): Table {
@@ -152,6 +178,10 @@ export function indexFor(
 }
 
 /** Emits a clause and its place in the source as a comment. */
-export function sourceComment({ locate }: RoleContext, { clause }: ClausePlan, marker: string): string {
-  return comment(marker, `${locate(clause.id) ?? clause.id}  ${printClause(clause)}`);
+export function sourceComment(
+  { locate, plan }: RoleContext,
+  { clause }: ClausePlan,
+  marker: string,
+): string {
+  return comment(marker, `${locate(plan.role, clause) ?? clause.id}  ${printClause(clause)}`);
 }

@@ -20,8 +20,17 @@ import {
   type Table,
   tableOf,
 } from './role-context.ts';
-import { block, comment, indent, type Lines, Names, paragraphs, stringLiteral, tuple } from './rust-source.ts';
-import { type Constraint, rowType, type RustType, Typing } from './types.ts';
+import {
+  block,
+  comment,
+  indent,
+  type Lines,
+  Names,
+  paragraphs,
+  stringLiteral,
+  tuple,
+} from './rust-source.ts';
+import { type Constraint, type RustType, rowType, Typing } from './types.ts';
 
 /** Returns the files of the role's module, by name. */
 export function emitRole(
@@ -36,14 +45,22 @@ export function emitRole(
     emitClause(context, plan, names.take(`${plan.clause.head.relation} ${plan.index}`)),
   );
   // The searches come after all joins, so that they can use their indexes.
-  const searches = clauses.flatMap(({ faultSearch }) => (faultSearch === null ? [] : [faultSearch()]));
+  const searches = clauses.flatMap(({ faultSearch }) =>
+    faultSearch === null ? [] : [faultSearch()],
+  );
   const flow = emitFlow(context, clauses);
   const link = emitHostLink(context, clauses);
   const title = (text: string): Lines => [comment('//!', text.replace('ROLE', `\`${role.name}\``))];
   const main = [
     title('The dataflow of the role ROLE.'),
     ['mod clauses;', 'mod faults;', 'mod state;'],
-    ['use crate::functions;', 'use compart_flow::*;', 'use dfir_rs::dfir_syntax;', 'use state::Tables;', 'use std::rc::Rc;'],
+    [
+      'use crate::functions;',
+      'use compart_flow::*;',
+      'use dfir_rs::dfir_syntax;',
+      'use state::Tables;',
+      'use std::rc::Rc;',
+    ],
     block('pub fn engine(start: &Start) -> Engine', [
       'let tables = Rc::new(Tables::new(start));',
       'let db = Rc::clone(&tables);',
@@ -51,13 +68,38 @@ export function emitRole(
       'Engine::new(tables, Box::new(move || _ = flow.run_tick_sync()), start)',
     ]),
   ];
-  const fields = [...Array.from(context.tables.values(), (each) => emitTable(context, each)).flat(), ...context.fields];
+  const fields = [
+    ...Array.from(context.tables.values(), (each) => emitTable(context, each)).flat(),
+    ...context.fields,
+  ];
   const uses = ['use super::*;'];
   return new Map([
     ['mod.rs', paragraphs(main)],
-    ['clauses.rs', paragraphs([title('The joins of the role ROLE.'), uses, ...clauses.map(({ lines }) => lines)])],
-    ['faults.rs', paragraphs([title('Decides whether a failed operation of the role ROLE is a fault.'), uses, ...searches])],
-    ['state.rs', paragraphs([title('The tables of the role ROLE, and their link to the host.'), uses, block('tables!', fields), link])],
+    [
+      'clauses.rs',
+      paragraphs([
+        title('The joins of the role ROLE.'),
+        uses,
+        ...clauses.map(({ lines }) => lines),
+      ]),
+    ],
+    [
+      'faults.rs',
+      paragraphs([
+        title('Decides whether a failed operation of the role ROLE is a fault.'),
+        uses,
+        ...searches,
+      ]),
+    ],
+    [
+      'state.rs',
+      paragraphs([
+        title('The tables of the role ROLE, and their link to the host.'),
+        uses,
+        block('tables!', fields),
+        link,
+      ]),
+    ],
   ]);
 }
 
@@ -67,27 +109,42 @@ function emitTable(context: RoleContext, table: Table): Lines {
   const cell = (row: string, column: number): Code => itemOf(rowCode(row, table), column);
   const hashers = (keys: readonly (readonly number[])[]): string =>
     `&[${keys.map((key) => `|row| ${emitHash(key.map((column) => cell('row', column)))}`).join(', ')}]`;
-  const doc = comment('///', `\`${source}(${columns.map((each) => `${each.name}: ${printType(each.type)}`).join(', ')})\``);
+  const doc = comment(
+    '///',
+    `\`${source}(${columns.map((each) => `${each.name}: ${printType(each.type)}`).join(', ')})\``,
+  );
   const start = `${stringLiteral(source)}, Kind::${kind}`;
   if (!table.isLattice) {
-    return [doc, `${name}: Relation<${rowType(types)}> =`, `    Relation::new(${start}, ${hashers(indexes)});`];
+    return [
+      doc,
+      `${name}: Relation<${rowType(types)}> =`,
+      `    Relation::new(${start}, ${hashers(indexes)});`,
+    ];
   }
   const key = at(indexes, 0);
   const merged = columns.map(({ type }, column) =>
     type.kind === 'lattice'
-      ? context.functions.merge(type.lattice, borrowed(cell('a', column)), borrowed(cell('b', column)))
+      ? context.functions.merge(
+          type.lattice,
+          borrowed(cell('a', column)),
+          borrowed(cell('b', column)),
+        )
       : owned(cell('a', column)),
   );
-  return [
-    doc,
-    `${name}: Lattice<${rowType(types)}> = Lattice::new(`,
+  const declaration = (field: string, probed: readonly (readonly number[])[]): Lines => [
+    `${field}: Lattice<${rowType(types)}> = Lattice::new(`,
     ...indent([
       `${start},`,
-      `[${hashers([[...columns.keys()], key])}, ${hashers(indexes)}],`,
+      `[${hashers([[...columns.keys()], key])}, ${hashers(probed)}],`,
       `|a, b| ${emitKey(table, key, 'a')} == ${emitKey(table, key, 'b')},`,
       `|a, b| Ok(${tuple(merged)}),`,
     ]),
     ');',
+  ];
+  return [
+    doc,
+    ...declaration(name, indexes),
+    ...(table.next === null ? [] : declaration(table.next, [key])),
   ];
 }
 
@@ -95,15 +152,24 @@ function emitTable(context: RoleContext, table: Table): Lines {
 function emitHostLink(context: RoleContext, clauses: readonly ClauseCode[]): Lines {
   const { program, plan, tables, names, fields } = context;
   const { layout } = plan;
-  const channelNumber = (name: string): number => program.channels.findIndex((each) => each.name === name);
+  const channelNumber = (name: string): number =>
+    program.channels.findIndex((each) => each.name === name);
   const deliver = (pattern: string, slot: number, fact = 'decode(fact)'): Lines =>
-    tables.has(slot) ? [`Input::${pattern} => db.${tableOf(context, slot).name}.insert(${fact}),`] : [];
+    tables.has(slot)
+      ? [`Input::${pattern} => db.${tableOf(context, slot).name}.insert(${fact}),`]
+      : [];
   const inputs = [
-    ...Array.from(layout.channels, ([name, slot]) => deliver(`Message { channel: ${channelNumber(name)}, fact }`, slot)),
-    ...Array.from(layout.timers.values(), ({ slot }, timer) => deliver(`Timer { timer: ${timer} }`, slot, '()')),
+    ...Array.from(layout.channels, ([name, slot]) =>
+      deliver(`Message { channel: ${channelNumber(name)}, fact }`, slot),
+    ),
+    ...Array.from(layout.timers.values(), ({ slot }, timer) =>
+      deliver(`Timer { timer: ${timer} }`, slot, '()'),
+    ),
     ...layout.sites.map(({ slot }, site) => deliver(`Expiry { site: ${site}, fact }`, slot)),
   ];
-  const requests = program.channels.flatMap(({ from }, number) => (roleNamed(program, from)?.external ? [number] : []));
+  const requests = program.channels.flatMap(({ from }, number) =>
+    roleNamed(program, from)?.external ? [number] : [],
+  );
   const delays = layout.sites.map(({ source, slot }, site) => {
     const expired = tableOf(context, slot);
     const name = names.take(`${expired.name} delay`);
@@ -123,7 +189,9 @@ function emitHostLink(context: RoleContext, clauses: readonly ClauseCode[]): Lin
     faultSearch === null ? [] : [`${index} => faults::${name}(db, search),`],
   );
   const method = (signature: string, body: Lines): Lines =>
-    body.length === 0 ? [`fn ${signature} {}`] : block(`fn ${signature}`, ['let db = self;', ...body]);
+    body.length === 0
+      ? [`fn ${signature} {}`]
+      : block(`fn ${signature}`, ['let db = self;', ...body]);
   return block(
     'impl Role for Tables',
     paragraphs([
@@ -131,12 +199,17 @@ function emitHostLink(context: RoleContext, clauses: readonly ClauseCode[]): Lin
       method('load_statics(&self, clients: u32)', emitStatics(context)),
       method('load_initial(&self, is_restart: bool)', emitInitialFacts(context)),
       method('deliver(&self, input: &Input)', block('match *input', [...inputs.flat(), '_ => {}'])),
-      block('fn is_request(&self, channel: u16) -> bool', [`[${requests.join(', ')}].contains(&channel)`]),
+      block('fn is_request(&self, channel: u16) -> bool', [
+        `[${requests.join(', ')}].contains(&channel)`,
+      ]),
       method(
         'find_fault(&self, clause: u16, search: &mut Search) -> Result<(), Undefined>',
         block('match clause', [...searches, '_ => Ok(()),']),
       ),
-      method('flush(&self, outcome: &mut Outcome)', [...sends, ...delays.map(({ update }) => update)]),
+      method('flush(&self, outcome: &mut Outcome)', [
+        ...sends,
+        ...delays.map(({ update }) => update),
+      ]),
       method('each_durable(&self, visit: &mut dyn FnMut(&dyn Durable))', emitDurables(context)),
       method(
         'is_armed(&self, site: u16, fact: &[u8]) -> bool',
@@ -171,13 +244,24 @@ function emitAll(
   variables: ReadonlyMap<string, Code> = new Map(),
 ): { readonly text: string; readonly canFail: boolean } {
   const constraints = expressions.map((each, number): Constraint => [each, types[number] ?? null]);
-  const typing = new Typing(program, constraints, new Map(Array.from(variables, ([name, { type }]) => [name, type])));
-  const codes = expressions.map((each) => emitExpression(each, { program, typing, variables, callee: functions.callee }));
+  const typing = new Typing(
+    program,
+    constraints,
+    new Map(Array.from(variables, ([name, { type }]) => [name, type])),
+  );
+  const codes = expressions.map((each) =>
+    emitExpression(each, { program, typing, variables, callee: functions.callee }),
+  );
   return { text: tuple(codes.map(owned)), canFail: codes.some(({ canFail }) => canFail) };
 }
 
 /** Emits a statement that uses a constant fact, unless that is undefined. */
-function withFact(context: RoleContext, table: Table, args: readonly Expression[], use: (fact: string) => string): string {
+function withFact(
+  context: RoleContext,
+  table: Table,
+  args: readonly Expression[],
+  use: (fact: string) => string,
+): string {
   const { text, canFail } = emitAll(context, args, table.types);
   if (!canFail) return use(text);
   return `if let Some(fact) = db.context.or_fault(None, attempt(|| Ok(${text}))) { ${use('fact')} }`;
@@ -188,13 +272,17 @@ function emitStatics(context: RoleContext): Lines {
   const statics = plan.layout.statics.flatMap(({ slot, table: { facts } }) => {
     const table = tables.get(slot);
     if (table === undefined) return [];
-    return facts.map((args) => withFact(context, table, args, (fact) => `${unmergedOf(table)}.load(${fact}, true);`));
+    return facts.map((args) =>
+      withFact(context, table, args, (fact) => `${unmergedOf(table)}.load(${fact}, true);`),
+    );
   });
   const members = plan.layout.members.flatMap(({ slot, role }) => {
     const { size, external } = defined(roleNamed(program, baseRole(program, role)), 'a role');
     const count = size === null ? (external ? 'clients' : 1) : constantIn(program, size);
     const name = tables.get(slot)?.name;
-    return name === undefined ? [] : [`(0..${count}).for_each(|member| db.${name}.load((Id(member),), true));`];
+    return name === undefined
+      ? []
+      : [`(0..${count}).for_each(|member| db.${name}.load((Id(member),), true));`];
   });
   return [...statics, ...members];
 }
@@ -216,7 +304,11 @@ function emitRoute(context: RoleContext, outbox: Outbox): string {
   const { parts } = defined(roleNamed(program, to), 'a role');
   const count = parts === null ? 1 : constantIn(program, parts);
   if (count === 1 || route.length === 0) return count === 1 ? 'Some(0)' : 'None';
-  const variables = new Map(columns.map(({ name }, column) => [name, itemOf(rowCode('row', outbox), column)]));
+  const variables = new Map(
+    columns.map(({ name }, column) => [name, itemOf(rowCode('row', outbox), column)]),
+  );
   const { text, canFail } = emitAll(context, route, [], variables);
-  return canFail ? `attempt(|| Ok(partition(${text}, ${count}))).ok()` : `Some(partition(${text}, ${count}))`;
+  return canFail
+    ? `attempt(|| Ok(partition(${text}, ${count}))).ok()`
+    : `Some(partition(${text}, ${count}))`;
 }

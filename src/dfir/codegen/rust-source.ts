@@ -34,7 +34,10 @@ export function comment(marker: string, text: string): string {
 
 /** Escapes line breaks, and the invisible characters that the Rust compiler rejects. */
 function escaped(text: string): string {
-  return text.replace(/[\p{C}\p{Zl}\p{Zp}]/gu, (each) => `\\u{${each.codePointAt(0)?.toString(16)}}`);
+  return text.replace(
+    /[\p{C}\p{Zl}\p{Zp}]/gu,
+    (each) => `\\u{${each.codePointAt(0)?.toString(16)}}`,
+  );
 }
 
 /** Rust implements its standard traits for tuples of up to this many items. */

@@ -9,7 +9,12 @@ import { JoinWriter } from './join-writer.ts';
 import { block, type Lines } from './js-source.ts';
 import type { ModuleContext } from './module-context.ts';
 import type { ClausePlan } from './plan/clause-plan.ts';
-import { type BoundedGoal, boundedGoalOf, planDeltaJoin } from './plan/delta-join.ts';
+import {
+  type BoundedGoal,
+  boundedGoalOf,
+  type DeltaStart,
+  planDeltaJoin,
+} from './plan/delta-join.ts';
 import { isEmptyWhenIdle } from './plan/idle-tick.ts';
 import type { Table } from './storage/table.ts';
 
@@ -34,14 +39,7 @@ export function deltaJoin(
   // full tick would.
   const writer = new JoinWriter(isBatch ? context.join : { ...context.join, stepsMax: null });
   const table = context.join.tableOf(changed.slot);
-  if (start.kind !== 'bound' && (start.kind !== 'negation' || start.columns.length > 0)) {
-    if (isBatch) writer.open(table.eachChange('e'));
-    if (start.kind === 'fact') {
-      writer.line(changed.kind === 'match' ? 'const sg = e.n - e.o;' : 'const sg = e.o - e.n;');
-    } else if (start.kind === 'group') startFromGroup(writer, table, start.columns);
-    else if (isBatch) skipAllButFirst(writer, table, start.columns);
-    writer.unifyFirst('e', changed.slot, changed.args, start.args);
-  }
+  if (start.kind !== 'bound') startFromChange(writer, table, changed, start, isBatch);
   if (start.kind !== 'bound' && changed === carriedGoal(context, plan)) {
     // This goal's delta is applied last, so a deleted fact can drop all of its carry support.
     const next = isBatch ? 'continue' : 'return';
@@ -55,6 +53,23 @@ export function deltaJoin(
   if (start.kind === 'bound' && changed.kind === 'match') writer.matchChange(changed, start.tests);
   if (start.kind === 'negation' && changed.kind === 'absent') writer.absentChange(changed);
   return writer;
+}
+
+/** Binds the columns of the changed record `e`, and emits its weight if that is known by now. */
+function startFromChange(
+  writer: JoinWriter,
+  table: Table,
+  changed: MatchGoal | AbsentGoal,
+  start: Exclude<DeltaStart, { readonly kind: 'bound' }>,
+  isBatch: boolean,
+): void {
+  if (start.kind === 'negation' && start.columns.length === 0) return;
+  if (isBatch) writer.open(table.eachChange('e'));
+  if (start.kind === 'fact') {
+    writer.line(changed.kind === 'match' ? 'const sg = e.n - e.o;' : 'const sg = e.o - e.n;');
+  } else if (start.kind === 'group') startFromGroup(writer, table, start.columns);
+  else if (isBatch) skipAllButFirst(writer, table, start.columns);
+  writer.unifyFirst('e', changed.slot, changed.args, start.args);
 }
 
 /** See `boundedGoalOf`. */

@@ -4,10 +4,10 @@ import { locationOf } from '../../base/linked-source.ts';
 import { memoized } from '../../base/memoized.ts';
 import { positionAt, type Span } from '../../base/source.ts';
 import type { Clause } from '../../ir/clause.ts';
-import { printClause } from '../../ir/print/clause.ts';
 import type { Program } from '../../ir/program.ts';
 import { roleNamed } from '../../ir/schema.ts';
 import type { PlanDocument } from '../../plan/document.ts';
+import { sourceClause } from '../../plan/source-clause.ts';
 import { type Checked, loadProgram } from '../../syntax/load.ts';
 
 function load(name: string, text: string, set: Readonly<Record<string, number>> = {}): Checked {
@@ -30,10 +30,7 @@ export interface Origin {
   readonly place: string;
 }
 
-/**
- * Finds the source of a clause of a role of `program`: an equal clause of the original role, or else
- * the one with the same head that shares most of its text. Returns null for a generated clause.
- */
+/** Finds the source of a clause of a role of `program`. Returns null for a generated clause. */
 export function originOf(
   plan: PlanDocument,
   program: Program,
@@ -41,18 +38,9 @@ export function originOf(
   clause: Clause,
 ): Origin | null {
   const { program: original, spans } = originalOf(plan);
-  const base = roleNamed(original, role) ?? roleNamed(original, roleNamed(program, role)?.of ?? '');
-  const text = printClause(clause);
-  const words = new Set(text.match(/\w+/g));
-  const likeness = (other: Clause): number => {
-    const printed = printClause(other);
-    const shared = printed.match(/\w+/g)?.map((word) => (words.has(word) ? 1 : -1)) ?? [];
-    return printed === text ? Number.MAX_SAFE_INTEGER : shared.reduce((a, b) => a + b, 0);
-  };
-  const [best] = (base?.clauses ?? [])
-    .filter(({ head, kind }) => head.relation === clause.head.relation && kind === clause.kind)
-    .sort((a, b) => likeness(b) - likeness(a));
-  const span = best && likeness(best) > 0 ? spans.clause(best.id) : undefined;
+  const its = roleNamed(program, role);
+  const source = its && sourceClause(original, its, clause);
+  const span = source ? spans.clause(source.id) : undefined;
   return span === undefined ? null : { span, place: placeOf(plan, span) };
 }
 

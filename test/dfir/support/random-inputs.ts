@@ -27,7 +27,9 @@ function randomValue(type: Type, program: Program, prng: Prng): Value {
   if (type.kind === 'list') return several(() => of(type.item));
   if (type.kind === 'opaque') {
     const map = latticeType({ kind: 'map', key: STRING, value: { kind: 'set', of: type } });
-    return of(at<Type>([INT, INT, BOOL, STRING, STRING, { kind: 'list', item: type }, map], prng.below(7)));
+    return of(
+      at<Type>([INT, INT, BOOL, STRING, STRING, { kind: 'list', item: type }, map], prng.below(7)),
+    );
   }
   const { lattice } = type;
   if (lattice.kind === 'or') return of(BOOL);
@@ -40,19 +42,37 @@ function randomValue(type: Type, program: Program, prng: Prng): Value {
 export function addRandomRuns(its: Case, runs: number, prng: Prng): void {
   const { program, functions = {} } = its;
   for (const { name } of program.roles.filter(({ external }) => !external)) {
-    const code = codeOf(program, name, { functions, limits: { onFault: 'skip' } });
-    const messages = inboundChannels(program, name).map(({ name: channel, columns }) => (): NodeInput => {
-      return { kind: 'message', channel, fact: columns.map(({ type }) => randomValue(type, program, prng)) };
-    });
-    const timers = Array.from(code.timers.keys(), (timer) => (): NodeInput => ({ kind: 'timer', timer }));
+    // Some inputs make a recursion diverge, such as a cycle of negative length.
+    const limits = { onFault: 'skip', factsPerTickMax: 2000 } as const;
+    const code = codeOf(program, name, { functions, limits });
+    const messages = inboundChannels(program, name).map(
+      ({ name: channel, columns }) =>
+        (): NodeInput => {
+          return {
+            kind: 'message',
+            channel,
+            fact: columns.map(({ type }) => randomValue(type, program, prng)),
+          };
+        },
+    );
+    const timers = Array.from(
+      code.timers.keys(),
+      (timer) => (): NodeInput => ({ kind: 'timer', timer }),
+    );
     const sources = [...messages, ...timers];
     let disk: Disk | null = null;
     for (let run = 0; run < runs; run++) {
       const me = prng.below(memberCount(program, name, 2));
-      const script: Script = new Script(its, code, { me, clients: 2, disk: prng.chance(0.5) ? disk : null });
+      const script: Script = new Script(its, code, {
+        me,
+        clients: 2,
+        disk: prng.chance(0.5) ? disk : null,
+      });
       for (let tick = 0; tick < 30; tick++) {
         const count = sources.length === 0 ? 0 : prng.below(4);
-        const inputs = Array.from({ length: count }, () => at(sources, prng.below(sources.length))());
+        const inputs = Array.from({ length: count }, () =>
+          at(sources, prng.below(sources.length))(),
+        );
         const due = script.machine.armed().filter(() => prng.chance(0.1));
         script.tick([...inputs, ...due.map((each) => ({ kind: 'expiry', ...each }) as const)]);
       }

@@ -6,13 +6,13 @@
  */
 
 import { at, defined } from '../../../src/base/assert.ts';
+import { FactSet } from '../../../src/exec/fact-set.ts';
+import type { RuntimeFault } from '../../../src/exec/fault.ts';
+import type { ExternalFunctions } from '../../../src/exec/functions.ts';
 import { Machine } from '../../../src/exec/machine.ts';
 import { initialState, restart } from '../../../src/exec/node.ts';
 import type { NodeCode } from '../../../src/exec/node-code.ts';
 import type { DiskChange, NodeInput, Outgoing } from '../../../src/exec/node-state.ts';
-import { FactSet } from '../../../src/exec/fact-set.ts';
-import type { RuntimeFault } from '../../../src/exec/fault.ts';
-import type { ExternalFunctions } from '../../../src/exec/functions.ts';
 import { partitionOf } from '../../../src/exec/route.ts';
 import { compilePartitionKey } from '../../../src/exec/topology.ts';
 import type { Fact } from '../../../src/exec/value.ts';
@@ -20,7 +20,11 @@ import { constantIn } from '../../../src/ir/constant.ts';
 import type { Program } from '../../../src/ir/program.ts';
 import { roleNamed } from '../../../src/ir/schema.ts';
 import type { Column } from '../../../src/ir/type.ts';
-import { type ArmedFact, CompiledEvaluator, type TickOutcome } from '../../../src/runtime/node/evaluator.ts';
+import {
+  type ArmedFact,
+  CompiledEvaluator,
+  type TickOutcome,
+} from '../../../src/runtime/node/evaluator.ts';
 import { ByteWriter } from '../../../src/wire/byte-writer.ts';
 import { type FactCodec, factCodec } from '../../../src/wire/fact-codec.ts';
 
@@ -65,19 +69,34 @@ export class Script {
   readonly #everArmed: ArmedFact[] = [];
 
   /** `clients` is the size that the code was compiled with for external roles. */
-  constructor(its: Case, code: NodeCode, start: { me: number; clients: number; disk: Disk | null }) {
+  constructor(
+    its: Case,
+    code: NodeCode,
+    start: { me: number; clients: number; disk: Disk | null },
+  ) {
     const { me, clients, disk } = start;
     [this.#case, this.#code] = [its, code];
     this.machine = new Machine(code, me);
     this.#evaluator = new CompiledEvaluator(code, me, disk);
     if (disk !== null) {
-      const facts = code.durable.map(({ slot }, index) => FactSet.of(at(disk, index), code.merging[slot] ?? null));
-      const crashed = { ...initialState(code, me), disk: facts, diskBefore: facts, phase: 'running' } as const;
+      const facts = code.durable.map(({ slot }, index) =>
+        FactSet.of(at(disk, index), code.merging[slot] ?? null),
+      );
+      const crashed = {
+        ...initialState(code, me),
+        disk: facts,
+        diskBefore: facts,
+        phase: 'running',
+      } as const;
       this.machine.load(restart(code, crashed, { lastFlush: 'kept' }));
     }
     const { settleTicksMax, factsPerTickMax, joinStepsMax, onFault } = code.limits;
     const words = [code.role, me, clients, settleTicksMax, factsPerTickMax, joinStepsMax, onFault];
-    this.start = [...words, disk === null ? 'fresh' : 'recovered', ...this.#diskWords(disk ?? [])].join(' ');
+    this.start = [
+      ...words,
+      disk === null ? 'fresh' : 'recovered',
+      ...this.#diskWords(disk ?? []),
+    ].join(' ');
     its.scripts.push(this);
   }
 
@@ -86,7 +105,12 @@ export class Script {
     const { machine } = this;
     const result = machine.tick(inputs);
     if (result.kind === 'fault') {
-      return this.#record('tick', inputs, { ticks: [], armed: [], skipped: [], fault: result.fault });
+      return this.#record('tick', inputs, {
+        ticks: [],
+        armed: [],
+        skipped: [],
+        fault: result.fault,
+      });
     }
     const ticks = [{ outbox: result.outbox, changes: machine.diskChanges() }];
     const armed = machine.newlyArmed();
@@ -151,7 +175,8 @@ export class Script {
   }
 
   #inputWord(input: NodeInput): string {
-    if (input.kind === 'timer') return `timer:${[...this.#code.timers.keys()].indexOf(input.timer)}:`;
+    if (input.kind === 'timer')
+      return `timer:${[...this.#code.timers.keys()].indexOf(input.timer)}:`;
     if (input.kind === 'expiry') return this.#armWord(input);
     const { channels } = this.#case.program;
     const index = channels.findIndex(({ name }) => name === input.channel);
@@ -170,11 +195,14 @@ export class Script {
   }
 
   #columnsOf(slot: number): readonly Column[] {
-    return at(defined(roleNamed(this.#case.program, this.#code.role), 'a role').relations, slot).columns;
+    return at(defined(roleNamed(this.#case.program, this.#code.role), 'a role').relations, slot)
+      .columns;
   }
 
   #hex(columns: readonly Column[], fact: Fact): string {
-    const codec = codecs.get(columns) ?? factCodec(columns, { program: this.#case.program, members: () => 2 ** 32 });
+    const codec =
+      codecs.get(columns) ??
+      factCodec(columns, { program: this.#case.program, members: () => 2 ** 32 });
     codecs.set(columns, codec);
     writer.reset();
     codec.encode(fact, writer);

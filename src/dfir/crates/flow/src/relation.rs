@@ -213,8 +213,8 @@ impl<R: Value> Relation<R> {
         self
     }
 
-    /// Carries exactly the facts that `source` holds. This is the stable view of a durable relation
-    /// that no clause carries.
+    /// Carries exactly the facts that `source` holds. This serves lattices, and the stable view of
+    /// a durable relation that no clause carries.
     pub fn mirror(&self, source: &Self) {
         let table = &mut *self.table.borrow_mut();
         for (fact, weight) in source.read().changes() {
