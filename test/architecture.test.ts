@@ -46,7 +46,8 @@ const layers: Readonly<Record<string, readonly string[]>> = {
   'src/index.ts': [...engine, ...shipped, ...inSrc('optimize.ts api')],
   'src/lsp': inSrc('base ir syntax analysis api'),
   'src/explorer': inSrc('base ir syntax plan certify extract exec sim verify measure api'),
-  'src/cli': [...engine, ...shipped, ...inSrc('optimize.ts api index.ts lsp explorer')],
+  'src/import': inSrc('base ir syntax analysis'),
+  'src/cli': [...engine, ...shipped, ...inSrc('optimize.ts api index.ts lsp explorer import')],
 };
 
 function inSrc(names: string): readonly string[] {

@@ -25,7 +25,8 @@ type CommandMessages = {
   readonly CF0007: { readonly file: string; readonly problem: string };
 
   readonly CF0009: { readonly file: string; readonly command: string };
-  readonly CF0010: { readonly command: string };
+  readonly CF0070: { readonly folder: string; readonly extensions: readonly string[] };
+  readonly CF0071: { readonly file: string };
   readonly CF0011: { readonly word: string; readonly candidates: readonly string[] };
   readonly CF0012: { readonly steps: number; readonly step: string };
 
@@ -106,11 +107,18 @@ export const commandMessages: Messages<CommandMessages> = defineMessages<Command
       help: [`create a plan with \`optimize ${file} --out plan.json\``],
     }),
   },
-  CF0010: {
-    title: 'a command that this version does not have',
-    render: ({ command }) => ({
-      message: `\`${command}\` is not part of this version`,
-      help: ['`optimize --help` lists the available commands'],
+  CF0070: {
+    title: 'a folder without files to import',
+    render: ({ folder, extensions }) => ({
+      message: `${folder} has no file that ends in ${extensions.join(' or ')}`,
+      help: ['name the files of the program, or the folder that holds them directly'],
+    }),
+  },
+  CF0071: {
+    title: 'an import without its wiring file',
+    render: ({ file }) => ({
+      message: `the program needs a wiring file, so a draft was written to ${file}`,
+      help: ['review and complete the draft, then run the same command again'],
     }),
   },
   CF0011: {

@@ -339,6 +339,26 @@ function defineProgramCommands(program: Command, context: Context, record: Recor
       await record(fmtCommand(context, files, flags));
     });
   program
+    .command('import')
+    .summary('translate a program from another dialect')
+    .description(
+      `Translates a Dedalus or DFIR program into a .ir program, and refuses what it cannot translate
+faithfully. A wiring file says what the source does not: roles, channels and the workload. If one
+is needed and missing, a draft is written.
+
+  optimize import voting/ --from dedalus --out voting.ir
+  optimize import kvs.rs --from dfir --wiring kvs.yaml`,
+    )
+    .argument('<file...>', 'source files, a folder of them, or - for stdin')
+    .requiredOption('--from <dialect>', 'dedalus or dfir')
+    .option('--wiring <file>', 'the wiring file (default: FOLDER/wiring.yaml or NAME.wiring.yaml)')
+    .option('--out <file>', 'write the program to a file instead of stdout')
+    .option('--json', 'print JSON', false)
+    .action(async (files, flags) => {
+      const { importCommand } = await import('./commands/import.ts');
+      await record(importCommand(context, files, flags));
+    });
+  program
     .command('lsp')
     .summary('run the language server for editors')
     .description(

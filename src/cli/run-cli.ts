@@ -10,9 +10,6 @@ import { commandMessages } from './messages.ts';
 import { commandProgram, isSuccessExit, type Outcome } from './program.ts';
 import type { Terminal } from './terminal/terminal.ts';
 
-/** Commands whose names are reserved but which are not implemented yet. */
-const plannedCommands = ['import'];
-
 export async function runCli(argv: readonly string[], terminal: Terminal): Promise<ExitStatus> {
   const outcome: Outcome = { status: EXIT.yes };
   const context: Context = { terminal, argv };
@@ -22,10 +19,6 @@ export async function runCli(argv: readonly string[], terminal: Terminal): Promi
   if (words.kind === 'none') {
     terminal.err.write(program.helpInformation());
     return EXIT.input;
-  }
-  if (words.kind === 'later') {
-    const found = commandMessages.report('CF0010', undefined, { command: words.word });
-    return reportFailure(terminal, inputError(found), argv.includes('--json'));
   }
   if (words.kind === 'unknown') {
     const { word } = words;
@@ -62,7 +55,6 @@ function usageError({ message }: CommanderError, command: string | undefined): D
 type Invocation =
   | { readonly kind: 'words'; readonly argv: readonly string[] }
   | { readonly kind: 'none' }
-  | { readonly kind: 'later'; readonly word: string }
   | { readonly kind: 'unknown'; readonly word: string };
 
 /** Inserts the default command `optimize` if the first argument is a flag or a file. */
@@ -74,7 +66,6 @@ function resolveCommand(argv: readonly string[], known: readonly string[]): Invo
   if (known.includes(first) || ['-h', '--help', '--version'].includes(first)) {
     return { kind: 'words', argv: words };
   }
-  if (plannedCommands.includes(first)) return { kind: 'later', word: first };
   if (first.startsWith('-') || looksLikeFile(first)) {
     return { kind: 'words', argv: ['optimize', ...words] };
   }
@@ -85,7 +76,6 @@ function resolveHelp(words: readonly string[], known: readonly string[]): Invoca
   const [, about] = words;
   if (about === undefined || about.startsWith('-')) return { kind: 'words', argv: words };
   if (about === 'help') return { kind: 'words', argv: ['--help'] };
-  if (plannedCommands.includes(about)) return { kind: 'later', word: about };
   return known.includes(about) ? { kind: 'words', argv: words } : { kind: 'unknown', word: about };
 }
 

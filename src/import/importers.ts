@@ -1,0 +1,7 @@
+/** The dialects of `optimize import --from`. Each importer is loaded only when it is used. */
+
+import type { Importer } from './importer.ts';
+
+export const importers: ReadonlyMap<string, () => Promise<Importer>> = new Map([
+  ['dedalus', async () => (await import('./dedalus/importer.ts')).dedalusImporter],
+]);
