@@ -20,15 +20,14 @@ const commands = [
   'sim',
   'explore',
   'check-history',
+  'import',
 ];
-const planned = ['import'];
 
 test('the help lists exactly the available commands and fits one screen', async () => {
   const { status, out, err } = await run('--help');
   expect({ status, err }).toEqual({ status: 0, err: '' });
   expect(out.trimEnd().split('\n').length).toBeLessThanOrEqual(40);
   for (const command of commands) expect(out).toMatch(new RegExp(`^  ${command}\\b`, 'm'));
-  for (const command of planned) expect(out).not.toMatch(new RegExp(`^  ${command}\\b`, 'm'));
 });
 
 test.each(commands)('the help of %s has examples and the exit statuses', async (command) => {
@@ -43,12 +42,6 @@ test.each(commands)('the help of %s has examples and the exit statuses', async (
 
 test('--version prints the package version', async () => {
   expect(await run('--version')).toEqual({ status: 0, out: '0.1.0\n', err: '' });
-});
-
-test.each(planned)('%s is reported as not implemented', async (command) => {
-  const { status, out, err } = await run(command, 'paxos.ir');
-  expect({ status, out }).toEqual({ status: 2, out: '' });
-  expect(err).toContain(`\`${command}\` is not part of this version`);
 });
 
 test.each([

@@ -6,7 +6,7 @@ import type { Origin } from '../importer.ts';
 import { report } from './messages.ts';
 import { impurityOf, isNull, isTransparent } from './rust.ts';
 import { type Declaration, declarationsOf, type Item } from './syntax.ts';
-import { type Path, readExpression, UNKNOWN, type Wiring } from './wiring.ts';
+import { type Entry, readExpression, UNKNOWN, type Wiring } from './wiring.ts';
 
 /** `(from) -> (to) when test`: what a pipeline computes from each fact. */
 export interface Mapping {
@@ -67,12 +67,8 @@ export function readChannels(
     const [from, to] = [endAt('from', 'send'), endAt('to', 'receive')];
     if (from === undefined || to === undefined) continue;
     const origin = wiring.keyAt(path);
-    const rival = channels.find(
-      (each) =>
-        from.declaration &&
-        each.from.declaration === from.declaration &&
-        each.from.role === from.role,
-    );
+    const rival =
+      from.declaration && channels.find((each) => each.from.declaration === from.declaration);
     if (rival !== undefined) {
       const problem = `\`${from.role}.${from.relation}\` already sends on \`${rival.name}\``;
       const help = ['an `.async` sends to one role; declare a second one for another receiver'];
@@ -90,18 +86,17 @@ export function readChannels(
   return channels;
 }
 
-interface Scope {
-  readonly wiring: Wiring;
-  readonly path: Path;
-  readonly diagnostics: Diagnostic[];
-}
+const mappingForms = {
+  send: '`send: (to, a, b) -> (to, a, f(b))`',
+  receive: '`receive: (a, b) -> (a, f(b))`',
+};
 
 /** Returns undefined if facts pass unchanged, or after reporting an error. */
 function readMapping(
   written: string | undefined,
   declaration: Declaration | undefined,
   key: 'send' | 'receive',
-  scope: Scope,
+  scope: Entry,
 ): Mapping | undefined {
   const { wiring, path, diagnostics } = scope;
   const origin = wiring.valueAt(path);
@@ -121,7 +116,7 @@ function readMapping(
     );
   }
   const impurity = impurityOf(pipeline);
-  const form = `\`${key}: (${key === 'send' ? 'to, ' : ''}a, b) -> (${key === 'send' ? 'to, ' : ''}a, f(b))\``;
+  const form = mappingForms[key];
   if (written === undefined || written === 'same' || written.includes(UNKNOWN)) {
     if (impurity !== undefined) {
       diagnostics.push(report('DD0005', pipeline?.origin, { name, impurity, key: form }));

@@ -35,8 +35,8 @@ export function wireRole(role: Unwired, scope: Scope): RoleSource {
   const missing = (declaration: Pick<Declaration, 'origin'>, what: string, help: string): void => {
     scope.diagnostics.push(report('DD0012', declaration.origin, { what, help }));
   };
-  const isEnd = (end: 'from' | 'to', relation: string): boolean =>
-    scope.channels.some((each) => each[end].role === name && each[end].relation === relation);
+  const isSent = (relation: string): boolean =>
+    scope.channels.some(({ from }) => from.role === name && from.relation === relation);
 
   checkEntries(role, known, scope);
   for (const rule of rules) {
@@ -44,7 +44,7 @@ export function wireRole(role: Unwired, scope: Scope): RoleSource {
     if (unknown !== undefined) {
       scope.diagnostics.push(report('DD0003', rule.origin, { name: unknown.relation, known }));
     }
-    if (rule.operator === ':~' && !isEnd('from', rule.relation)) {
+    if (rule.operator === ':~' && !isSent(rule.relation)) {
       const help = `add \`${rule.relation}: { from: ${name}, to: ROLE }\` to \`channels\``;
       missing(rule, `where \`${rule.relation}\` goes`, help);
     }
@@ -53,13 +53,13 @@ export function wireRole(role: Unwired, scope: Scope): RoleSource {
     const { relation } = output;
     const hasFacts = derived.has(relation) || sources.map(nameOf).includes(relation);
     if (!hasFacts || Object.hasOwn(role.wiring.outputs, relation)) continue;
-    const help = `add \`${relation}: drop\` or \`${relation}: durable\` to the \`outputs\` of \`${name}\``;
+    const help = `add it to the \`outputs\` of \`${name}\` as \`drop\`, \`keep\` or \`durable\``;
     missing(output, `what the output \`${relation}\` is`, help);
   }
   const inputs = new Map<string, Input>();
   for (const source of sources) {
     const { relation } = source;
-    if (!read.has(relation) || isEnd('to', relation)) continue;
+    if (!read.has(relation) || scope.channels.some(({ to }) => to.declaration === source)) continue;
     if (source.kind !== 'async') {
       const input = wireInput(role, source, scope);
       if (input !== undefined) inputs.set(relation, input);

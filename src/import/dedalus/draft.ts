@@ -1,40 +1,25 @@
 /** Writes the draft of a wiring file, with everything that the source lets us infer. */
 
-import { stringify } from 'yaml';
 import type { Diagnostic } from '../../base/diagnostic.ts';
 import { all, map, type Result } from '../../base/result.ts';
 import { unusedName } from '../../base/unused-name.ts';
 import { printExpression } from '../../ir/print/expression.ts';
 import { reservedWords } from '../../syntax/parse/keywords.ts';
 import type { Origin } from '../importer.ts';
+import { type DraftRole, draftRole } from './draft-role.ts';
+import { indented, quote, scalar, section } from './draft-text.ts';
 import { inputForms } from './inputs.ts';
 import { type LooseEnd, type Pair, pairEnds, stem } from './pairing.ts';
 import { parseDedalus } from './parse.ts';
-import { compact, impurityOf, isNull, isTransparent, tupleTypesIn, typeFromRust } from './rust.ts';
+import { isNull, isTransparent, tupleTypesIn, typeFromRust } from './rust.ts';
 import { lowerCamel, type Names, type Port, Setup } from './setup.ts';
-import {
-  arityOf,
-  atomsOf,
-  type Declaration,
-  declarationsOf,
-  type Item,
-  type Pipeline,
-  type Rule,
-  rulesOf,
-} from './syntax.ts';
+import { atomsOf, declarationsOf, type Pipeline, rulesOf } from './syntax.ts';
 import { fileName } from './translate.ts';
 import { UNKNOWN } from './wiring.ts';
 
-interface DraftRole {
-  readonly name: string;
-  readonly file: string;
-  /** The number of the program within its file, if the file has several. */
-  readonly block: number | undefined;
-  readonly items: readonly Item[];
-  readonly rules: readonly Rule[];
-}
-
 const CLIENT = 'client';
+
+const nameless: Names = { roleAt: () => '', sizeOf: () => '', setting: () => '' };
 
 /** Returns the YAML text, or the syntax errors of the programs. */
 export function draftWiring(programs: readonly Origin[]): Result<string, readonly Diagnostic[]> {
@@ -50,28 +35,6 @@ export function draftWiring(programs: readonly Origin[]): Result<string, readonl
     }),
   );
   return map(all(roles), (parsed) => new Draft(parsed).text());
-}
-
-const indented = (lines: readonly string[]): readonly string[] => lines.map((line) => `  ${line}`);
-
-function section(key: string, lines: readonly string[]): readonly string[] {
-  return lines.length === 0 ? [] : [`${key}:`, ...indented(lines)];
-}
-
-const scalar = (value: unknown): string =>
-  stringify(value, {
-    schema: 'failsafe',
-    collectionStyle: 'flow',
-    flowCollectionPadding: false,
-    lineWidth: 0,
-  }).trim();
-
-/** Quotes a pipeline in a comment, and says if it has no translation. */
-function quote(pipeline: Pipeline | undefined): readonly string[] {
-  if (pipeline === undefined) return [];
-  const impurity = impurityOf(pipeline);
-  const warning = `# This pipeline has no counterpart (${impurity}). The import explains how to replace it.`;
-  return [`# Rust: ${pipeline.code.trim().replace(/\s+/g, ' ')}`, ...(impurity ? [warning] : [])];
 }
 
 class Draft {
@@ -123,15 +86,9 @@ class Draft {
 
   text(): string {
     for (const { name, items } of this.#roles) {
+      // A role that reads its own index has several members.
       const hasIndex = declarationsOf(items, 'input').some(
-        ({ source }) =>
-          source &&
-          new Setup(source).input({
-            ...this.#names,
-            roleAt: () => '',
-            sizeOf: () => '',
-            setting: () => '',
-          }) === 'me',
+        ({ source }) => source && new Setup(source).input(nameless) === 'me',
       );
       this.#params.set(`${name}Count`, `${hasIndex ? 3 : 1} # a guess`);
     }
@@ -143,7 +100,10 @@ class Draft {
       ...this.#pairs.flatMap(([from, to]) => this.#channel(this.#channelName(to), from, to, [])),
       ...replies.flatMap((end) => this.#channel(outside.get(end) ?? '', end, undefined, [])),
     ];
-    const roles = this.#roles.flatMap((role) => section(role.name, this.#role(role)));
+    const ends = this.#receivers.map(({ declaration }) => declaration);
+    const roles = this.#roles.flatMap((role) =>
+      section(role.name, draftRole(role, ends, this.#names)),
+    );
     const external = [...this.#external].flatMap((name) => [
       ...(name === CLIENT
         ? []
@@ -183,7 +143,7 @@ class Draft {
         '# A channel may lose, repeat and reorder messages, unless it has `declare: reliable ordered`.',
         ...section('channels', channels),
       ],
-      commands.length === 0 ? [] : workload,
+      commands.length === 0 || replies.length === 0 ? [] : workload,
     ];
     return blocks
       .filter((lines) => lines.length > 0)
@@ -191,7 +151,7 @@ class Draft {
       .join('\n');
   }
 
-  /** Returns the role behind a port. One that no file has is external. */
+  /** Returns the role behind a port, or the clients. One that no file has is external. */
   #roleAt(port: Port | undefined): string {
     const group = stem(port?.group ?? CLIENT);
     const ends = this.#pairs.flatMap(
@@ -247,11 +207,8 @@ class Draft {
     const columns = this.#requestColumns(end);
     const key = columns.filter(({ issued }) => issued === 'me' || issued === 'id');
     return this.#channel(name, undefined, end, [
-      `columns: { ${columns.map((column) => `${column.name}: ${scalar(column.type)}`).join(', ')} }`.replace(
-        /: (\S*[(<][^:]*[>)])(?=,| })/g,
-        ': "$1"',
-      ),
-      ...(key.length === 2
+      `columns: ${scalar(new Map(columns.map((column) => [column.name, column.type])))}`,
+      ...(key.length === 2 && this.#roleAt(end.port) === CLIENT
         ? [
             `declare: key (${key.map((column) => column.name).join(', ')}) # clients never reuse an id`,
           ]
@@ -264,7 +221,6 @@ class Draft {
     role,
     declaration,
     arity,
-    port,
   }: LooseEnd): readonly { name: string; type: string; issued: string }[] {
     const rules = this.#roles.find(({ name }) => name === role)?.rules ?? [];
     const uses = rules.flatMap(atomsOf).filter(({ relation }) => relation === declaration.relation);
@@ -291,75 +247,7 @@ class Draft {
       }[type] ?? [UNKNOWN];
       const issued = choices.find((each) => !issuedBefore.has(each)) ?? choices.at(-1) ?? UNKNOWN;
       issuedBefore.add(issued);
-      return { name, type: issued === 'me' ? this.#roleAt(port) : type, issued };
+      return { name, type: issued === 'me' ? this.#roleAt(undefined) : type, issued };
     });
   }
-
-  #role(role: DraftRole): readonly string[] {
-    const { name, file, block, items, rules } = role;
-    const read = new Set(rules.flatMap(atomsOf).map(({ relation }) => relation));
-    const inputs = declarationsOf(items, 'input', 'static').filter(
-      (each) => read.has(each.relation) && this.#receivers.every((end) => end.declaration !== each),
-    );
-    const sources = declarationsOf(items, 'input', 'static', 'async');
-    const fed = new Set([...rules, ...sources].map(({ relation }) => relation));
-    const outputs = new Map(
-      declarationsOf(items, 'output')
-        .filter(({ relation }) => fed.has(relation))
-        .map((each) => [each.relation, each.sink]),
-    );
-    const isLog = (sink: Pipeline | undefined): boolean =>
-      sink !== undefined && /\bdest_(sink|file)\(/.test(compact(sink));
-    const outputLines = [...outputs].flatMap(([relation, sink]) => {
-      if (sink !== undefined && /print(ln)?!/.test(sink.code) && !isLog(sink))
-        return [`${relation}: drop # it prints`];
-      return [
-        ...quote(sink),
-        `${relation}: ${isLog(sink) ? 'durable # it writes a file' : `${UNKNOWN} # drop or durable`}`,
-      ];
-    });
-    const logged = rules.filter(({ relation }) => isLog(outputs.get(relation)));
-    const stable = afterLogging(rules, logged);
-    return [
-      `file: ${scalar(file)}`,
-      ...(block === undefined ? [] : [`block: ${block}`]),
-      `size: ${name}Count`,
-      ...section(
-        'inputs',
-        inputs.flatMap((input) => this.#input(role, input)),
-      ),
-      ...section('outputs', outputLines),
-      ...(stable.length === 0
-        ? []
-        : [`stable: [${stable.join(', ')}] # these wait until the log is on disk`]),
-    ];
-  }
-
-  #input({ items, rules }: DraftRole, { kind, relation, source }: Declaration): readonly string[] {
-    if (source === undefined || impurityOf(source) !== undefined)
-      return [...quote(source), `${relation}: ${UNKNOWN}`];
-    const setup = new Setup(source);
-    if (setup.isStream() && arityOf(rules, relation) === 0)
-      return [`${relation}: every 100 # ms, a guess`];
-    const value = setup.input(this.#names);
-    const isKept = declarationsOf(items, 'persist').some((each) => each.relation === relation);
-    const isOnce = kind === 'input' && setup.isOnce() && !isKept;
-    const text = isOnce ? `{ initially: ${scalar(value)} }` : scalar(value);
-    return [...(text.includes(UNKNOWN) ? quote(source) : []), `${relation}: ${text}`];
-  }
-}
-
-/** Finds the relations that hold one tick after a log record is written, to stand for its flush. */
-function afterLogging(rules: readonly Rule[], logged: readonly Rule[]): readonly string[] {
-  const bodyOf = (rule: Rule): string =>
-    atomsOf(rule)
-      .map(({ relation }) => relation)
-      .join();
-  const follows = (rule: Rule): boolean =>
-    rule.operator === ':+' &&
-    logged.some((log) => log.relation === bodyOf(rule) || bodyOf(log) === bodyOf(rule));
-  const heads = new Set(rules.map(({ relation }) => relation));
-  return [...heads].filter((head) =>
-    rules.filter(({ relation }) => relation === head).every(follows),
-  );
 }

@@ -1,9 +1,8 @@
 /** The meanings that a wiring file can give to an `.input`. */
 
-import type { Diagnostic } from '../../base/diagnostic.ts';
 import { type Expression, variable } from '../../ir/expression.ts';
 import { report } from './messages.ts';
-import { type Path, type RoleWiring, readExpression, UNKNOWN, type Wiring } from './wiring.ts';
+import { type Entry, type RoleWiring, type Rows, readExpression, UNKNOWN } from './wiring.ts';
 
 export type Row = readonly Expression[];
 
@@ -23,18 +22,12 @@ export type Input =
 export const inputForms =
   'an expression, `me`, `members ROLE`, `every MS`, `EXPR for i < N`, a list of rows, or `none`';
 
-interface Scope {
-  readonly wiring: Wiring;
-  readonly path: Path;
-  readonly diagnostics: Diagnostic[];
-}
-
 /** Returns undefined if the entry is unfinished, or after reporting why it is malformed. */
-export function readInput(written: RoleWiring['inputs'][string], scope: Scope): Input | undefined {
+export function readInput(written: RoleWiring['inputs'][string], scope: Entry): Input | undefined {
   if (typeof written !== 'string') {
-    return Array.isArray(written)
-      ? readRows('always', written, scope)
-      : readRows('initially', written.initially, scope);
+    return 'initially' in written
+      ? readRows('initially', written.initially, scope)
+      : readRows('always', written, scope);
   }
   if (written.includes(UNKNOWN)) return undefined;
   if (written === 'none') return { kind: 'none' };
@@ -57,11 +50,7 @@ export function readInput(written: RoleWiring['inputs'][string], scope: Scope): 
   return value && limit && { kind: 'range', value, index: variable(index), limit };
 }
 
-function readRows(
-  kind: 'always' | 'initially',
-  written: string | readonly (string | readonly string[])[],
-  scope: Scope,
-): Input | undefined {
+function readRows(kind: 'always' | 'initially', written: Rows, scope: Entry): Input | undefined {
   const rows: Row[] = [];
   for (const row of typeof written === 'string' ? [written] : written) {
     const cells = typeof row === 'string' ? [row] : row;

@@ -25,6 +25,7 @@ type Table = {
   readonly DD0022: { readonly name: string; readonly impurity: Impurity };
   readonly DD0023: { readonly timers: readonly string[] };
   readonly DD0024: Readonly<Record<never, never>>;
+  readonly DD0025: Readonly<Record<never, never>>;
 };
 
 const effects: Readonly<Record<Impurity, string>> = {
@@ -129,6 +130,14 @@ const messages = defineMessages<Table>()({
       message: `this rule needs ${timers.map((name) => `\`${name}\``).join(' and ')} in the same tick`,
       notes: [{ message: 'timers are not synchronized, so it will almost never hold' }],
       help: ['give these inputs the same period in the wiring file; they then share one timer'],
+    }),
+  },
+  DD0025: {
+    title: 'a remainder that may have another sign',
+    severity: 'warning',
+    render: () => ({
+      message: '`%` of a negative difference is negative in Rust, and is not here',
+      help: ['check that the difference is never negative'],
     }),
   },
   DD0024: {

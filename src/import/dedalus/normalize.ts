@@ -59,6 +59,16 @@ export function normalize(written: Rule, surroundings: Surroundings): readonly R
   const renaming = new Map(clashing.map((name) => [name, fresh(name)]));
   let rule = mapRule(written, (each) => substitute(each, renaming));
   rule = inlineConstants(closeNegations(expandFlatten(rule, fresh)), surroundings.constants);
+  if (countsTicks(rule)) {
+    const refused = {
+      what: 'a rule that counts ticks',
+      why: 'a node ticks until nothing changes, so this one would never take input again',
+      instead: 'advance the counter on a timer or a message, and keep it with another `:+` rule',
+    };
+    surroundings.diagnostics.push(report('DD0004', rule.origin, refused));
+  }
+  if (expressionsOfRule(rule).flatMap(partsOf).some(isRemainderOfDifference))
+    surroundings.diagnostics.push(report('DD0025', rule.origin, {}));
   const ranges = expandRanges(rule, fresh, surroundings.newRelation);
   const aggregated = splitAggregates(
     countRows(ranges.rule, fresh),
@@ -124,6 +134,27 @@ function refusalOf(rule: Rule): { what: string; why: string; instead: string } |
     return { what: '`sum`, `count(*)` or `index()` over a flattened list', why, instead };
   }
   return undefined;
+}
+
+/** True for a rule like `t(n + 1) :+ t(n)`, which nothing stops. */
+function countsTicks({ operator, relation, args, body }: Rule): boolean {
+  const isFree = (literal: Literal): boolean =>
+    isPositive(literal) &&
+    literal.relation === relation &&
+    literal.args.every(({ kind }) => kind === 'variable');
+  const isStep = (value: Expression): boolean =>
+    value.kind === 'binary' && value.operator === '+' && variablesOf(value).length > 0;
+  return (
+    operator === ':+' &&
+    body.length === 1 &&
+    body.every(isFree) &&
+    args.some(({ of }) => of.some(isStep))
+  );
+}
+
+function isRemainderOfDifference(expression: Expression): boolean {
+  if (expression.kind !== 'binary' || expression.operator !== '%') return false;
+  return partsOf(expression.left).some((part) => part.kind === 'binary' && part.operator === '-');
 }
 
 /** `r(*x)` becomes `r(list), x in list`. */

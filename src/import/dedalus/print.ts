@@ -4,6 +4,7 @@ import { at } from '../../base/assert.ts';
 import { unusedName } from '../../base/unused-name.ts';
 import {
   type Expression,
+  int,
   mapSubexpressions,
   substitute,
   variable,
@@ -17,6 +18,7 @@ import { partsOf } from './normalize.ts';
 import type { Role, Statement, Surroundings } from './role.ts';
 import type { Schema, Table } from './schema.ts';
 import {
+  type Atom,
   atom,
   binary,
   condition,
@@ -38,6 +40,7 @@ import {
   type TypeScope,
   typeOf,
 } from './types.ts';
+import { readExpression, type Wiring } from './wiring.ts';
 
 export function printRole(
   role: Role,
@@ -111,7 +114,7 @@ export function printChannel(
 }
 
 /** Names each column after the longest variable that stands in it. */
-export function columnNames(table: Table | undefined): readonly string[] {
+function columnNames(table: Table | undefined): readonly string[] {
   const taken = new Set<string>();
   return (table?.columns ?? []).map(({ names }) => {
     const longest = names.reduce((best, name) => (name.length > best.length ? name : best), '');
@@ -160,12 +163,31 @@ function convert(value: Expression, expected: Type | undefined, scope: TypeScope
   );
 }
 
+/** Turns the atom of a role into a test of the range, if its argument is no id of that role. */
+function testMembership(
+  { kind, relation, args: [arg] }: Literal & Atom,
+  scope: TypeScope,
+  wiring: Wiring,
+): Literal | undefined {
+  const role = scope.roles.includes(relation) ? wiring.roles[relation] : undefined;
+  if (role === undefined || role.external || arg === undefined || arg.kind === 'wildcard')
+    return undefined;
+  if (roleOf(typeOf(arg, scope)) === relation) return undefined;
+  // The checker reports a malformed size, at the role.
+  const size = readExpression(role.size ?? '1', { wiring, path: [], diagnostics: [] }) ?? int(1);
+  const address = convert(arg, numberFrom('int'), scope);
+  const isMember = binary(binary(int(0), '<=', address), '&&', binary(address, '<', size));
+  return condition(
+    kind === 'negated' ? { kind: 'unary', operator: '!', operand: isMember } : isMember,
+  );
+}
+
 /** Converts the ids of a rule. An address that is an integer selects the member with that index. */
 function withIds(
   rule: Rule,
   role: string,
   schema: Schema,
-  { channels, parameters }: Surroundings,
+  { channels, parameters, wiring }: Surroundings,
 ): Rule {
   const scope = schema.scopeOf(role, rule);
   const typeAt = (relation: string, index: number): Type | undefined =>
@@ -173,6 +195,8 @@ function withIds(
   const body = rule.body.map((literal): Literal => {
     if (literal.kind === 'each') return literal;
     if (literal.kind === 'condition') return condition(convert(literal.test, undefined, scope));
+    const membership = testMembership(literal, scope, wiring);
+    if (membership !== undefined) return membership;
     const args = literal.args.map((arg, index) =>
       convert(arg, typeAt(literal.relation, index), scope),
     );

@@ -135,6 +135,8 @@ class RoleTranslation {
     return (
       this.#rules.some((rule) => rule.operator !== ':~' && rule.relation === relation) ||
       this.#source.wiring.outputs[relation] === 'durable' ||
+      (this.#source.inputs.has(relation) &&
+        declarationsOf(this.#source.items, 'async').some((each) => each.relation === relation)) ||
       (this.#isPersisted(relation) && !isConstant(this.#source.inputs.get(relation)))
     );
   }
@@ -145,8 +147,7 @@ class RoleTranslation {
 
   #declare(declaration: Declaration): readonly Statement[] {
     const { relation } = declaration;
-    const isHere = ({ role, declaration: at }: Channel['to']) =>
-      role === this.#source.name && at === declaration;
+    const isHere = (end: Channel['to']): boolean => end.declaration === declaration;
     const sent = this.#surroundings.channels.filter(({ from }) => isHere(from));
     const received = this.#surroundings.channels.filter(({ to }) => isHere(to));
     const notes = [
@@ -154,7 +155,12 @@ class RoleTranslation {
       ...received.map(({ name, from }) => `comes from \`${from.role}\`${asName(name, relation)}`),
     ];
     const input = this.#source.inputs.get(relation);
-    if (notes.length === 0) return input ? this.#input(declaration, input) : [];
+    // The wiring file gives one meaning to all `.input` declarations of a relation.
+    const first = declarationsOf(this.#source.items, 'input', 'static').find(
+      (each) => each.relation === relation,
+    );
+    if (notes.length === 0)
+      return input && first === declaration ? this.#input(declaration, input) : [];
     return [
       note(`\`${relation}\` ${notes.join(' and ')}.`),
       ...received.flatMap((channel) => this.#receive(channel, received.length === 1)),
@@ -193,16 +199,16 @@ class RoleTranslation {
       const head = { relation: this.#name(relation), args: values.map(plain) };
       return this.#normalized({ kind: 'rule', operator: ':-', ...head, body, origin });
     };
-    const standsFor = (name: string, values: Row): readonly Statement[] => {
+    const standsFor = (kind: 'role' | 'timer', name: string, values: Row): readonly Statement[] => {
       if (this.#isLocal(relation)) return define(values, atom(name, values));
       this.#names.set(relation, name);
-      return name === relation ? [] : [note(`\`${relation}\` is \`${name}\`.`)];
+      return name === relation ? [] : [note(`\`${relation}\` is the ${kind} \`${name}\`.`)];
     };
     switch (input.kind) {
       case 'none':
         return [note(`The input \`${relation}\` supplies no facts.`)];
       case 'members':
-        return standsFor(input.role, [variable('member')]);
+        return standsFor('role', input.role, [variable('member')]);
       case 'range':
         return define([input.value], atom(LESS_THAN, [input.index, input.limit]));
       case 'initially':
@@ -210,10 +216,10 @@ class RoleTranslation {
       case 'timer': {
         const period = printExpression(input.periodMs);
         const shared = this.#timers.get(period);
-        if (shared !== undefined) return standsFor(shared, []);
+        if (shared !== undefined) return standsFor('timer', shared, []);
         const timer = this.#isLocal(relation) ? this.#newRelation(relation) : this.#name(relation);
         this.#timers.set(period, timer);
-        return [{ ...input, relation: timer, origin }, ...standsFor(timer, [])];
+        return [{ ...input, relation: timer, origin }, ...standsFor('timer', timer, [])];
       }
       case 'always': {
         const [value, ...others] = input.rows.flat();
@@ -235,8 +241,9 @@ class RoleTranslation {
   }
 
   #output({ relation }: Declaration): readonly Statement[] {
-    const isLog = this.#source.wiring.outputs[relation] === 'durable';
-    return [note(`The output \`${relation}\` is ${isLog ? 'a log on disk' : 'left out'}.`)];
+    const fates = { drop: 'left out', keep: 'an ordinary relation', durable: 'a log on disk' };
+    const fate = new Map(Object.entries(this.#source.wiring.outputs)).get(relation) ?? 'drop';
+    return [note(`The output \`${relation}\` is ${fates[fate]}.`)];
   }
 
   #rule(rule: Rule): readonly Statement[] {

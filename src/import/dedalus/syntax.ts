@@ -102,7 +102,7 @@ export function isPositive(
   return literal.kind === 'atom' || literal.kind === 'stable';
 }
 
-export function expressionsOf(literal: Literal): readonly Expression[] {
+function expressionsOf(literal: Literal): readonly Expression[] {
   if (literal.kind === 'condition') return [literal.test];
   return literal.kind === 'each' ? [literal.pattern, literal.list] : literal.args;
 }

@@ -22,6 +22,9 @@ import type { Item } from './syntax.ts';
 import { arithmetic, type Signature } from './types.ts';
 import { linesAt, UNKNOWN, type Wiring } from './wiring.ts';
 
+/** Words that are not reserved, but would be misread as the name of a relation. */
+const usedWords = ['in', 'ever', 'until', 'ordinal'];
+
 /** Returns the name of a file without its folder. */
 export function fileName({ name }: Source): string {
   return posix.basename(name.replaceAll('\\', '/'));
@@ -54,6 +57,7 @@ export function translateProgram(
   const names = Object.keys(wiring.roles);
   const declared = [
     ...reservedWords,
+    ...usedWords,
     ...functions.keys(),
     ...names,
     ...Object.keys(wiring.channels),
@@ -152,6 +156,12 @@ function readRoles(
         parsed.flatMap((each) => (each.kind === 'ok' ? each.value : [])),
       );
     for (const text of texts) unused.delete(text);
+  }
+  if (roles.size === 0) {
+    const help = 'list them under `roles`, or delete this file to get a draft';
+    diagnostics.push(
+      report('DD0012', wiring.keyAt(['roles']), { what: 'which roles run the programs', help }),
+    );
   }
   for (const { source, span } of unused) {
     diagnostics.push(

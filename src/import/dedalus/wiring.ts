@@ -35,7 +35,7 @@ const roleSchema = fields({
       'expected text, a list of rows, or `initially`',
     ),
   ),
-  outputs: named(z.enum(['drop', 'durable'], 'expected `drop` or `durable`')),
+  outputs: named(z.enum(['drop', 'keep', 'durable'], 'expected `drop`, `keep` or `durable`')),
   stable: z.array(name, 'expected a list of relations').default([]),
   resend: text.optional(),
   declare: named(text),
@@ -60,18 +60,55 @@ const wiringSchema = fields({
   workload: text.optional(),
 });
 
-export type RoleWiring = z.infer<typeof roleSchema>;
+type Named<Value> = Readonly<Record<string, Value>>;
+
+/** One value, or a list of rows. A row of one column needs no list. */
+export type Rows = string | readonly (string | readonly string[])[];
+
+export interface RoleWiring {
+  readonly external: boolean;
+  readonly file?: string | undefined;
+  readonly block?: string | undefined;
+  readonly rules?: string | undefined;
+  readonly size?: string | undefined;
+  readonly inputs: Named<Rows | { readonly initially: Rows }>;
+  readonly outputs: Named<'drop' | 'keep' | 'durable'>;
+  readonly stable: readonly string[];
+  readonly resend?: string | undefined;
+  readonly declare: Named<string>;
+}
+
+interface ChannelWiring {
+  readonly from: string;
+  readonly to: string;
+  readonly columns?: Named<string> | undefined;
+  readonly send?: string | undefined;
+  readonly receive?: string | undefined;
+  readonly declare?: string | undefined;
+}
 
 /** The keys that lead to a value of the file. */
 export type Path = readonly PropertyKey[];
 
-export type Wiring = z.infer<typeof wiringSchema> & {
+export interface Wiring {
+  readonly params: Named<string>;
+  readonly roles: Named<RoleWiring>;
+  readonly channels: Named<ChannelWiring>;
+  readonly declare?: string | undefined;
+  readonly workload?: string | undefined;
   /** Returns the place of a key, or of the nearest enclosing key that exists. */
   readonly keyAt: (path: Path) => Origin;
   readonly valueAt: (path: Path) => Origin;
   /** The values that still hold the mark of a draft. */
   readonly unknown: readonly Origin[];
-};
+}
+
+/** One value of the wiring file, and where to report its errors. */
+export interface Entry {
+  readonly wiring: Wiring;
+  readonly path: Path;
+  readonly diagnostics: Diagnostic[];
+}
 
 export function readWiring(source: Source): Result<Wiring, readonly Diagnostic[]> {
   // In the failsafe schema every scalar is text, as expressions and types are.
@@ -146,7 +183,7 @@ export function linesAt(
  */
 export function readExpression(
   written: string,
-  scope: { readonly wiring: Wiring; readonly path: Path; readonly diagnostics: Diagnostic[] },
+  scope: Entry,
   variables: readonly string[] | 'any' = [],
 ): Expression | undefined {
   if (written.includes(UNKNOWN)) return undefined;
@@ -169,8 +206,10 @@ export function readExpression(
     );
     return undefined;
   }
+  // A variable hides a parameter of its name.
+  const visible = known.filter((name) => variables !== 'any' && !variables.includes(name));
   return substitute(
     item.definition,
-    new Map(known.map((name) => [name, { kind: 'parameter', name }])),
+    new Map(visible.map((name) => [name, { kind: 'parameter', name }])),
   );
 }

@@ -1,0 +1,102 @@
+/** The part of a draft that describes one role: its inputs and outputs. */
+
+import { quote, scalar, section } from './draft-text.ts';
+import { compact, impurityOf } from './rust.ts';
+import { type Names, Setup } from './setup.ts';
+import {
+  arityOf,
+  atomsOf,
+  type Declaration,
+  declarationsOf,
+  type Item,
+  type Pipeline,
+  type Rule,
+} from './syntax.ts';
+import { UNKNOWN } from './wiring.ts';
+
+export interface DraftRole {
+  readonly name: string;
+  readonly file: string;
+  /** The number of the program within its file, if the file has several. */
+  readonly block: number | undefined;
+  readonly items: readonly Item[];
+  readonly rules: readonly Rule[];
+}
+
+/** Returns the entries of a role. `ends` are the declarations in which channels end. */
+export function draftRole(
+  role: DraftRole,
+  ends: readonly Declaration[],
+  names: Names,
+): readonly string[] {
+  const { name, file, block, items, rules } = role;
+  const read = new Set(rules.flatMap(atomsOf).map(({ relation }) => relation));
+  const inputs = declarationsOf(items, 'input', 'static').filter(
+    (each) => read.has(each.relation) && !ends.includes(each),
+  );
+  const sources = declarationsOf(items, 'input', 'static', 'async');
+  const fed = new Set([...rules, ...sources].map(({ relation }) => relation));
+  const outputs = new Map(
+    declarationsOf(items, 'output')
+      .filter(({ relation }) => fed.has(relation))
+      .map((each) => [each.relation, each.sink]),
+  );
+  const isLog = (sink: Pipeline | undefined): boolean =>
+    sink !== undefined && /\bdest_(sink|file)\(/.test(compact(sink));
+  const onlyPrints = rules.every(({ relation }) => outputs.has(relation));
+  const outputLines = [...outputs].flatMap(([relation, sink]) => {
+    if (sink !== undefined && /print(ln)?!/.test(sink.code) && !isLog(sink))
+      return [`${relation}: ${onlyPrints ? 'keep' : 'drop'} # it prints`];
+    return [
+      ...quote(sink),
+      `${relation}: ${isLog(sink) ? 'durable # it writes a file' : `${UNKNOWN} # drop, keep or durable`}`,
+    ];
+  });
+  const logged = rules.filter(({ relation }) => isLog(outputs.get(relation)));
+  const stable = afterLogging(rules, logged);
+  return [
+    `file: ${scalar(file)}`,
+    ...(block === undefined ? [] : [`block: ${block}`]),
+    `size: ${name}Count`,
+    ...section(
+      'inputs',
+      inputs.flatMap((input) => draftInput(role, input, names)),
+    ),
+    ...section('outputs', outputLines),
+    ...(stable.length === 0
+      ? []
+      : [`stable: [${stable.join(', ')}] # these wait until the log is on disk`]),
+  ];
+}
+
+function draftInput(
+  { items, rules }: DraftRole,
+  { kind, relation, source }: Declaration,
+  names: Names,
+): readonly string[] {
+  if (source === undefined || impurityOf(source) !== undefined)
+    return [...quote(source), `${relation}: ${UNKNOWN}`];
+  const setup = new Setup(source);
+  if (setup.isStream() && arityOf(rules, relation) === 0)
+    return [`${relation}: every 100 # ms, a guess`];
+  const value = setup.input(names);
+  const isKept = declarationsOf(items, 'persist').some((each) => each.relation === relation);
+  const isOnce = kind === 'input' && setup.isOnce() && !isKept;
+  const text = isOnce ? `{ initially: ${scalar(value)} }` : scalar(value);
+  return [...(text.includes(UNKNOWN) ? quote(source) : []), `${relation}: ${text}`];
+}
+
+/** Finds the relations that hold one tick after a log record is written, to stand for its flush. */
+function afterLogging(rules: readonly Rule[], logged: readonly Rule[]): readonly string[] {
+  const bodyOf = (rule: Rule): string =>
+    atomsOf(rule)
+      .map(({ relation }) => relation)
+      .join();
+  const follows = (rule: Rule): boolean =>
+    rule.operator === ':+' &&
+    logged.some((log) => log.relation === bodyOf(rule) || bodyOf(log) === bodyOf(rule));
+  const heads = new Set(rules.map(({ relation }) => relation));
+  return [...heads].filter((head) =>
+    rules.filter(({ relation }) => relation === head).every(follows),
+  );
+}
