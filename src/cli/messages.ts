@@ -25,8 +25,8 @@ type CommandMessages = {
   readonly CF0007: { readonly file: string; readonly problem: string };
 
   readonly CF0009: { readonly file: string; readonly command: string };
-  readonly CF0070: { readonly folder: string; readonly extensions: readonly string[] };
-  readonly CF0071: { readonly file: string };
+  readonly CF0095: { readonly folder: string; readonly extensions: readonly string[] };
+  readonly CF0096: { readonly file: string };
   readonly CF0011: { readonly word: string; readonly candidates: readonly string[] };
   readonly CF0012: { readonly steps: number; readonly step: string };
 
@@ -107,14 +107,14 @@ export const commandMessages: Messages<CommandMessages> = defineMessages<Command
       help: [`create a plan with \`optimize ${file} --out plan.json\``],
     }),
   },
-  CF0070: {
+  CF0095: {
     title: 'a folder without files to import',
     render: ({ folder, extensions }) => ({
       message: `${folder} has no file that ends in ${extensions.join(' or ')}`,
       help: ['name the files of the program, or the folder that holds them directly'],
     }),
   },
-  CF0071: {
+  CF0096: {
     title: 'an import without its wiring file',
     render: ({ file }) => ({
       message: `the program needs a wiring file, so a draft was written to ${file}`,

@@ -57,7 +57,7 @@ export async function importCommand(
   if (translated.value.kind === 'draft') {
     const written = writeAtomically(wiringPath, translated.value.text);
     if (written.kind === 'err') return fail(written.error);
-    return fail(inputError(commandMessages.report('CF0071', undefined, { file: wiringPath })));
+    return fail(inputError(commandMessages.report('CF0096', undefined, { file: wiringPath })));
   }
   if (flags.wiring !== undefined && wiring === undefined) {
     const missing = { file: flags.wiring, candidates: [] };
@@ -109,7 +109,7 @@ function filesIn(
       .sort()
       .map((name) => join(folder, name));
     if (paths.length > 0) return ok(paths);
-    return err(inputError(commandMessages.report('CF0070', undefined, { folder, extensions })));
+    return err(inputError(commandMessages.report('CF0095', undefined, { folder, extensions })));
   } catch (thrown) {
     const unreadable = { file: folder, problem: describeSystemError(thrown) };
     return err(inputError(commandMessages.report('CF0003', undefined, unreadable)));
