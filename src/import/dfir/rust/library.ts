@@ -1,0 +1,123 @@
+/** The constructors, free functions, constants and literals of Rust and its common libraries. */
+
+import { Refusal, refusal, refuse, unsupported } from '../messages.ts';
+import { apply, constant } from '../terms.ts';
+import { STRING, type Type } from '../types.ts';
+import {
+  conform,
+  defaultOf,
+  LARGEST,
+  lattice,
+  literal,
+  scalar,
+  tuple,
+  UNIT,
+  type Value,
+} from '../values.ts';
+import type { Context } from './context.ts';
+import { displayed } from './methods.ts';
+import { operate } from './operations.ts';
+import { type Node, operands } from './syntax.ts';
+
+/** Refuses a call, given as a path such as `Utc::now` or `.elapsed`, whose result varies. */
+export function refuseVarying(path: string, at: Node): void {
+  const sources: readonly (readonly [RegExp, string, string])[] = [
+    [
+      /::now(_utc|_local)?$|^\.elapsed$/,
+      'a clock',
+      'let the client put a timestamp in its message, or use `source_interval` for periodic work',
+    ],
+    [
+      /^\.current_(tick|stratum)\w*$/,
+      'the tick number',
+      'count the firings of a `source_interval` with `fold`, or let the client send a version',
+    ],
+    [
+      /(^|::)(fast)?rand::|(^|::)(thread_rng|random|new_v4|now_v7)$|Rng::|^\.(gen|random|choose|shuffle)(_\w+)?$/,
+      'randomness',
+      'let the client send the random value, or compute it from the message',
+    ],
+  ];
+  const [, what, instead] = sources.find(([pattern]) => pattern.test(path)) ?? [];
+  if (what === undefined || instead === undefined) return;
+  const why = 'a tick must be a function of its state and its messages';
+  throw new Refusal(refusal(at, what, why, instead), true);
+}
+
+const milliseconds: Readonly<Record<string, number>> = {
+  from_millis: 1,
+  from_secs: 1000,
+  from_mins: 60_000,
+};
+
+/** Calls a function of a library. `owner` is the type before `::`. Returns undefined if unknown. */
+export function callLibrary(
+  context: Context,
+  owner: Type,
+  name: string,
+  args: readonly Value[],
+  at: Node,
+): Value | undefined {
+  const [first, second] = args;
+  if (first === undefined) {
+    const isEmpty = name === 'default' || name === 'new';
+    return isEmpty && owner.kind !== 'opaque' ? defaultOf(owner, at) : undefined;
+  }
+  const unit = Object.hasOwn(milliseconds, name) ? milliseconds[name] : undefined;
+  if (unit !== undefined) return operate(context, '*', first, literal(unit), at);
+  if (name === 'once') return { kind: 'sequence', items: [first] };
+  if (name === 'identity') return first;
+  if (name === 'drop') return UNIT;
+  if (name === 'with_capacity') return defaultOf(owner, at);
+  if (!/^(new|from)(_from|_iter)?$/.test(name) || owner.kind === 'opaque') return undefined;
+  if (second === undefined) return conform(first, owner, at);
+  if (owner.kind === 'lex') return lattice('lex', conform(tuple(args), owner.item, at), at);
+  if (owner.kind !== 'product' || owner.name !== 'Pair') return undefined;
+  return { ...owner, fields: new Map([['a', first], ['b', second]]) };
+}
+
+/** Returns `u32::MAX` and its like. Limits beyond our integers are clamped. */
+export function libraryConstant([owner = '', name]: readonly string[]): Value | undefined {
+  const [, sign, width] = /^([ui])(\d+|size)$/.exec(owner) ?? [];
+  if (sign === undefined || (name !== 'MAX' && name !== 'MIN')) return undefined;
+  const range = 2 ** ((Number(width) || 64) - (sign === 'i' ? 1 : 0));
+  if (name === 'MAX') return literal(Math.min(range - 1, LARGEST));
+  return literal(sign === 'u' ? 0 : -Math.min(range, LARGEST));
+}
+
+export function literalAt(node: Node): Value {
+  if (node.type === 'boolean_literal') return literal(node.text === 'true');
+  if (/^(string|char|raw_string)_literal$/.test(node.type)) return literal(textOf(node));
+  const value = Number(node.text.replace(/[_\s]|[ui](\d+|size)$/g, ''));
+  if (node.type !== 'float_literal' && Number.isSafeInteger(value)) return literal(value);
+  const why = 'our numbers are integers of magnitude below 2^53';
+  refuse(node, `the number ${node.text}`, why, 'scale it to such an integer');
+}
+
+const escapes: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', 0: '\0' };
+
+export function textOf(node: Node): string {
+  if (node.text.startsWith('b')) unsupported(node, 'a byte literal');
+  if (node.type === 'raw_string_literal') return operands(node)[0]?.text ?? '';
+  return node.text
+    .slice(1, -1)
+    .replace(/\\(?:u\{(\w+)\}|x(..)|\r?\n\s*|(.))/g, (_, wide, byte, plain = '') =>
+      (wide ?? byte) ? String.fromCodePoint(Number.parseInt(wide ?? byte, 16)) : (escapes[plain] ?? plain),
+    );
+}
+
+/** Evaluates `format!`. `argument` gets the name between the braces, or else their position. */
+export function formatted(template: Node, argument: (name: string) => Value): Value {
+  let position = 0;
+  const parts = textOf(template)
+    .split(/(\{\{|\}\}|\{[^{}]*\})/)
+    .filter((part) => part !== '')
+    .map((part) => {
+      if (part === '{{' || part === '}}') return constant(part.slice(1));
+      if (!part.startsWith('{')) return constant(part);
+      if (part.includes(':')) unsupported(template, `the format \`${part}\``);
+      return displayed(argument(part.slice(1, -1) || String(position++)), template).term;
+    });
+  if (parts.length === 0) return literal('');
+  return scalar(parts.reduce((a, b) => apply('concat', a, b)), STRING);
+}

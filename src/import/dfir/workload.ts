@@ -1,0 +1,74 @@
+/**
+ * Makes up a workload. Our clients wait for an answer to each request, so a request that the flow
+ * does not always answer gets a receipt.
+ */
+
+import type { Channel } from './system.ts';
+import type { Clause, Column, Relation } from './terms.ts';
+import { CLIENT, columnTypes, halves, type Type } from './types.ts';
+
+/** Returns the channel that answers every request, if a chain of unconditional clauses does. */
+export function answerTo(
+  request: Relation,
+  clauses: readonly Clause[],
+  channels: ReadonlyMap<Relation, Channel>,
+): Relation | undefined {
+  const reached = new Set([request]);
+  for (const relation of reached) {
+    for (const { head, body: [only, another] } of clauses) {
+      const reads = only?.kind === 'atom' && only.relation === relation && !only.negated && !another;
+      if (reads && new Set(only.args.filter(({ kind }) => kind === 'variable')).size === only.args.length) {
+        reached.add(head.relation);
+      }
+    }
+  }
+  return [...reached].find((relation) => channels.get(relation)?.to === CLIENT);
+}
+
+const keyName = /key|^k$|account|topic|user/;
+const versionName = /(^|_)(x?id|ts|timestamp|time|version|seq|clock)$/;
+
+/** Returns the arguments of `issue`, or null if a workload cannot make such values. */
+export function argumentsFor(columns: readonly Column[]): readonly string[] | null {
+  const named = columns.findIndex(({ name }) => keyName.test(name));
+  const args = columns.map(({ name, type }, index) => {
+    if (type.kind === 'int' && versionName.test(name)) return 'id';
+    const isKey = index === Math.max(named, 0) && /int|string|opaque|hole/.test(type.kind);
+    return isKey ? 'key' : sample(type);
+  });
+  return args.every((arg) => arg !== null) ? args : null;
+}
+
+function sample(type: Type): string | null {
+  const all = (types: readonly Type[]): string | null => {
+    const items = types.map(sample);
+    if (items.includes(null)) return null;
+    return items.length > 1 ? `(${items.join(', ')})` : (items[0] ?? '0');
+  };
+  switch (type.kind) {
+    case 'address':
+      return 'me';
+    case 'string':
+    case 'opaque':
+      return 'bytes(16)';
+    case 'bool':
+      return 'true';
+    case 'max':
+    case 'min':
+      return type.item.kind === 'int' ? 'id' : sample(type.item);
+    case 'lex':
+      return all(halves(type.item));
+    case 'product':
+      return all(columnTypes(type));
+    case 'list':
+      return sample(type.item)?.replace(/.+/, '[$&]') ?? null;
+    case 'set':
+    case 'map':
+    case 'enum':
+      return null;
+    case 'int':
+    case 'any':
+    case 'hole':
+      return 'below(100)';
+  }
+}
