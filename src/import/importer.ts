@@ -21,6 +21,8 @@ export interface ImportInput {
   readonly files: readonly Source[];
   /** The wiring file, if there is one. */
   readonly wiring: Source | undefined;
+  /** Reads the file `name` in the folder of `file`, if there is one. */
+  readonly readBeside?: (file: Source, name: string) => Source | undefined;
 }
 
 /** A program in any layout. `warnings` name everything that was left out or assumed. */

@@ -4,4 +4,5 @@ import type { Importer } from './importer.ts';
 
 export const importers: ReadonlyMap<string, () => Promise<Importer>> = new Map([
   ['dedalus', async () => (await import('./dedalus/importer.ts')).dedalusImporter],
+  ['dfir', async () => (await import('./dfir/importer.ts')).dfirImporter],
 ]);

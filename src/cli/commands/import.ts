@@ -1,7 +1,8 @@
 /** `optimize import FILE... --from DIALECT`: translates another dialect into a `.ir` program. */
 
 import { readdirSync } from 'node:fs';
-import { join, parse } from 'node:path';
+import { dirname, join, parse } from 'node:path';
+import { readText as readIfPresent } from '../../api/import-files.ts';
 import { counted } from '../../base/counted.ts';
 import type { Diagnostic } from '../../base/diagnostic.ts';
 import { diagnosticsJson } from '../../base/diagnostic-json.ts';
@@ -52,7 +53,11 @@ export async function importCommand(
     if (writable.kind === 'err') return fail(writable.error);
   }
 
-  const translated = await importer.translate({ files: files.value, wiring: wiring?.value.source });
+  const translated = await importer.translate({
+    files: files.value,
+    wiring: wiring?.value.source,
+    readBeside,
+  });
   if (translated.kind === 'err') return refuse(terminal, translated.error, flags.json);
   if (translated.value.kind === 'draft') {
     const written = writeAtomically(wiringPath, translated.value.text);
@@ -81,14 +86,24 @@ function defaultWiringPath(input: string): string {
   return join(dir, `${name}.wiring.yaml`);
 }
 
-/** Reads the named files. A folder stands for its files with one of the `extensions`. */
+function readBeside(file: Source, name: string): Source | undefined {
+  const path = join(dirname(file.name), name);
+  const text = readIfPresent(path);
+  return text === undefined ? undefined : { name: path, text };
+}
+
+/**
+ * Reads the named files. A folder stands for its files with one of the `extensions`, and a crate
+ * for those of its `src`.
+ */
 async function readFiles(
   names: readonly string[],
   extensions: readonly string[],
 ): Promise<Result<readonly Source[], Failure>> {
   const sources: Source[] = [];
   for (const name of names) {
-    const paths = isDirectory(name) ? filesIn(name, extensions) : ok([name]);
+    const folder = isDirectory(join(name, 'src')) ? join(name, 'src') : name;
+    const paths = isDirectory(name) ? filesIn(folder, extensions) : ok([name]);
     if (paths.kind === 'err') return paths;
     for (const path of paths.value) {
       const text = await readText(path);

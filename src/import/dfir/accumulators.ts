@@ -43,7 +43,9 @@ type Run = Outcome<readonly Term[]>;
 export function updatesOf(before: readonly Term[], runs: readonly Run[]): readonly Update[] | null {
   const groups: { guard: readonly Literal[]; runs: Run[] }[] = [];
   for (const run of runs) {
-    const guard = run.literals.filter((literal) => termsOf(literal).every((t) => isFree(t, before)));
+    const guard = run.literals.filter((literal) =>
+      termsOf(literal).every((t) => isFree(t, before)),
+    );
     const group = groups.find((each) => sameTests(each.guard, guard));
     if (group === undefined) groups.push({ guard, runs: [run] });
     else group.runs.push(run);
@@ -105,14 +107,19 @@ const lattices: Readonly<Record<string, Contribution['op']>> = {
 };
 
 /** Reads `term` as `old` combined with a value that is free of the accumulator. */
-function combination(term: Term, old: Term, before: readonly Term[]): Omit<Contribution, 'columns'> | null {
+function combination(
+  term: Term,
+  old: Term,
+  before: readonly Term[],
+): Omit<Contribution, 'columns'> | null {
   const flag = constantOf(term);
   if (typeof flag === 'boolean') return { op: flag ? 'max' : 'min', term };
   if (term.kind !== 'apply') return null;
   const [left = term, right = term] = term.args;
   const op = term.op === '+' || term.op === '-' ? 'sum' : lattices[term.op];
   const [inner, other] = isFree(right, before) ? [left, right] : [right, left];
-  if (op === undefined || !isFree(other, before) || (term.op === '-' && inner === right)) return null;
+  if (op === undefined || !isFree(other, before) || (term.op === '-' && inner === right))
+    return null;
   if (inner === old) return { op, term: term.op === '-' ? binary('-', constant(0), other) : other };
   const rest = inner.kind === 'apply' ? combination(inner, old, before) : null;
   return rest?.op === op ? { op, term: apply(term.op, rest.term, other) } : null;
@@ -180,12 +187,16 @@ function fits(selected: Selected, run: Run, signs: Signs, replaces: boolean): bo
 
 function allSigns([first, ...rest]: readonly Selected[]): readonly Signs[] {
   if (first === undefined) return [new Map()];
-  return allSigns(rest).flatMap((signs) => [-1, 0, 1].map((sign) => new Map(signs).set(first, sign)));
+  return allSigns(rest).flatMap((signs) =>
+    [-1, 0, 1].map((sign) => new Map(signs).set(first, sign)),
+  );
 }
 
 function permutations<T>(items: readonly T[]): readonly (readonly T[])[] {
   if (items.length === 0) return [[]];
-  return items.flatMap((item, i) => permutations(items.toSpliced(i, 1)).map((rest) => [item, ...rest]));
+  return items.flatMap((item, i) =>
+    permutations(items.toSpliced(i, 1)).map((rest) => [item, ...rest]),
+  );
 }
 
 /** Evaluates a condition. Returns undefined if the signs do not determine it. */

@@ -28,7 +28,9 @@ export function declarationOf(role: Role, name: string, use: Node): Node | undef
   return role.flow.surroundings.findLast((node) => {
     const pattern = optional(node, 'pattern');
     const isEarlier = node.source === use.source && node.span.end <= use.span.start;
-    return isEarlier && pattern !== undefined && descendants(pattern).some(({ text }) => text === name);
+    return (
+      isEarlier && pattern !== undefined && descendants(pattern).some(({ text }) => text === name)
+    );
   });
 }
 
@@ -41,7 +43,7 @@ export function captured(around: Surroundings, node: Node): Value | undefined {
   const wired = Object.entries(system.wiring.values).find(([key]) => key === last);
   if (wired !== undefined) {
     round.valuesUsed.add(last);
-    return valueOf(around, last, wired[1]);
+    return valueFor(around, last, wired[1]);
   }
   const declaration = declarationOf(role, root, node);
   const isItem = /^[A-Z]|^(drop|identity)$/.test(root) || system.crate.item(root, node);
@@ -64,7 +66,7 @@ export function captured(around: Surroundings, node: Node): Value | undefined {
   const message = `\`${last}\` is taken to be ${describe(setting)}`;
   const help = `to change that, give \`values: {${last}: ..}\` in a wiring file`;
   round.warnings.push(assumption(node, message, help));
-  return valueOf(around, last, setting);
+  return valueFor(around, last, setting);
 }
 
 function evaluated({ evaluate, round }: Surroundings, initializer: Node): Value | undefined {
@@ -84,7 +86,9 @@ function guess(around: Surroundings, name: string, declared: Type, at: Node): Se
   const named = system.roles.find((each) => name.includes(each.name));
   const isPeer = /peer|neighbo|replica/.test(name) || others.length !== 1;
   const target = (named ?? (isPeer ? role : others[0]) ?? role).name;
-  const isOwn = /^((self|my|own|local|this|node|replica|server|member)_)?(id|index|idx|name)$/.test(name);
+  const isOwn = /^((self|my|own|local|this|node|replica|server|member)_)?(id|index|idx|name)$/.test(
+    name,
+  );
   switch (kindOf(declared) ?? kindByName(around, name, at)) {
     case 'addresses':
       return target === role.name ? { others: target } : { all: target };
@@ -92,7 +96,9 @@ function guess(around: Surroundings, name: string, declared: Type, at: Node): Se
       return { seed: target };
     case 'address':
       if (/^(self|my|own|local|this)_|^(addr|address|me)$/.test(name)) return { own: 'address' };
-      return target === role.name && /peer|neighbo|next|other/.test(name) ? { next: target } : { first: target };
+      return target === role.name && /peer|neighbo|next|other/.test(name)
+        ? { next: target }
+        : { first: target };
     case 'int':
       if (isOwn) return { own: 'index' };
       return /interval|period|timeout|_ms$/.test(name) ? 100 : 1;
@@ -116,10 +122,24 @@ function kindOf(type: Type): string | undefined {
 
 function kindByName({ system, iterated }: Surroundings, name: string, at: Node): string {
   const roles = system.roles.map((role) => role.name);
-  const nouns = ['addr', 'address', 'peer', 'server', 'replica', 'member', 'node', 'neighbou?r', 'leader', 'seed', ...roles].join('|');
+  const nouns = [
+    'addr',
+    'address',
+    'peer',
+    'server',
+    'replica',
+    'member',
+    'node',
+    'neighbou?r',
+    'leader',
+    'seed',
+    ...roles,
+  ].join('|');
   if (/^(num|n)_|_count$/.test(name)) return 'int';
-  if (new RegExp(`(${nouns})(e?s|_list)$`).test(name) && !name.endsWith('address')) return 'addresses';
-  const isIterated = iterated !== undefined && iterated.text.replace(/\.clone\(\)$/, '') === at.text;
+  if (new RegExp(`(${nouns})(e?s|_list)$`).test(name) && !name.endsWith('address'))
+    return 'addresses';
+  const isIterated =
+    iterated !== undefined && iterated.text.replace(/\.clone\(\)$/, '') === at.text;
   if (new RegExp(`(${nouns})$`).test(name)) return isIterated ? 'optional address' : 'address';
   return isIterated ? 'unknown' : 'int';
 }
@@ -130,12 +150,14 @@ function describe(setting: Setting): string {
   if (setting.first) return `the first member of \`${setting.first}\``;
   if (setting.next) return `the next member of \`${setting.next}\`, in a ring`;
   if (setting.seed) return `the first member of \`${setting.seed}\`, and \`None\` at that member`;
-  return setting.all ? `all members of \`${setting.all}\`` : `the other members of \`${setting.others}\``;
+  return setting.all
+    ? `all members of \`${setting.all}\``
+    : `the other members of \`${setting.others}\``;
 }
 
 const ORDINAL = apply('ordinal', ME);
 
-function valueOf(around: Surroundings, name: string, setting: Setting): Value {
+function valueFor(around: Surroundings, name: string, setting: Setting): Value {
   const { system, round, role } = around;
   if (typeof setting === 'number') {
     round.parameters.set(name, setting);
@@ -144,7 +166,9 @@ function valueOf(around: Surroundings, name: string, setting: Setting): Value {
   if (typeof setting !== 'object') return literal(setting);
   if ('own' in setting) {
     if (setting.own === 'address') return scalar(ME, { kind: 'address', role: role.name });
-    return setting.own === 'index' ? scalar(ORDINAL, NATURAL) : scalar(apply('str', ORDINAL), STRING);
+    return setting.own === 'index'
+      ? scalar(ORDINAL, NATURAL)
+      : scalar(apply('str', ORDINAL), STRING);
   }
   const [selection = '', target = ''] = Object.entries(setting)[0] ?? [];
   const roles = system.roles.map((each) => each.name);
@@ -167,12 +191,15 @@ function selected({ round, role, path }: Surroundings, selection: string, target
     path.positions.push(address);
     return scalar(address, type);
   };
-  const nth = (index: Term): Value => member((each) => [binary('==', apply('ordinal', each), index)]);
+  const nth = (index: Term): Value =>
+    member((each) => [binary('==', apply('ordinal', each), index)]);
   const [zero, one] = [constant(0), constant(1)];
   if (selection === 'first') return nth(zero);
   if (selection === 'next') return nth(binary('%', binary('+', ORDINAL, one), size));
-  if (selection === 'seed') return !isOwn || path.holds(binary('!=', ORDINAL, zero)) ? some(nth(zero)) : NONE;
-  if (selection === 'all' || !isOwn) return { kind: 'iterator', next: () => member(() => []), size, nth };
+  if (selection === 'seed')
+    return !isOwn || path.holds(binary('!=', ORDINAL, zero)) ? some(nth(zero)) : NONE;
+  if (selection === 'all' || !isOwn)
+    return { kind: 'iterator', next: () => member(() => []), size, nth };
   return {
     kind: 'iterator',
     next: () => member((each) => [binary('!=', each, ME)]),

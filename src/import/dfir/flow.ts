@@ -216,19 +216,25 @@ class GraphBuilder {
     const core = tokens.slice(input === '' ? 0 : 1, output === '' ? undefined : -1);
     const [head, tail] = [core[0], core.at(-1)];
     const help = 'a statement has the form `name = operator() -> [port]name;`';
-    if (head === undefined || tail === undefined) malformed(statement, 'an operator is missing', help);
+    if (head === undefined || tail === undefined)
+      malformed(statement, 'an operator is missing', help);
     const span = cover(head.span, tail.span);
     if (head === tail && head.text.startsWith('(')) {
       const { first, last } = this.#pipeline(head.children.slice(1, -1), statement, label);
-      return { first: { ...first, port: input || first.port }, last: { ...last, port: output || last.port } };
+      return {
+        first: { ...first, port: input || first.port },
+        last: { ...last, port: output || last.port },
+      };
     }
     const isCall = core.findIndex(({ type }) => type === 'token_tree') === core.length - 1;
-    const isSimple = head === tail ? /^\w+$/.test(head.text) : isCall && !core.some((t) => t.text === '=');
+    const isSimple =
+      head === tail ? /^\w+$/.test(head.text) : isCall && !core.some((t) => t.text === '=');
     if (!isSimple) {
       const message = 'expected one operator or name; a `;` or `->` may be missing';
       malformed({ source: head.source, span }, message, help);
     }
-    const target = head === tail ? head : this.#call({ source: head.source, span }, statement, label);
+    const target =
+      head === tail ? head : this.#call({ source: head.source, span }, statement, label);
     return { first: { target, port: input }, last: { target, port: output } };
   }
 

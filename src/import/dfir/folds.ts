@@ -25,7 +25,16 @@ import {
   type Term,
   variablesFor,
 } from './terms.ts';
-import { columnTypes, filled, printLattice, printType, STRING, shapeOf, type Type, tupleType } from './types.ts';
+import {
+  columnTypes,
+  filled,
+  printLattice,
+  printType,
+  STRING,
+  shapeOf,
+  type Type,
+  tupleType,
+} from './types.ts';
 import {
   assemble,
   commonType,
@@ -84,7 +93,9 @@ export function fold(site: Site, kind: FoldKind): Stream {
   const initial = kind.reduces ? undefined : initialValue(site, kind);
   const groups = new Map<string, Item[]>(kind.keyed || kind.reduces ? [] : [['', []]]);
   for (const branch of site.input()) {
-    const [key, value] = kind.keyed ? pairOf(branch.value, 'the input of a keyed fold', at) : [UNIT, branch.value];
+    const [key, value] = kind.keyed
+      ? pairOf(branch.value, 'the input of a keyed fold', at)
+      : [UNIT, branch.value];
     const shape = kind.keyed ? shapeOf(typeOf(key, at)) : '';
     groups.set(shape, [...(groups.get(shape) ?? []), { branch, key, value }]);
   }
@@ -100,7 +111,8 @@ function initialValue(site: Site, kind: FoldKind): Value {
   const { at, operator } = site;
   const step = stepOf(site, kind);
   const [parameter] = operands(step && optional(step, 'parameters'));
-  const annotation = (parameter?.type === 'parameter' && optional(parameter, 'type')) || operator.types.at(-1);
+  const annotation =
+    (parameter?.type === 'parameter' && optional(parameter, 'type')) || operator.types.at(-1);
   const type = filled(site.inferred(() => site.state.system.crate.typeAt(annotation)));
   const [only, another] = site.explore(site.always, ({ interpreter }) => {
     const [argument] = operator.args;
@@ -116,7 +128,12 @@ function initialValue(site: Site, kind: FoldKind): Value {
   return only.result;
 }
 
-function foldGroup(site: Site, kind: FoldKind, items: readonly Item[], initial: Value | undefined): Stream {
+function foldGroup(
+  site: Site,
+  kind: FoldKind,
+  items: readonly Item[],
+  initial: Value | undefined,
+): Stream {
   const { at } = site;
   const errors = site.state.round.errors.length;
   const start = initial ?? items[0]?.value ?? UNIT;
@@ -125,8 +142,14 @@ function foldGroup(site: Site, kind: FoldKind, items: readonly Item[], initial: 
   const initials = initial && termsIn(initial, at);
   const names = columnsOf(start, at).map(({ name }) => name);
   const parts = partsOf(cases, columnTypes(type), names, initials) ?? dependsOnOrder(site, kind);
-  const keyType = commonType([...items.map(({ key }) => typeOf(key, at)), ...(kind.keyed ? [] : [tupleType([])])], at);
-  const keys = columnsOf(items[0]?.key ?? UNIT, at).map(({ name }, i) => ({ name, type: columnTypes(keyType)[i] ?? keyType }));
+  const keyType = commonType(
+    [...items.map(({ key }) => typeOf(key, at)), ...(kind.keyed ? [] : [tupleType([])])],
+    at,
+  );
+  const keys = columnsOf(items[0]?.key ?? UNIT, at).map(({ name }, i) => ({
+    name,
+    type: columnTypes(keyType)[i] ?? keyType,
+  }));
   const group: Group = {
     site,
     keys,
@@ -139,7 +162,10 @@ function foldGroup(site: Site, kind: FoldKind, items: readonly Item[], initial: 
       columns: [...keys, ...columns],
     }),
   };
-  const [sums, merged] = [parts.filter(({ op }) => op === 'sum'), parts.filter(({ op }) => op !== 'sum')];
+  const [sums, merged] = [
+    parts.filter(({ op }) => op === 'sum'),
+    parts.filter(({ op }) => op !== 'sum'),
+  ];
   const holders: (readonly [Relation, readonly Part[]])[] = [];
   if (sums.length > 0) holders.push([summed(group, sums), sums]);
   if (sums.length === 0 || merged.length > 0) holders.push([joined(group, merged), merged]);
@@ -150,7 +176,8 @@ function foldGroup(site: Site, kind: FoldKind, items: readonly Item[], initial: 
     const args = variablesFor(relation).slice(key.length);
     for (const [index, arg] of args.entries()) {
       const columns = held[index]?.columns ?? [];
-      for (const [i, column] of columns.entries()) terms[column] = columns.length > 1 ? component(arg, i) : arg;
+      for (const [i, column] of columns.entries())
+        terms[column] = columns.length > 1 ? component(arg, i) : arg;
     }
     return atom(relation, [...key, ...args]);
   });
@@ -161,7 +188,12 @@ function foldGroup(site: Site, kind: FoldKind, items: readonly Item[], initial: 
 }
 
 /** Runs the closure on a symbolic accumulator. `type` covers all values that it can take. */
-function casesOf(site: Site, kind: FoldKind, items: readonly Item[], start: Type): { cases: Case[]; type: Type } {
+function casesOf(
+  site: Site,
+  kind: FoldKind,
+  items: readonly Item[],
+  start: Type,
+): { cases: Case[]; type: Type } {
   const { at } = site;
   const step = stepOf(site, kind);
   const types = [start];
@@ -183,7 +215,8 @@ function casesOf(site: Site, kind: FoldKind, items: readonly Item[], start: Type
     };
     const updates = updatesOf(termsIn(accumulator, at), site.explore(item.branch, run));
     const own = kind.reduces ? termsIn(item.value, at) : undefined;
-    if (updates === null || (own && !updates.every((update) => reproduces(update, own)))) dependsOnOrder(site, kind);
+    if (updates === null || (own && !updates.every((update) => reproduces(update, own))))
+      dependsOnOrder(site, kind);
     return updates.map((update) => ({ ...update, item, source }));
   });
   return { cases, type: commonType(types, at) };
@@ -208,7 +241,12 @@ function dependsOnOrder(site: Site, kind: FoldKind): never {
 
 function changesShape(at: Node): never {
   const why = 'each variant, and the addresses of each role, are a relation of their own';
-  refuse(at, 'an accumulator that changes its variant', why, 'use `reduce` in place of an `Option`');
+  refuse(
+    at,
+    'an accumulator that changes its variant',
+    why,
+    'use `reduce` in place of an `Option`',
+  );
 }
 
 /** Returns null if two cases combine one column in different ways. */
@@ -227,7 +265,8 @@ function partsOf(
     }
     const own = columns.flatMap((column) => types[column] ?? []);
     const type = own.length === 1 && own[0] !== undefined ? own[0] : tupleType(own);
-    const given = own.length === 1 ? names[columns[0] ?? 0] || (term.kind === 'variable' && term.name) : '';
+    const given =
+      own.length === 1 ? names[columns[0] ?? 0] || (term.kind === 'variable' && term.name) : '';
     const name = given || (op === 'sum' ? 'total' : 'value');
     const lattice = op === 'merge' ? printLattice(type) : `${op}<${printType(type)}>`;
     const column = op === 'sum' || lattice === null ? { name, type } : { name, type, lattice };
@@ -247,9 +286,17 @@ function bodyOf({ item, guard }: Case): readonly Literal[] {
 
 /** Emits the relation whose lattice columns hold the parts. */
 function joined({ site, cases, isTotal, relation }: Group, parts: readonly Part[]): Relation {
-  const state = relation('', parts.map(({ column }) => column));
+  const state = relation(
+    '',
+    parts.map(({ column }) => column),
+  );
   const initials = parts.flatMap(({ initial }) => initial ?? []);
-  if (isTotal) site.emit(site.isStatic() && initials.every(({ kind }) => kind === 'constant') ? 'init' : ':-', atom(state, initials), []);
+  if (isTotal)
+    site.emit(
+      site.isStatic() && initials.every(({ kind }) => kind === 'constant') ? 'init' : ':-',
+      atom(state, initials),
+      [],
+    );
   for (const each of cases) {
     const { key, branch } = each.item;
     const derive = (terms: readonly Term[]): void =>
@@ -268,7 +315,9 @@ function startsAtBottom({ op, column: { type }, initial }: Part): boolean {
   const value = constantOf(initial);
   if (op !== 'max') return isEmpty || value === true;
   const content = type.kind === 'max' ? type.item : type;
-  return value === false || value === '' || (value === 0 && content.kind === 'int' && content.natural);
+  return (
+    value === false || value === '' || (value === 0 && content.kind === 'int' && content.natural)
+  );
 }
 
 /** Emits the relation that holds the sums: those of this tick, added to those before it. */
@@ -276,7 +325,11 @@ function summed({ site, keys, cases, isTotal, relation }: Group, parts: readonly
   site.requireIdentities(cases.map(({ item }) => item.branch));
   const columns = parts.map(({ column }) => column);
   const items = relation('items', [...columns, { name: 'item', type: STRING }]);
-  const [added, before, total] = [relation('added', columns), relation('before', columns), relation('', columns)];
+  const [added, before, total] = [
+    relation('added', columns),
+    relation('before', columns),
+    relation('', columns),
+  ];
   const isUnion = cases.some(({ source }) => source > 0);
   for (const each of cases) {
     const { key, branch } = each.item;
@@ -284,13 +337,24 @@ function summed({ site, keys, cases, isTotal, relation }: Group, parts: readonly
     if (identity === undefined || (branch.replays && site.isStatic())) uncountable(site, branch);
     const amounts = parts.map((part) => contributionTo(part, each) ?? constant(0));
     const item = identityTerm(identity, isUnion ? [each.source] : []);
-    site.emit(':-', atom(items, [...termsIn(key, site.at), ...amounts, item]), bodyOf(each), branch.at);
+    site.emit(
+      ':-',
+      atom(items, [...termsIn(key, site.at), ...amounts, item]),
+      bodyOf(each),
+      branch.at,
+    );
   }
   const row = variablesFor(items);
-  const [key, amounts, item] = [row.slice(0, keys.length), row.slice(keys.length, -1), row.slice(-1)];
+  const [key, amounts, item] = [
+    row.slice(0, keys.length),
+    row.slice(keys.length, -1),
+    row.slice(-1),
+  ];
   const at = (target: Relation, terms: readonly Term[]) => atom(target, [...key, ...terms]);
-  const lacks = (target: Relation): Literal => absent(target, [...key, ...variablesFor(target).slice(key.length)]);
-  const plus = (terms: readonly Term[]): readonly Term[] => amounts.map((n, i) => binary('+', terms[i] ?? constant(0), n));
+  const lacks = (target: Relation): Literal =>
+    absent(target, [...key, ...variablesFor(target).slice(key.length)]);
+  const plus = (terms: readonly Term[]): readonly Term[] =>
+    amounts.map((n, i) => binary('+', terms[i] ?? constant(0), n));
   const initials = parts.map(({ initial }) => initial ?? constant(0));
   const sums = amounts.map((amount) => apply('sum<>', amount, ...item));
   const isPlain = !site.isStatic() && !isTotal && initials.every((term) => constantOf(term) === 0);

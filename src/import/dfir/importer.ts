@@ -38,7 +38,10 @@ function startOf(files: readonly Source[]): Origin {
   return { source: itemAt(files, 0), span: { start: 0, end: 0 } };
 }
 
-function translateFiles(input: ImportInput, parse: Parse): Translation & { errors: readonly Diagnostic[] } {
+function translateFiles(
+  input: ImportInput,
+  parse: Parse,
+): Translation & { errors: readonly Diagnostic[] } {
   const wiring = readWiring(input.wiring);
   const crate = new Crate();
   const given = input.files.flatMap((file) => readFile(file, parse, crate));
@@ -46,7 +49,8 @@ function translateFiles(input: ImportInput, parse: Parse): Translation & { error
   const nearby = modulesOf(input).flatMap((file) => readFile(file, parse, crate));
   const blocks = given.length > 0 ? given : nearby;
   if (blocks.length === 0) {
-    const help = 'give a file with a `dfir_syntax!` block, its folder, or a file of bare statements';
+    const help =
+      'give a file with a `dfir_syntax!` block, its folder, or a file of bare statements';
     malformed(startOf(input.files), 'there is no flow to import', help);
   }
   const warnings: Diagnostic[] = [];
@@ -56,25 +60,39 @@ function translateFiles(input: ImportInput, parse: Parse): Translation & { error
   };
   const translated = translate(system);
   const { round } = translated;
-  if (round.errors.length > 0) return { kind: 'translation', fragments: [], warnings, errors: round.errors };
+  if (round.errors.length > 0)
+    return { kind: 'translation', fragments: [], warnings, errors: round.errors };
   const unused = Object.keys(wiring.values).find((name) => !round.valuesUsed.has(name));
   if (unused !== undefined) {
-    invalidWiring(wiring.originOf(['values', unused]), `no flow reads \`${unused}\``, 'remove or rename the entry');
+    invalidWiring(
+      wiring.originOf(['values', unused]),
+      `no flow reads \`${unused}\``,
+      'remove or rename the entry',
+    );
   }
   for (const { name, members, flow } of system.roles) {
     if (members !== undefined || !round.sizes.has(name)) continue;
     const help = `to change that, edit the parameter, or give \`roles: {${name}: {members: ..}}\` in a wiring file`;
-    warnings.push(assumption(flow.at, `\`${name}\` is taken to have ${round.sizes.get(name)} members`, help));
+    warnings.push(
+      assumption(flow.at, `\`${name}\` is taken to have ${round.sizes.get(name)} members`, help),
+    );
   }
   const fragments = assembleProgram(system, translated);
-  return { kind: 'translation', fragments, warnings: distinct([...warnings, ...round.warnings], true), errors: [] };
+  return {
+    kind: 'translation',
+    fragments,
+    warnings: distinct([...warnings, ...round.warnings], true),
+    errors: [],
+  };
 }
 
 /** Reads the modules that the given files refer to, if they are in the same folder. */
 function modulesOf({ files, readBeside }: ImportInput): readonly Source[] {
   const found = new Map(files.map((file) => [file.name, file]));
   for (const file of found.values()) {
-    const names = [...file.text.matchAll(/\b(?:mod\s+|(?:crate|super)::\{?\s*)(\w+)/g)].map(([, name = '']) => name);
+    const names = [...file.text.matchAll(/\b(?:mod\s+|(?:crate|super)::\{?\s*)(\w+)/g)].map(
+      ([, name = '']) => name,
+    );
     for (const name of names.flatMap((each) => (/^[A-Z]/.test(each) ? ['main', 'lib'] : [each]))) {
       const module = readBeside?.(file, `${name}.rs`);
       if (module !== undefined && !found.has(module.name)) found.set(module.name, module);
@@ -84,11 +102,18 @@ function modulesOf({ files, readBeside }: ImportInput): readonly Source[] {
 }
 
 /** Makes a role of each flow, except for those of clients. */
-function rolesOf(blocks: readonly Block[], wiring: Wiring, warnings: Diagnostic[]): readonly Role[] {
+function rolesOf(
+  blocks: readonly Block[],
+  wiring: Wiring,
+  warnings: Diagnostic[],
+): readonly Role[] {
   const keys = new Set<string>();
   const named = blocks.map((block) => {
     const hint = block.name.replace(/^(run|make|build|create|start)_|_(flow|main)$/g, '');
-    return { block, key: claimGlobal(/^(main|lib|flow|<stdin>|-)$/.test(hint) ? 'node' : hint, keys) };
+    return {
+      block,
+      key: claimGlobal(/^(main|lib|flow|<stdin>|-)$/.test(hint) ? 'node' : hint, keys),
+    };
   });
   for (const key of Object.keys(wiring.roles).filter((each) => !keys.has(each))) {
     const [help = `the flows are ${[...keys].join(', ')}`] = didYouMean(key, keys);
@@ -98,31 +123,60 @@ function rolesOf(blocks: readonly Block[], wiring: Wiring, warnings: Diagnostic[
   const roles = named.flatMap(({ block, key }) => {
     const { name = key, members, external } = wiring.roles[key] ?? {};
     if (external === true) return [];
-    if (external === undefined && key.includes(CLIENT) && !named.every((each) => each.key.includes(CLIENT))) {
+    if (
+      external === undefined &&
+      key.includes(CLIENT) &&
+      !named.every((each) => each.key.includes(CLIENT))
+    ) {
       const help = `to import it as a role, give \`roles: {${key}: {external: false}}\` in a wiring file`;
-      warnings.push(assumption(block.at, 'this flow is taken to be the client, and the workload replaces it', help));
+      warnings.push(
+        assumption(
+          block.at,
+          'this flow is taken to be the client, and the workload replaces it',
+          help,
+        ),
+      );
       return [];
     }
-    return [{ name: claimGlobal(name, taken), members, flow: modernized(block.parse(), wiring, warnings) }];
+    return [
+      {
+        name: claimGlobal(name, taken),
+        members,
+        flow: modernized(block.parse(), wiring, warnings),
+      },
+    ];
   });
-  if (roles.length === 0) invalidWiring(wiring.originOf(['roles']), 'every flow is external', 'keep at least one');
+  if (roles.length === 0)
+    invalidWiring(wiring.originOf(['roles']), 'every flow is external', 'keep at least one');
   return roles;
 }
 
 /** Gives the operators their current names. */
 function modernized(flow: Flow, wiring: Wiring, warnings: Diagnostic[]): Flow {
-  const isOld = flow.operators.some(({ kind }) => /^(merge|group_by|next_tick|recv_\w+)$/.test(kind));
-  for (const operator of flow.operators) operator.kind = formerNames.get(operator.kind) ?? operator.kind;
-  const open = flow.operators.find(({ kind, lifetimes }) => /^(cross_)?join$|_keyed$|^unique$/.test(kind) && lifetimes.length === 0);
+  const isOld = flow.operators.some(({ kind }) =>
+    /^(merge|group_by|next_tick|recv_\w+)$/.test(kind),
+  );
+  for (const operator of flow.operators)
+    operator.kind = formerNames.get(operator.kind) ?? operator.kind;
+  const open = flow.operators.find(
+    ({ kind, lifetimes }) =>
+      /^(cross_)?join$|_keyed$|^unique$/.test(kind) && lifetimes.length === 0,
+  );
   if (isOld && open !== undefined && wiring.persistence === undefined) {
-    const help = "early versions of Hydroflow meant `'static`; write the lifetime, or give `persistence: static` in a wiring file";
-    warnings.push(assumption(open.at, "an operator without a lifetime is taken to be `'tick`", help));
+    const help =
+      "early versions of Hydroflow meant `'static`; write the lifetime, or give `persistence: static` in a wiring file";
+    warnings.push(
+      assumption(open.at, "an operator without a lifetime is taken to be `'tick`", help),
+    );
   }
   return flow;
 }
 
 /** Drops repeated diagnostics. With `anywhere`, only the first place of each is kept. */
 function distinct(diagnostics: readonly Diagnostic[], anywhere = false): readonly Diagnostic[] {
-  const keyOf = ({ message, source, span }: Diagnostic): string => [message, ...(anywhere ? [] : [source?.name, span?.start])].join();
-  return diagnostics.filter((each, index) => diagnostics.findIndex((other) => keyOf(other) === keyOf(each)) === index);
+  const keyOf = ({ message, source, span }: Diagnostic): string =>
+    [message, ...(anywhere ? [] : [source?.name, span?.start])].join();
+  return diagnostics.filter(
+    (each, index) => diagnostics.findIndex((other) => keyOf(other) === keyOf(each)) === index,
+  );
 }

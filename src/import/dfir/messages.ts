@@ -7,14 +7,14 @@ type Reason = { readonly what: string; readonly why: string; readonly instead: s
 type Remark = { readonly message: string; readonly help: string };
 
 export const dfirMessages = defineMessages<{
-  IM0101: Remark;
-  IM0102: Reason;
-  IM0103: Remark;
-  IM0104: Remark;
-  IM0105: Remark;
+  DF0001: Remark;
+  DF0002: Reason;
+  DF0003: Remark;
+  DF0004: Remark;
+  DF0005: Remark;
 }>()({
-  IM0101: { title: 'the Rust or DFIR source is malformed', render: remark },
-  IM0102: {
+  DF0001: { title: 'the Rust or DFIR source is malformed', render: remark },
+  DF0002: {
     title: 'a construct has no faithful translation',
     render: ({ what, why, instead }) => ({
       message: `${what} cannot be imported`,
@@ -22,9 +22,9 @@ export const dfirMessages = defineMessages<{
       help: [instead],
     }),
   },
-  IM0103: { title: 'the wiring file of a DFIR program is invalid', render: remark },
-  IM0104: { title: 'the import assumed something', severity: 'warning', render: remark },
-  IM0105: { title: 'the import differs from DFIR', severity: 'warning', render: remark },
+  DF0003: { title: 'the wiring file of a DFIR program is invalid', render: remark },
+  DF0004: { title: 'the import assumed something', severity: 'warning', render: remark },
+  DF0005: { title: 'the import differs from DFIR', severity: 'warning', render: remark },
 });
 
 function remark({ message, help }: Remark): { message: string; help: string[] } {
@@ -45,11 +45,11 @@ export class Refusal extends Error {
 }
 
 export function malformed(at: Origin, message: string, help: string): never {
-  throw new Refusal(located(dfirMessages.report('IM0101', undefined, { message, help }), at));
+  throw new Refusal(located(dfirMessages.report('DF0001', undefined, { message, help }), at));
 }
 
 export function refusal(at: Origin, what: string, why: string, instead: string): Diagnostic {
-  return located(dfirMessages.report('IM0102', undefined, { what, why, instead }), at);
+  return located(dfirMessages.report('DF0002', undefined, { what, why, instead }), at);
 }
 
 export function refuse(at: Origin, what: string, why: string, instead: string): never {
@@ -67,9 +67,9 @@ export function unsupported(at: Origin, what: string): never {
 }
 
 export function assumption(at: Origin, message: string, help: string): Diagnostic {
-  return located(dfirMessages.report('IM0104', undefined, { message, help }), at);
+  return located(dfirMessages.report('DF0004', undefined, { message, help }), at);
 }
 
 export function difference(at: Origin, message: string, help: string): Diagnostic {
-  return located(dfirMessages.report('IM0105', undefined, { message, help }), at);
+  return located(dfirMessages.report('DF0005', undefined, { message, help }), at);
 }

@@ -5,7 +5,10 @@ import { expressionWords, reservedWords } from '../../syntax/parse/keywords.ts';
 import type { Relation } from './terms.ts';
 
 /** The functions that imported clauses call, and the names of types. */
-const builtIn = 'abs concat contains indexed max min ordinal quotient remainder size str union list set map lex'.split(' ');
+const builtIn =
+  'abs concat contains indexed max min ordinal quotient remainder size str union list set map lex'.split(
+    ' ',
+  );
 
 /** Returns an identifier like `hint` that is neither a keyword nor taken, and marks it as taken. */
 function claim(hint: string, taken: Set<string>, keywords: readonly string[]): string {
@@ -24,11 +27,18 @@ export function claimLocal(hint: string, taken: Set<string>): string {
 }
 
 /** Names relations. Those that share a name get the qualifiers in which they differ. */
-export function nameRelations(relations: readonly Relation[], taken: Set<string>): [Relation, string][] {
+export function nameRelations(
+  relations: readonly Relation[],
+  taken: Set<string>,
+): [Relation, string][] {
   return relations.map((relation) => {
     const rivals = relations.filter(({ name }) => name === relation.name);
-    const differing = (relation.qualifiers ?? []).filter((word) => !rivals.every(({ qualifiers }) => qualifiers?.includes(word)));
-    const suffixes = differing.map((word) => (relation.kind === 'channel' ? word : `_${word.toLowerCase()}`));
+    const differing = (relation.qualifiers ?? []).filter(
+      (word) => !rivals.every(({ qualifiers }) => qualifiers?.includes(word)),
+    );
+    const suffixes = differing.map((word) =>
+      relation.kind === 'channel' ? word : `_${word.toLowerCase()}`,
+    );
     return [relation, claimGlobal([relation.name, ...suffixes].join(''), taken)];
   });
 }

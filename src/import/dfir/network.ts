@@ -51,8 +51,12 @@ function fromClient(type: Type): Type {
 }
 
 /** Returns a branch for each kind of message of `type` that clients send. Each has its sender. */
-function requests(site: Site, type: Type, stream: string | undefined): readonly (readonly [Branch, Value])[] {
-  const { tables, round, role } = site.state;
+function requests(
+  site: Site,
+  type: Type,
+  stream: string | undefined,
+): readonly (readonly [Branch, Value])[] {
+  const { system, tables, round, role } = site.state;
   const kinds = alternatives(type).map(fromClient);
   if (kinds.length > alternativesMax) {
     const why = 'each combination of the variants in it becomes a channel';
@@ -60,13 +64,19 @@ function requests(site: Site, type: Type, stream: string | undefined): readonly 
   }
   if (holesOf(type).length > 0) {
     const help = 'to change that, annotate the parameter of the next closure';
-    round.warnings.push(assumption(site.at, 'values whose type no use reveals are taken to be integers', help));
+    round.warnings.push(
+      assumption(site.at, 'values whose type no use reveals are taken to be integers', help),
+    );
   }
   return kinds.flatMap((message) => {
     const name = messageName(message);
     if (stream === undefined) round.accepted.add(name);
     if (stream === undefined && !tables.isRequest(name)) return [];
-    const [value, sender, id] = [fresh(message), variable('sender', CLIENT_ADDRESS), variable('id', NATURAL)];
+    const [value, sender, id] = [
+      fresh(message),
+      variable('sender', CLIENT_ADDRESS),
+      variable('id', NATURAL),
+    ];
     const isVariant = message.kind === 'product' && message.variant !== '';
     const args = [...termsIn(value, site.at), sender, id];
     // A later pattern may still name a variable, and with it its column.
@@ -74,12 +84,24 @@ function requests(site: Site, type: Type, stream: string | undefined): readonly 
     const relation: Relation = {
       kind: 'channel',
       name: stream !== undefined && !isVariant ? stream : lowerFirst(name),
-      qualifiers: [...qualifiersOf(message), `To${upperFirst(role.name)}`],
+      qualifiers: [...qualifiersOf(message), ...(system.roles.length > 1 ? [`To${upperFirst(role.name)}`] : [])],
       columns,
     };
-    tables.channels.set(relation, { from: CLIENT, to: role.name, isLocal: stream !== undefined, message, at: site.at });
+    tables.channels.set(relation, {
+      from: CLIENT,
+      to: role.name,
+      isLocal: stream !== undefined,
+      message,
+      at: site.at,
+    });
     const identity = { terms: [sender, id], lasting: true };
-    const branch = { ...site.always, body: [atom(relation, args)], value, identity, replays: false };
+    const branch = {
+      ...site.always,
+      body: [atom(relation, args)],
+      value,
+      identity,
+      replays: false,
+    };
     return [[branch, scalar(sender, CLIENT_ADDRESS)] as const];
   });
 }
@@ -97,26 +119,48 @@ export function receive(site: Site): Stream {
   const { system, tables, role } = site.state;
   const type = filled(site.inferred(() => system.crate.typeAt(site.operator.types[0])));
   const twin = role.flow.operators.find((other) => {
-    const theirs = other.kind === site.operator.kind && other !== site.operator && system.inferred.get(other);
+    const theirs =
+      other.kind === site.operator.kind && other !== site.operator && system.inferred.get(other);
     return theirs && typeName(type) !== '' && typeName(filled(theirs)) === typeName(type);
   });
   if (twin !== undefined) {
     const why = 'a member has one address, and the type of a message selects its socket';
-    refuse(site.at, 'a second socket for one type of message', why, 'give each socket its own enum');
+    refuse(
+      site.at,
+      'a second socket for one type of message',
+      why,
+      'give each socket its own enum',
+    );
   }
   const links = [...tables.links.values()].filter(({ to }) => to === role.name);
-  const delivered = links.flatMap(({ table }) => [...table.entries.values()]).flatMap((entry) => {
-    const [message] = halves(entry.type);
-    if (type.kind === 'hole' && role.flow.operators.filter(({ kind }) => kind === site.operator.kind).length === 1) {
-      unify(type, typeName(message) === '' ? message : system.crate.typeNamed(typeName(message), [], site.at));
-    }
-    if (typeName(message) !== typeName(type)) return [];
-    const branch = readEntry(entry, site.operator.statement);
-    const sender = termsIn(branch.value, site.at).slice(-1);
-    const identity = branch.identity && { ...branch.identity, terms: [...sender, ...branch.identity.terms] };
-    return [{ ...branch, identity, replays: false, messages: [shapeOf(message)] }];
-  });
-  const asked = requests(site, type, undefined).map(([branch, sender]) => ({ ...branch, value: tuple([branch.value, sender]) }));
+  const delivered = links
+    .flatMap(({ table }) => [...table.entries.values()])
+    .flatMap((entry) => {
+      const [message] = halves(entry.type);
+      if (
+        type.kind === 'hole' &&
+        role.flow.operators.filter(({ kind }) => kind === site.operator.kind).length === 1
+      ) {
+        unify(
+          type,
+          typeName(message) === ''
+            ? message
+            : system.crate.typeNamed(typeName(message), [], site.at),
+        );
+      }
+      if (typeName(message) !== typeName(type)) return [];
+      const branch = readEntry(entry, site.operator.statement);
+      const sender = termsIn(branch.value, site.at).slice(-1);
+      const identity = branch.identity && {
+        ...branch.identity,
+        terms: [...sender, ...branch.identity.terms],
+      };
+      return [{ ...branch, identity, replays: false, messages: [shapeOf(message)] }];
+    });
+  const asked = requests(site, type, undefined).map(([branch, sender]) => ({
+    ...branch,
+    value: tuple([branch.value, sender]),
+  }));
   return [...asked, ...delivered].map((branch) => ({ ...branch, value: succeeded(branch.value) }));
 }
 
@@ -127,7 +171,8 @@ export function receiveLocally(site: Site): Stream {
   const name = argument.text.replace(/\W+/g, '_').replace(/^[\d_]+|_+$/g, '') || 'input';
   const type = site.inferred(() => {
     const declaration = declarationOf(role, argument.text, argument);
-    const generic = declaration && descendants(declaration).find((node) => node.type === 'type_arguments');
+    const generic =
+      declaration && descendants(declaration).find((node) => node.type === 'type_arguments');
     const [item] = operands(generic);
     return system.crate.typeAt(item?.type === 'type_binding' ? optional(item, 'type') : item);
   });
@@ -136,24 +181,45 @@ export function receiveLocally(site: Site): Stream {
 
 /** `source_stdin`: each line is a request. */
 export function readLines(site: Site): Stream {
-  return requests(site, STRING, 'stdin').map(([branch]) => ({ ...branch, value: succeeded(branch.value) }));
+  return requests(site, STRING, 'stdin').map(([branch]) => ({
+    ...branch,
+    value: succeeded(branch.value),
+  }));
 }
 
 export function interval(site: Site): Stream {
   const argument = site.argument(0);
   return site
-    .explore(site.always, ({ interpreter }) => primitive(interpreter.evaluate(argument), INT, argument).term)
+    .explore(
+      site.always,
+      ({ interpreter }) => primitive(interpreter.evaluate(argument), INT, argument).term,
+    )
     .map(({ literals, result }) => {
       if (literals.length > 0) unsupported(argument, 'a period that is not a constant');
-      const timer: Relation = { kind: 'timer', name: site.name(site.operator.label ? 'timer' : 'interval'), columns: [], period: result };
-      return { ...site.always, body: [atom(timer, [])], identity: { terms: [], lasting: false }, replays: false };
+      const timer: Relation = {
+        kind: 'timer',
+        name: site.name(site.operator.label ? 'timer' : 'interval'),
+        columns: [],
+        period: result,
+      };
+      return {
+        ...site.always,
+        body: [atom(timer, [])],
+        identity: { terms: [], lasting: false },
+        replays: false,
+      };
     });
 }
 
 /** `source_iter` and `initialize`: items of the first tick. */
 export function firstTick(site: Site): Stream {
   const { start } = site.state;
-  const first: Branch = { ...site.always, body: [atom(start, [])], identity: { terms: [], lasting: true }, replays: false };
+  const first: Branch = {
+    ...site.always,
+    body: [atom(start, [])],
+    identity: { terms: [], lasting: true },
+    replays: false,
+  };
   site.emit('init', atom(start, []), []);
   if (site.operator.kind === 'initialize') return [first];
   const argument = site.argument(0);
@@ -173,8 +239,15 @@ export function firstTick(site: Site): Stream {
 }
 
 /** Emits the clause that sends the items of a branch. `stream` names a channel within the process. */
-function sendTo(site: Site, branch: Branch, to: string, destination: Term, source: readonly number[], stream?: string): void {
-  const { tables, round, role, clauses } = site.state;
+function sendTo(
+  site: Site,
+  branch: Branch,
+  to: string,
+  destination: Term,
+  source: readonly number[],
+  stream?: string,
+): void {
+  const { system, tables, round, role, clauses } = site.state;
   const message = typeOf(branch.value, site.at);
   const key = [role.name, to, stream].join();
   const describe = (): Omit<Relation, 'columns'> => ({ kind: 'channel', name: '' });
@@ -188,14 +261,30 @@ function sendTo(site: Site, branch: Branch, to: string, destination: Term, sourc
   const head = link.table.headFor({ ...branch, value }, source);
   const { relation } = head;
   relation.name = stream ?? lowerFirst(messageName(message));
-  relation.qualifiers = [...qualifiersOf(message), `From${upperFirst(role.name)}`, `To${upperFirst(to)}`];
-  const senderColumn = to === CLIENT ? undefined : relation.columns[columnsOf(branch.value, site.at).length];
+  const ends = [`From${upperFirst(role.name)}`, `To${upperFirst(to)}`];
+  const direction = system.roles.length > 1 ? ends : [to === CLIENT ? 'Reply' : 'FromPeer'];
+  relation.qualifiers = [...qualifiersOf(message), ...direction];
+  const senderColumn =
+    to === CLIENT ? undefined : relation.columns[columnsOf(branch.value, site.at).length];
   if (senderColumn !== undefined) senderColumn.name = 'sender';
-  tables.channels.set(relation, { from: role.name, to, isLocal: stream !== undefined, message, at: site.at });
+  tables.channels.set(relation, {
+    from: role.name,
+    to,
+    isLocal: stream !== undefined,
+    message,
+    at: site.at,
+  });
   clauses.push({ kind: ':~', head, destination, body: branch.body, at: branch.at });
   if (branch.replays) {
-    const help = 'an item that stays true is not sent again; to send it again, `cross_join` it with a request or a `source_interval`';
-    round.warnings.push(difference(branch.at, 'DFIR repeats this output in every tick, and the import sends it once', help));
+    const help =
+      'an item that stays true is not sent again; to send it again, `cross_join` it with a request or a `source_interval`';
+    round.warnings.push(
+      difference(
+        branch.at,
+        'DFIR repeats this output in every tick, and the import sends it once',
+        help,
+      ),
+    );
   }
 }
 
@@ -242,11 +331,16 @@ export function sendLocally(site: Site): Stream {
 /** `for_each` and `inspect`. Printing is the output of a program only if it has no other. */
 export function effects(site: Site): Stream {
   const operators = site.state.system.roles.flatMap(({ flow }) => flow.operators);
-  const prints = site.operator.kind === 'for_each' && !operators.some(({ kind }) => kind.startsWith('dest_'));
+  const prints =
+    site.operator.kind === 'for_each' && !operators.some(({ kind }) => kind.startsWith('dest_'));
   const input = site.input();
   for (const branch of input) {
     const takes = (target: string): boolean => prints || target !== PRINTED;
-    for (const outcome of site.explore(branch, (runner) => site.call(runner, branch.value), takes)) {
+    for (const outcome of site.explore(
+      branch,
+      (runner) => site.call(runner, branch.value),
+      takes,
+    )) {
       for (const { target, value } of outcome.effects) {
         const isPrint = target === PRINTED;
         const name = isPrint ? site.name(PRINTED) : target;

@@ -4,7 +4,16 @@ import { didYouMean } from '../../base/suggest.ts';
 import { type Operator, upstreamOf } from './flow.ts';
 import { type FoldKind, fold } from './folds.ts';
 import { difference, malformed, refuse, unsupported } from './messages.ts';
-import { effects, firstTick, interval, readLines, receive, receiveLocally, send, sendLocally } from './network.ts';
+import {
+  effects,
+  firstTick,
+  interval,
+  readLines,
+  receive,
+  receiveLocally,
+  send,
+  sendLocally,
+} from './network.ts';
 import { panic, scopeIn } from './rust/context.ts';
 import { itemOf, truth } from './rust/operations.ts';
 import { descendants, operands, optional } from './rust/syntax.ts';
@@ -12,7 +21,19 @@ import { continued, type Site } from './site.ts';
 import { type Branch, renamed, type Stream } from './streams.ts';
 import { absent, atom, conjuncts, constantOf, type Literal, type Term, test } from './terms.ts';
 import { shapeOf, unify } from './types.ts';
-import { conform, equal, invoke, literal, pairOf, placeFor, termsIn, tuple, typeOf, UNIT, type Value } from './values.ts';
+import {
+  conform,
+  equal,
+  invoke,
+  literal,
+  pairOf,
+  placeFor,
+  termsIn,
+  tuple,
+  typeOf,
+  UNIT,
+  type Value,
+} from './values.ts';
 
 export type Translate = (site: Site, port: string) => Stream;
 
@@ -69,8 +90,18 @@ export const operators: ReadonlyMap<string, Translate> = new Map<string, Transla
   ['assert', filter],
   ['filter_map', flatMap],
   ['flat_map', flatMap],
-  ['flatten', (site) => site.transform(site.input(), (item, { context }) => itemOf(context, item, site.at))],
-  ['unzip', (site, port) => site.transform(site.input(), (item) => pairOf(item, 'the input of `unzip`', site.at)[port === '0' ? 0 : 1])],
+  [
+    'flatten',
+    (site) => site.transform(site.input(), (item, { context }) => itemOf(context, item, site.at)),
+  ],
+  [
+    'unzip',
+    (site, port) =>
+      site.transform(
+        site.input(),
+        (item) => pairOf(item, 'the input of `unzip`', site.at)[port === '0' ? 0 : 1],
+      ),
+  ],
   ['demux_enum', demuxEnum],
   ['demux', demux],
   ['partition', partition],
@@ -80,7 +111,10 @@ export const operators: ReadonlyMap<string, Translate> = new Map<string, Transla
   ['cross_join_multiset', (site) => join(site, false)],
   ['cross_singleton', crossSingleton],
   ['difference', (site) => subtract(site, (item) => item)],
-  ['anti_join', (site) => subtract(site, (item) => pairOf(item, 'the input of `anti_join`', site.at)[0])],
+  [
+    'anti_join',
+    (site) => subtract(site, (item) => pairOf(item, 'the input of `anti_join`', site.at)[0]),
+  ],
   ['persist', (site) => site.remember('', site.input())],
   ['unique', unique],
   ['multiset_delta', delta],
@@ -102,29 +136,68 @@ const ORDER = 'its result depends on the order of the items, and the items of a 
 
 /** The operators that are refused, with the reason and an alternative. */
 export const refusedOperators: readonly (readonly [readonly string[], string, string])[] = [
-  [['enumerate'], ORDER, 'let the sender number its items, or use `index<..>` in the imported program'],
+  [
+    ['enumerate'],
+    ORDER,
+    'let the sender number its items, or use `index<..>` in the imported program',
+  ],
   [['zip', 'zip_longest'], ORDER, 'give both streams a key, and `join` them'],
-  [['scan', 'scan_async_blocking', 'chain_first_n'], ORDER, 'use a `fold` that sums, compares or merges'],
+  [
+    ['scan', 'scan_async_blocking', 'chain_first_n'],
+    ORDER,
+    'use a `fold` that sums, compares or merges',
+  ],
   [['assert_eq'], ORDER, 'use `assert` with a condition, or print the items with `for_each`'],
   [
     ['persist_mut', 'persist_mut_keyed'],
     'it applies insertions and deletions in the order of their arrival, and the items of a tick are a set',
     "send a version with each write, and keep the greatest `(version, value)` with `reduce_keyed::<'static>`",
   ],
-  [['source_file', 'source_json', 'dest_file'], 'a program has no files', 'use `source_iter`, `source_stream` or `dest_sink`'],
+  [
+    ['source_file', 'source_json', 'dest_file'],
+    'a program has no files',
+    'use `source_iter`, `source_stream` or `dest_sink`',
+  ],
   [['spin'], 'a node must settle before it takes more input', 'use `source_interval`'],
   [
-    ['resolve_futures', 'resolve_futures_ordered', 'resolve_futures_blocking', 'resolve_futures_blocking_ordered', 'flat_map_stream_blocking', 'flatten_stream_blocking', 'py_udf'],
+    [
+      'resolve_futures',
+      'resolve_futures_ordered',
+      'resolve_futures_blocking',
+      'resolve_futures_blocking_ordered',
+      'flat_map_stream_blocking',
+      'flatten_stream_blocking',
+      'py_udf',
+    ],
     'it runs code outside the flow',
     'send a request to another role, or call an `extern` function in the imported program',
   ],
   [
-    ['batch', 'batch_eager', 'batch_lazy', 'all_once', 'all_iterations', 'next_iteration', 'prefix', 'repeat_n'],
+    [
+      'batch',
+      'batch_eager',
+      'batch_lazy',
+      'all_once',
+      'all_iterations',
+      'next_iteration',
+      'prefix',
+      'repeat_n',
+    ],
     'it belongs to a `loop` block, whose iterations are a second clock inside a tick',
     'write the recursion as a cycle of operators, and buffer with `defer_signal`',
   ],
   [
-    ['join_fused', 'join_fused_lhs', 'join_fused_rhs', 'join_multiset_half', 'lattice_bimorphism', 'state_by', 'iter_ref', '_lattice_fold_batch', '_lattice_join_fused_join'],
+    [
+      'join_fused',
+      'join_fused_lhs',
+      'join_fused_rhs',
+      'join_multiset_half',
+      'lattice_bimorphism',
+      'state_by',
+      'iter_ref',
+      '_lattice_fold_batch',
+      '_lattice_join_fused_join',
+    ],
     'the importer does not read fused and specialized operators',
     'write it with `map`, `fold_keyed`, `lattice_fold` and `join`',
   ],
@@ -137,9 +210,15 @@ export function hasPorts({ kind }: Operator): boolean {
 
 /** True if the operator emits at most one item in a tick. */
 export function isSingleton(operator: Operator): boolean {
-  const folds = ({ kind }: Operator): boolean => /^(state|(lattice_)?(fold|reduce)(_no_replay)?)$/.test(kind);
-  const keeps = ({ kind }: Operator): boolean => /^(map|filter|filter_map|inspect|tee|identity|defer_tick\w*)$/.test(kind);
-  return folds(operator) || (keeps(operator) && [...upstreamOf(operator, folds)].every((each) => folds(each) || keeps(each)));
+  const folds = ({ kind }: Operator): boolean =>
+    /^(state|(lattice_)?(fold|reduce)(_no_replay)?)$/.test(kind);
+  const keeps = ({ kind }: Operator): boolean =>
+    /^(map|filter|filter_map|inspect|tee|identity|defer_tick\w*)$/.test(kind);
+  return (
+    folds(operator) ||
+    (keeps(operator) &&
+      [...upstreamOf(operator, folds)].every((each) => folds(each) || keeps(each)))
+  );
 }
 
 function identity(site: Site): Stream {
@@ -156,7 +235,9 @@ function filter(site: Site): Stream {
 }
 
 function flatMap(site: Site): Stream {
-  return site.transform(site.input(), (item, runner) => itemOf(runner.context, site.call(runner, item), site.argument(0)));
+  return site.transform(site.input(), (item, runner) =>
+    itemOf(runner.context, site.call(runner, item), site.argument(0)),
+  );
 }
 
 function requirePort(site: Site, port: string, ports: readonly string[]): void {
@@ -169,13 +250,25 @@ function demuxEnum(site: Site, port: string): Stream {
   const [name] = site.operator.types;
   const type = site.state.system.crate.typeAt(name);
   if (type.kind !== 'enum') {
-    malformed(name ?? site.at, 'no enum of this name is defined', 'import the folder, or name the file that defines it too');
+    malformed(
+      name ?? site.at,
+      'no enum of this name is defined',
+      'import the folder, or name the file that defines it too',
+    );
   }
-  requirePort(site, port, type.variants.map(({ variant }) => variant));
+  requirePort(
+    site,
+    port,
+    type.variants.map(({ variant }) => variant),
+  );
   return site.input().flatMap((branch) => {
     const value = conform(branch.value, type, site.at);
     if (value.kind !== 'product' || value.name !== type.variants[0]?.name) {
-      malformed(site.at, `the input is not a \`${name?.text}\``, 'map the items to that enum first');
+      malformed(
+        site.at,
+        `the input is not a \`${name?.text}\``,
+        'map the items to that enum first',
+      );
     }
     return value.variant === port ? [{ ...branch, value: tuple([...value.fields.values()]) }] : [];
   });
@@ -184,8 +277,11 @@ function demuxEnum(site: Site, port: string): Stream {
 /** Returns the names in the second parameter of a closure: `var_args!(a, b)` or `[a, b]`. */
 function portsOf(site: Site): readonly string[] {
   const pattern = operands(optional(site.argument(0), 'parameters'))[1];
-  if (pattern === undefined) unsupported(site.argument(0), 'a closure that does not name its ports');
-  const names = descendants(optional(pattern, 'pattern') ?? pattern).filter(({ type, field }) => type === 'identifier' && field !== 'macro');
+  if (pattern === undefined)
+    unsupported(site.argument(0), 'a closure that does not name its ports');
+  const names = descendants(optional(pattern, 'pattern') ?? pattern).filter(
+    ({ type, field }) => type === 'identifier' && field !== 'macro',
+  );
   return names.map(({ text }) => text);
 }
 
@@ -194,15 +290,25 @@ function demux(site: Site, port: string): Stream {
   requirePort(site, port, ports);
   return site.input().flatMap((branch) =>
     site
-      .explore(branch, (runner) => site.call(runner, branch.value), (target) => ports.includes(target))
-      .flatMap((outcome) => outcome.effects.filter(({ target }) => target === port).map(({ value }) => continued(branch, outcome, value))),
+      .explore(
+        branch,
+        (runner) => site.call(runner, branch.value),
+        (target) => ports.includes(target),
+      )
+      .flatMap((outcome) =>
+        outcome.effects
+          .filter(({ target }) => target === port)
+          .map(({ value }) => continued(branch, outcome, value)),
+      ),
   );
 }
 
 function partition(site: Site, port: string): Stream {
   const closure = site.argument(0);
   const isNamed = operands(optional(closure, 'parameters'))[1]?.type === 'slice_pattern';
-  const used = site.state.role.flow.operators.flatMap(({ inputs }) => inputs).filter(({ from }) => from === site.operator);
+  const used = site.state.role.flow.operators
+    .flatMap(({ inputs }) => inputs)
+    .filter(({ from }) => from === site.operator);
   const ports = isNamed ? portsOf(site) : used.map((_, index) => String(index));
   requirePort(site, port, ports);
   return site.transform(site.input(), (item, { interpreter, context }) => {
@@ -210,7 +316,9 @@ function partition(site: Site, port: string): Stream {
     for (const [index, name] of ports.entries()) scope.names.set(name, placeFor(literal(index)));
     const args = isNamed ? [item] : [item, literal(ports.length)];
     const chosen = invoke(interpreter.evaluate(closure, scope), args, closure);
-    return context.path.holds(equal(chosen, literal(ports.indexOf(port)), closure)) ? item : context.path.discard();
+    return context.path.holds(equal(chosen, literal(ports.indexOf(port)), closure))
+      ? item
+      : context.path.discard();
   });
 }
 
@@ -237,12 +345,19 @@ function product(site: Site, lefts: Stream, rights: Stream, keyed: boolean): Str
       let value: Value = tuple([left.value, right.value]);
       let conditions: readonly Term[] = [];
       if (keyed) {
-        const [[key, a], [other, b]] = [pairOf(left.value, 'the input `[0]` of a join', at), pairOf(right.value, 'the input `[1]` of a join', at)];
+        const [[key, a], [other, b]] = [
+          pairOf(left.value, 'the input `[0]` of a join', at),
+          pairOf(right.value, 'the input `[1]` of a join', at),
+        ];
         conditions = conjuncts(equal(key, other, at)).filter((term) => constantOf(term) !== true);
         value = tuple([key, tuple([a, b])]);
       }
       if (conditions.some((term) => constantOf(term) === false)) return [];
-      const identity = left.identity && right.identity && { terms: [...left.identity.terms, ...right.identity.terms], lasting: left.identity.lasting && right.identity.lasting };
+      const identity = left.identity &&
+        right.identity && {
+          terms: [...left.identity.terms, ...right.identity.terms],
+          lasting: left.identity.lasting && right.identity.lasting,
+        };
       return [
         {
           body: [...left.body, ...right.body, ...conditions.map(test)],
@@ -261,7 +376,12 @@ function crossSingleton(site: Site): Stream {
   const single = site.input('single');
   if (!site.operator.inputs.every(({ input, from }) => input !== 'single' || isSingleton(from))) {
     const why = 'it takes the first item of `[single]`, and the items of a tick are a set';
-    refuse(site.at, '`cross_singleton` of a stream', why, 'feed `[single]` from a `fold` or a `reduce`, or use `cross_join`');
+    refuse(
+      site.at,
+      '`cross_singleton` of a stream',
+      why,
+      'feed `[single]` from a `fold` or a `reduce`, or use `cross_join`',
+    );
   }
   return product(site, site.input('input'), single, false);
 }
@@ -274,7 +394,9 @@ function without(site: Site, stream: Stream, purpose: string, key: (item: Value)
     const type = typeOf(value, site.at);
     const absences = entries.flatMap((entry): Literal[] => {
       unify(type, entry.type);
-      return shapeOf(entry.type) === shapeOf(type) ? [absent(entry.relation, termsIn(value, site.at))] : [];
+      return shapeOf(entry.type) === shapeOf(type)
+        ? [absent(entry.relation, termsIn(value, site.at))]
+        : [];
     });
     return { ...branch, body: [...branch.body, ...absences], at: site.operator.statement };
   });
@@ -298,7 +420,10 @@ function unique(site: Site): Stream {
   if (!site.isStatic()) return site.asSet(items);
   site.remember('seen', items, ':+');
   const unseen = without(site, items, 'seen', (item) => item);
-  return site.asSet(unseen.map((branch) => ({ ...branch, replays: false })), true);
+  return site.asSet(
+    unseen.map((branch) => ({ ...branch, replays: false })),
+    true,
+  );
 }
 
 function delta(site: Site): Stream {
@@ -309,18 +434,24 @@ function delta(site: Site): Stream {
   }
   if (!site.operator.inputs.every(({ from }) => isSingleton(from) || /_keyed$/.test(from.kind))) {
     const help = 'put `unique()` before it to make DFIR do the same';
-    site.state.round.warnings.push(difference(site.at, 'a further copy of an item does not count as a change', help));
+    site.state.round.warnings.push(
+      difference(site.at, 'a further copy of an item does not count as a change', help),
+    );
   }
   const items = site.store(site.table('items'), input);
   site.store(site.table('before'), items, ':+');
-  return site.asSet(without(site, items, 'before', (item) => item).map((branch) => ({ ...branch, replays: false })));
+  return site.asSet(
+    without(site, items, 'before', (item) => item).map((branch) => ({ ...branch, replays: false })),
+  );
 }
 
 function defer(site: Site): Stream {
   const { operator, state } = site;
   if (operator.kind === 'defer_tick_lazy') {
     const help = 'DFIR waits for the next input; use `defer_signal` to wait for a message';
-    state.round.warnings.push(difference(site.at, 'the next tick starts at once, as for `defer_tick`', help));
+    state.round.warnings.push(
+      difference(site.at, 'the next tick starts at once, as for `defer_tick`', help),
+    );
   }
   // Items that circle are state.
   const circles = upstreamOf(operator).has(operator);
@@ -330,18 +461,31 @@ function defer(site: Site): Stream {
 
 /** Returns the relation that holds in the ticks in which a stream has an item. */
 function presence(site: Site, purpose: string, stream: Stream): Stream {
-  return site.store(site.table(purpose), stream.map((branch) => ({ ...plain(branch), value: UNIT })));
+  return site.store(
+    site.table(purpose),
+    stream.map((branch) => ({ ...plain(branch), value: UNIT })),
+  );
 }
 
 function deferSignal(site: Site): Stream {
   const [signal] = presence(site, 'signal', site.input('signal'));
-  const input = site.input('input').map((branch) => (branch.identity?.lasting ? branch : plain(branch)));
+  const input = site
+    .input('input')
+    .map((branch) => (branch.identity?.lasting ? branch : plain(branch)));
   const held = site.store(site.table('held'), input);
   const waits = signal?.body.map((each) => ({ ...each, negated: true })) ?? [];
-  for (const { body: [fact] } of held) {
+  for (const {
+    body: [fact],
+  } of held) {
     if (fact?.kind === 'atom') site.emit(':+', fact, [fact, ...waits]);
   }
-  return signal === undefined ? [] : held.map((branch) => ({ ...branch, body: [...branch.body, ...signal.body], replays: branch.replays && signal.replays }));
+  return signal === undefined
+    ? []
+    : held.map((branch) => ({
+        ...branch,
+        body: [...branch.body, ...signal.body],
+        replays: branch.replays && signal.replays,
+      }));
 }
 
 /** Restricts a stream to the first tick, and those in which the operator has input. */
@@ -361,5 +505,10 @@ function state(site: Site, port: string): Stream {
   );
   if (readers.every(({ kind }) => kind === 'null')) return [];
   const why = 'which items change the state depends on their order';
-  refuse(site.at, 'the items that pass through `state`', why, "read its port `[state]`, or use `unique::<'static>`");
+  refuse(
+    site.at,
+    'the items that pass through `state`',
+    why,
+    "read its port `[state]`, or use `unique::<'static>`",
+  );
 }

@@ -40,7 +40,9 @@ export class Printer {
   }
 
   nameOf(relation: Relation): string {
-    return relation.kind === 'role' ? relation.name : defined(this.names.get(relation), 'all are named');
+    return relation.kind === 'role'
+      ? relation.name
+      : defined(this.names.get(relation), 'all are named');
   }
 
   /** Prints `name(column: type, ..)`. */
@@ -48,7 +50,9 @@ export class Printer {
     const taken = new Set<string>();
     const columns = relation.columns.map((column) => {
       this.#declareOpaque(column.type);
-      const type = isWrapped(column) ? this.#wrapper(column.type) : (column.lattice ?? printType(column.type));
+      const type = isWrapped(column)
+        ? this.#wrapper(column.type)
+        : (column.lattice ?? printType(column.type));
       return `${claimLocal(column.name, taken)}: ${type}`;
     });
     return `${this.nameOf(relation)}(${columns.join(', ')})`;
@@ -57,12 +61,16 @@ export class Printer {
   #declareOpaque(type: Type): void {
     if (type.kind === 'opaque') this.declarations.add(`type ${type.name}`);
     if ('item' in type) this.#declareOpaque(type.item);
-    if (type.kind === 'product') for (const field of type.fields.values()) this.#declareOpaque(field);
+    if (type.kind === 'product')
+      for (const field of type.fields.values()) this.#declareOpaque(field);
   }
 
   #wrapper(type: Type): string {
     const text = printType(type);
-    const name = text.replace(/\W*(\w)(\w*)\W*/g, (_, first, rest) => `${first.toUpperCase()}${rest}`);
+    const name = text.replace(
+      /\W*(\w)(\w*)\W*/g,
+      (_, first, rest) => `${first.toUpperCase()}${rest}`,
+    );
     this.declarations.add(`type ${name} = { items: ${text} }`);
     return name;
   }
@@ -70,14 +78,22 @@ export class Printer {
   clause(clause: Clause): string {
     const { kind, head, destination, body } = clause;
     if (kind === 'persist') return `persist ${this.nameOf(head.relation)}`;
-    const uses = [...body.flatMap(termsOf), ...head.args, ...(destination ? [destination] : [])].flatMap(variablesOf);
+    const uses = [
+      ...body.flatMap(termsOf),
+      ...head.args,
+      ...(destination ? [destination] : []),
+    ].flatMap(variablesOf);
     const taken = new Set(this.#parameters.values());
     const names = new Map(
-      [...new Set(uses)].map((each) => [each, uses.indexOf(each) === uses.lastIndexOf(each) ? '_' : claimLocal(each.name, taken)]),
+      [...new Set(uses)].map((each) => [
+        each,
+        uses.indexOf(each) === uses.lastIndexOf(each) ? '_' : claimLocal(each.name, taken),
+      ]),
     );
     const wrapped = (each: Variable): boolean => {
       const home = body.find((literal) => termsOf(literal).flatMap(variablesOf).includes(each));
-      const column = home?.kind === 'atom' ? home.relation.columns[home.args.indexOf(each)] : undefined;
+      const column =
+        home?.kind === 'atom' ? home.relation.columns[home.args.indexOf(each)] : undefined;
       return column !== undefined && isWrapped(column);
     };
     const term = (each: Term): string =>
@@ -92,12 +108,15 @@ export class Printer {
         })
         .join(', ');
     const literal = (each: Literal): string => {
-      if (each.kind === 'atom') return `${each.negated ? '!' : ''}${this.nameOf(each.relation)}(${args(each)})`;
+      if (each.kind === 'atom')
+        return `${each.negated ? '!' : ''}${this.nameOf(each.relation)}(${args(each)})`;
       return each.kind === 'test' ? term(each.term) : `${term(each.pattern)} in ${term(each.of)}`;
     };
     const target = destination === undefined ? '' : `@(${term(destination)})`;
     const fact = `${this.nameOf(head.relation)}${target}(${args(head)})`;
-    return kind === 'init' ? `init ${fact}` : `${fact} ${kind} ${body.map(literal).join(', ') || 'true'}`;
+    return kind === 'init'
+      ? `init ${fact}`
+      : `${fact} ${kind} ${body.map(literal).join(', ') || 'true'}`;
   }
 
   term(term: Term, variable: (variable: Variable) => string, within: Pick<Clause, 'at'>): string {
@@ -109,13 +128,20 @@ export class Printer {
     const [a, b, c] = args;
     if (op === MERGE) {
       const why = 'maps and `DomPair` are merged only by the columns of a relation';
-      refuse(within.at, 'a merge outside a fold', why, 'feed both values to `lattice_fold` or `fold_keyed`');
+      refuse(
+        within.at,
+        'a merge outside a fold',
+        why,
+        'feed both values to `lattice_fold` or `fold_keyed`',
+      );
     }
     if (Object.hasOwn(functions, op)) {
       this.declarations.add(`function ${op}(a: int, b: int): int = ${functions[op]}`);
     }
-    if (op === '{:}') return `{${args.map((arg, i) => (i % 2 === 0 ? `${i > 0 ? ', ' : ''}${arg}: ` : arg)).join('')}}`;
-    if (/^(\(\)|\[\]|\{\}|\w+<>)$/.test(op)) return `${op.slice(0, -1)}${args.join(', ')}${op.slice(-1)}`;
+    if (op === '{:}')
+      return `{${args.map((arg, i) => (i % 2 === 0 ? `${i > 0 ? ', ' : ''}${arg}: ` : arg)).join('')}}`;
+    if (/^(\(\)|\[\]|\{\}|\w+<>)$/.test(op))
+      return `${op.slice(0, -1)}${args.join(', ')}${op.slice(-1)}`;
     if (op === 'if') return `(if ${a} then ${b} else ${c})`;
     if (op === '.') return `(${a}).${b}`;
     if (op === '!') return `(!${a})`;

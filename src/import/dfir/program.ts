@@ -38,7 +38,9 @@ class ProgramWriter {
     const { round, tables } = translated;
     this.#system = system;
     this.#translated = translated;
-    this.#clauses = new Map(system.roles.map((role) => [role, pruned(round.clauses.get(role.name) ?? []).map(unified)]));
+    this.#clauses = new Map(
+      system.roles.map((role) => [role, pruned(round.clauses.get(role.name) ?? []).map(unified)]),
+    );
     const all = [...this.#clauses.values()].flat();
     const used = new Set(all.flatMap((clause) => [...relationsRead(clause), clause.head.relation]));
     const channels = [...tables.channels].filter(([relation]) => used.has(relation));
@@ -50,24 +52,33 @@ class ProgramWriter {
     });
     this.#parameters = new Map([...sizes, ...round.parameters]);
     this.#taken = new Set([CLIENT, ...system.roles.map(({ name }) => name)]);
-    const names = new Map([...this.#parameters.keys()].map((key) => [key, claimGlobal(key, this.#taken)]));
-    this.#head = [...this.#parameters].map(([key, value]) => ({ text: `param ${names.get(key)} = ${value}` }));
+    const names = new Map(
+      [...this.#parameters.keys()].map((key) => [key, claimGlobal(key, this.#taken)]),
+    );
+    this.#head = [...this.#parameters].map(([key, value]) => ({
+      text: `param ${names.get(key)} = ${value}`,
+    }));
     this.#printer = new Printer(names);
     this.#name([...this.#channels.keys()], this.#taken);
   }
 
   #name(relations: readonly Relation[], taken: Set<string>): void {
-    for (const [relation, name] of nameRelations(relations, taken)) this.#printer.names.set(relation, name);
+    for (const [relation, name] of nameRelations(relations, taken))
+      this.#printer.names.set(relation, name);
   }
 
   fragments(): readonly Fragment[] {
     const workload = this.#workload();
     const roles = this.#system.roles.flatMap((role) => this.#role(role));
-    const channels = [...this.#channels].map(([relation, channel]) => this.#channel(relation, channel));
+    const channels = [...this.#channels].map(([relation, channel]) =>
+      this.#channel(relation, channel),
+    );
     const files = new Set(this.#system.roles.map(({ flow }) => basename(flow.at.source.name)));
     const declarations = [...this.#printer.declarations].map((text) => ({ text }));
     const client = { text: `role ${CLIENT} external` };
-    const hasClients = [...this.#channels.values()].some(({ from, to }) => from === CLIENT || to === CLIENT);
+    const hasClients = [...this.#channels.values()].some(
+      ({ from, to }) => from === CLIENT || to === CLIENT,
+    );
     const sections = [
       [{ text: `// Imported from the DFIR of ${[...files].join(', ')}.` }],
       this.#head,
@@ -76,7 +87,9 @@ class ProgramWriter {
       channels,
       workload,
     ];
-    return sections.filter((section) => section.length > 0).flatMap((section) => [...section, { text: '' }]);
+    return sections
+      .filter((section) => section.length > 0)
+      .flatMap((section) => [...section, { text: '' }]);
   }
 
   #channel(relation: Relation, { from, to, isLocal, message, at }: Channel): Fragment {
@@ -94,10 +107,17 @@ class ProgramWriter {
     const receipts = this.#receipts.flatMap(([owner, clause]) => (owner === name ? [clause] : []));
     if (!clauses.some(({ kind }) => kind === ':~')) {
       const why = 'no input leads to an output, so nothing of it can be observed';
-      refuse(flow.at, 'this flow', why, 'end a pipeline in `dest_sink_serde` or `for_each`, and check who sends its inputs');
+      refuse(
+        flow.at,
+        'this flow',
+        why,
+        'end a pipeline in `dest_sink_serde` or `for_each`, and check who sends its inputs',
+      );
     }
     const mentioned = clauses.flatMap((clause) => [...relationsRead(clause), clause.head.relation]);
-    const own = [...new Set(mentioned)].filter(({ kind }) => kind === 'relation' || kind === 'timer');
+    const own = [...new Set(mentioned)].filter(
+      ({ kind }) => kind === 'relation' || kind === 'timer',
+    );
     this.#name(own, new Set(this.#taken));
     const declarations = own.map((relation) => ({
       text: relation.period
@@ -109,14 +129,32 @@ class ProgramWriter {
     const printed = new Set<string>();
     const print = (clause: Clause): Fragment[] => {
       const text = printer.clause(clause);
-      return printed.has(text) ? [] : (printed.add(text), [{ text, origin: clause.at }]);
+      if (printed.has(text)) return [];
+      printed.add(text);
+      return [{ text, origin: clause.at }];
     };
     const body = flow.statements.flatMap((statement) => {
-      const remarks = statement.comments.length > 0 ? [{ text: `\n${comment(statement.comments).trimEnd()}` }] : [];
+      const remarks =
+        statement.comments.length > 0
+          ? [{ text: `\n${comment(statement.comments).trimEnd()}` }]
+          : [];
       return [...remarks, ...clauses.filter(({ at }) => at === statement).flatMap(print)];
     });
-    const acknowledgements = receipts.length > 0 ? [{ text: '\n// Receipts for the workload. They are not in the source.' }, ...receipts.flatMap(print)] : [];
-    return [{ text: `role ${name}${size} {`, origin: flow.at }, ...declarations, { text: '' }, ...body, ...acknowledgements, { text: '}' }];
+    const acknowledgements =
+      receipts.length > 0
+        ? [
+            { text: '\n// Receipts for the workload. They are not in the source.' },
+            ...receipts.flatMap(print),
+          ]
+        : [];
+    return [
+      { text: `role ${name}${size} {`, origin: flow.at },
+      ...declarations,
+      { text: '' },
+      ...body,
+      ...acknowledgements,
+      { text: '}' },
+    ];
   }
 
   #workload(): readonly Fragment[] {
@@ -126,7 +164,8 @@ class ProgramWriter {
     if (wiring.workload !== undefined) {
       const words = wiring.workload.split(/\W+/);
       for (const [relation, channel] of requests) {
-        if (words.includes(`${this.#printer.nameOf(relation)}Done`)) this.#receipt(relation, channel);
+        if (words.includes(`${this.#printer.nameOf(relation)}Done`))
+          this.#receipt(relation, channel);
       }
       return [{ text: `workload {\n${wiring.workload}\n}`, origin: wiring.originOf(['workload']) }];
     }
@@ -137,8 +176,11 @@ class ProgramWriter {
       warnings.push(assumption(at, 'the program takes no request, so it has no workload', help));
       return [];
     }
-    const receipts = this.#receipts.map(([, { head }]) => `\`${this.#printer.nameOf(head.relation)}\``);
-    const added = receipts.length > 0 ? `, and its clients wait for the added ${receipts.join(', ')}` : '';
+    const receipts = this.#receipts.map(
+      ([, { head }]) => `\`${this.#printer.nameOf(head.relation)}\``,
+    );
+    const added =
+      receipts.length > 0 ? `, and its clients wait for the added ${receipts.join(', ')}` : '';
     const help = 'edit it in the result, or give a `workload` in a wiring file';
     warnings.push(assumption(at, `the workload is made up${added}`, help));
     // Clients that receive every output would multiply the work of a flow without sockets.
@@ -152,14 +194,19 @@ class ProgramWriter {
     const args = argumentsFor(request.columns);
     if (args === null) {
       const message = `the workload never sends \`${printer.nameOf(request)}\``;
-      const help = 'a workload cannot make sets, maps or lists of enums; send their items one by one';
+      const help =
+        'a workload cannot make sets, maps or lists of enums; send their items one by one';
       this.#translated.round.warnings.push(difference(channel.at, message, help));
       return [];
     }
     const answer = answerTo(request, [...this.#clauses.values()].flat(), this.#channels);
-    const until = answer ? `${printer.nameOf(answer)}(${answer.columns.map(() => '_').join(', ')})` : `${printer.nameOf(this.#receipt(request, channel))}(id)`;
+    const until = answer
+      ? `${printer.nameOf(answer)}(${answer.columns.map(() => '_').join(', ')})`
+      : `${printer.nameOf(this.#receipt(request, channel))}(id)`;
     const any = (this.#parameters.get(sizeOf(channel.to).name) ?? 1) > 1 ? 'any ' : '';
-    return [`issue ${printer.nameOf(request)}(${args.join(', ')}) to ${any}${channel.to} until ${until}`];
+    return [
+      `issue ${printer.nameOf(request)}(${args.join(', ')}) to ${any}${channel.to} until ${until}`,
+    ];
   }
 
   /** Adds the channel and the clause that acknowledge a request, which ends in its sender and id. */

@@ -17,11 +17,14 @@ export function relationsRead({ body }: Clause): readonly Relation[] {
 /** Drops the clauses that can never hold, and those that no message depends on. */
 export function pruned(clauses: readonly Clause[]): readonly Clause[] {
   const derivable = new Set<Relation>();
-  const mayHold = (relation: Relation): boolean => relation.kind !== 'relation' || derivable.has(relation);
+  const mayHold = (relation: Relation): boolean =>
+    relation.kind !== 'relation' || derivable.has(relation);
   const canFire = ({ kind, head, body }: Clause): boolean =>
     kind === 'persist'
       ? mayHold(head.relation)
-      : body.every((literal) => literal.kind !== 'atom' || literal.negated || mayHold(literal.relation));
+      : body.every(
+          (literal) => literal.kind !== 'atom' || literal.negated || mayHold(literal.relation),
+        );
   grow(derivable, () => clauses.filter(canFire).map(({ head }) => head.relation));
   const live = clauses.filter(canFire).map((clause) => ({
     ...clause,
@@ -43,19 +46,29 @@ function grow<T>(set: Set<T>, more: () => readonly T[]): void {
 /** Turns `p(x), q(y), x == y` into `p(x), q(x)`, and `p(x), x == 1` into `p(1)`. */
 export function unified(clause: Clause): Clause {
   for (const literal of clause.body) {
-    if (literal.kind !== 'test' || literal.term.kind !== 'apply' || literal.term.op !== '==') continue;
+    if (literal.kind !== 'test' || literal.term.kind !== 'apply' || literal.term.op !== '==')
+      continue;
     const [left, right] = literal.term.args;
-    const pairs = [[right, left], [left, right]] as const;
-    const [old, term] = pairs.find(([a, b]) => isPlain(a, clause) && (b?.kind === 'constant' || isPlain(b, clause))) ?? [];
+    const pairs = [
+      [right, left],
+      [left, right],
+    ] as const;
+    const [old, term] =
+      pairs.find(
+        ([a, b]) => isPlain(a, clause) && (b?.kind === 'constant' || isPlain(b, clause)),
+      ) ?? [];
     if (old?.kind !== 'variable' || term === undefined) continue;
     if (term.kind === 'variable') term.name ||= old.name;
-    const replace = (each: Term): Term => substituted(each, (found) => (found === old ? term : found));
+    const replace = (each: Term): Term =>
+      substituted(each, (found) => (found === old ? term : found));
     const { head, destination } = clause;
     return unified({
       ...clause,
       head: { ...head, args: head.args.map(replace) },
       ...(destination === undefined ? {} : { destination: replace(destination) }),
-      body: clause.body.filter((other) => other !== literal).map((other) => mapLiteral(other, replace)),
+      body: clause.body
+        .filter((other) => other !== literal)
+        .map((other) => mapLiteral(other, replace)),
     });
   }
   return clause;
@@ -63,8 +76,11 @@ export function unified(clause: Clause): Clause {
 
 /** True for a variable that an atom binds in a column that is neither a lattice nor wrapped. */
 function isPlain(term: Term | undefined, { body }: Clause): term is Variable {
-  if (term?.kind !== 'variable' || term.type.kind === 'set' || term.type.kind === 'map') return false;
+  if (term?.kind !== 'variable' || term.type.kind === 'set' || term.type.kind === 'map')
+    return false;
   const binds = (literal: Literal): boolean =>
-    literal.kind === 'atom' && !literal.negated && literal.args.some((arg, i) => arg === term && !literal.relation.columns[i]?.lattice);
+    literal.kind === 'atom' &&
+    !literal.negated &&
+    literal.args.some((arg, i) => arg === term && !literal.relation.columns[i]?.lattice);
   return body.some(binds);
 }

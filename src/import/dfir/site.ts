@@ -26,7 +26,17 @@ import {
   variablesOf,
 } from './terms.ts';
 import { generalized, INT, Restart, STRING, type Type } from './types.ts';
-import { commonType, invoke, leaves, pack, termsIn, typeOf, UNIT, unpack, type Value } from './values.ts';
+import {
+  commonType,
+  invoke,
+  leaves,
+  pack,
+  termsIn,
+  typeOf,
+  UNIT,
+  unpack,
+  type Value,
+} from './values.ts';
 
 /** The translation of one role, in one round. */
 export interface RoleState {
@@ -95,9 +105,14 @@ export class Site {
   /** True if the operator remembers the input at `index` beyond the tick. */
   isStatic(index = 0): boolean {
     const { lifetimes } = this.operator;
-    const lifetime = lifetimes[index] ?? lifetimes[0] ?? `'${this.state.system.wiring.persistence ?? 'tick'}`;
+    const lifetime =
+      lifetimes[index] ?? lifetimes[0] ?? `'${this.state.system.wiring.persistence ?? 'tick'}`;
     if (/^'(tick|none|static)$/.test(lifetime)) return lifetime === "'static";
-    malformed(this.at, `\`${lifetime}\` is no persistence of this operator`, "write `'tick` or `'static`");
+    malformed(
+      this.at,
+      `\`${lifetime}\` is no persistence of this operator`,
+      "write `'tick` or `'static`",
+    );
   }
 
   /** Returns the type that is inferred for this operator. `declared` is what the source says. */
@@ -112,10 +127,17 @@ export class Site {
   name(purpose = ''): string {
     const { label, kind } = this.operator;
     const source = [...upstreamOf(this.operator)].find((each) => each.label !== undefined)?.label;
-    return (label === undefined ? [source, purpose || kind] : [label, purpose]).filter(Boolean).join('_');
+    return (label === undefined ? [source, purpose || kind] : [label, purpose])
+      .filter(Boolean)
+      .join('_');
   }
 
-  emit(kind: Clause['kind'], head: Atom, body: readonly Literal[], at: Origin = this.operator.statement): void {
+  emit(
+    kind: Clause['kind'],
+    head: Atom,
+    body: readonly Literal[],
+    at: Origin = this.operator.statement,
+  ): void {
     this.state.clauses.push({ kind, head, body, at });
   }
 
@@ -142,7 +164,12 @@ export class Site {
   /** Derives a stream into a table, and returns the stream that reads it. */
   store(table: Table, stream: Stream, kind: ':-' | ':+' = ':-'): Stream {
     for (const [index, branch] of stream.entries()) {
-      this.emit(kind, table.headFor(branch, stream.length > 1 ? [index] : []), branch.body, branch.at);
+      this.emit(
+        kind,
+        table.headFor(branch, stream.length > 1 ? [index] : []),
+        branch.body,
+        branch.at,
+      );
     }
     return table.read(this.operator.statement);
   }
@@ -205,7 +232,9 @@ export class Site {
       return false;
     };
     return round.attempt(() =>
-      path.explore(() => code(runner)).map((run) => ({ ...run, effects: run.effects.filter(taken) })),
+      path
+        .explore(() => code(runner))
+        .map((run) => ({ ...run, effects: run.effects.filter(taken) })),
     );
   }
 
@@ -269,18 +298,34 @@ export class Site {
     context.countsItems = countsItems;
     if (outcomes.length === 0) return undefined;
     const bound = new Set(path.body.flatMap(termsOf).flatMap(variablesOf));
-    const used = outcomes.flatMap(({ literals, result }) => [...literals.flatMap(termsOf), pack(result, at)]);
+    const used = outcomes.flatMap(({ literals, result }) => [
+      ...literals.flatMap(termsOf),
+      pack(result, at),
+    ]);
     const keys = [...new Set(used.flatMap(variablesOf))].filter((each) => bound.has(each));
-    const type = commonType(outcomes.map(({ result }) => typeOf(result, at)), at);
+    const type = commonType(
+      outcomes.map(({ result }) => typeOf(result, at)),
+      at,
+    );
     const columns = [...keys.map(({ name, type }) => ({ name, type })), { name: at.text, type }];
     let total = totals.get(path.trace);
     if (total === undefined) {
       total = { kind: 'relation', name: this.name(at.text), columns };
       totals.set(path.trace, total);
-      const items: Relation = { kind: 'relation', name: `${total.name}_items`, columns: [...columns, { name: 'item', type: STRING }] };
+      const items: Relation = {
+        kind: 'relation',
+        name: `${total.name}_items`,
+        columns: [...columns, { name: 'item', type: STRING }],
+      };
       for (const [index, { literals, positions, result }] of outcomes.entries()) {
-        const identity = identityTerm({ terms: positions, lasting: false }, outcomes.length > 1 ? [index] : []);
-        this.emit(':-', atom(items, [...keys, pack(result, at), identity]), [...path.body, ...literals]);
+        const identity = identityTerm(
+          { terms: positions, lasting: false },
+          outcomes.length > 1 ? [index] : [],
+        );
+        this.emit(':-', atom(items, [...keys, pack(result, at), identity]), [
+          ...path.body,
+          ...literals,
+        ]);
       }
       const all = variablesFor(items);
       const aggregated = apply(`${op}<>`, ...all.slice(keys.length, op === 'sum' ? undefined : -1));

@@ -1,5 +1,6 @@
 /** Streams as unions of conjunctive queries, and the relations that store them. */
 
+import { camelCase } from '../../base/unused-name.ts';
 import type { Origin } from '../importer.ts';
 import { refuse } from './messages.ts';
 import {
@@ -83,12 +84,15 @@ export function renamed(branch: Branch): Branch {
 export function columnsOf(value: Value, at: Origin): Column[] {
   const fields = termsIn(fresh(typeOf(value, at)), at);
   const nameOf = (term: Term | undefined): string => (term?.kind === 'variable' ? term.name : '');
-  return leaves(value, at).map(({ term, type }, i) => ({ name: nameOf(fields[i]) || nameOf(term), type }));
+  return leaves(value, at).map(({ term, type }, i) => ({
+    name: nameOf(fields[i]) || nameOf(term),
+    type,
+  }));
 }
 
 /** Returns the variants and roles that make up the shape of a type. */
 export function qualifiersOf(type: Type): readonly string[] {
-  if (type.kind === 'address') return [type.role];
+  if (type.kind === 'address') return [camelCase('', type.role)];
   if (type.kind !== 'product') return [];
   const own = type.variant === '' ? [] : [type.variant];
   return [...own, ...[...type.fields.values()].flatMap(qualifiersOf)];
@@ -158,7 +162,14 @@ export function readEntry(entry: Entry, at: Origin): Branch {
   const { relation, type, hasIdentity, lasting, replays, messages } = entry;
   const args = variablesFor(relation);
   const identity = hasIdentity ? { terms: args.slice(-1), lasting } : undefined;
-  return { body: [atom(relation, args)], value: assemble(type, args), identity, replays, messages, at };
+  return {
+    body: [atom(relation, args)],
+    value: assemble(type, args),
+    identity,
+    replays,
+    messages,
+    at,
+  };
 }
 
 function summary(entry: Entry | undefined): string {

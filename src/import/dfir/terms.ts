@@ -174,7 +174,7 @@ export function not(term: Term): Term {
 export function connected(op: '&&' | '||', terms: readonly Term[]): Term {
   const neutral = op === '&&';
   if (terms.some((term) => constantOf(term) === !neutral)) return constant(!neutral);
-  const open = terms.filter((term) => term.kind !== 'constant');
+  const open: readonly Term[] = terms.filter((term) => term.kind !== 'constant');
   return open.length === 0 ? constant(neutral) : open.reduce((a, b) => apply(op, a, b));
 }
 

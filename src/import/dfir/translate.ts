@@ -36,14 +36,20 @@ export function translate(system: System): Translated {
   }
   if (requests !== undefined) return fixpoint(system, (name) => requests.includes(name));
   const internal = accepted.filter(
-    (name) => everything.round.sent.has(name) && fixpoint(system, (other) => other !== name).round.sent.has(name),
+    (name) =>
+      everything.round.sent.has(name) &&
+      fixpoint(system, (other) => other !== name).round.sent.has(name),
   );
   const translated = fixpoint(system, (name) => !internal.includes(name));
-  const socket = system.roles.flatMap(({ flow }) => flow.operators).find(({ kind }) => kind === 'source_stream_serde');
+  const socket = system.roles
+    .flatMap(({ flow }) => flow.operators)
+    .find(({ kind }) => kind === 'source_stream_serde');
   if (socket !== undefined && internal.length > 0) {
     const asked = accepted.filter((name) => !internal.includes(name)).join(', ') || 'nothing';
     const message = `clients are taken to send ${asked}, and only the roles ${internal.join(', ')}`;
-    translated.round.warnings.push(assumption(socket.at, message, 'to change that, list the `requests` in a wiring file'));
+    translated.round.warnings.push(
+      assumption(socket.at, message, 'to change that, list the `requests` in a wiring file'),
+    );
   }
   return translated;
 }
@@ -51,7 +57,13 @@ export function translate(system: System): Translated {
 const roundsMax = 400;
 
 function fixpoint(system: System, isRequest: Tables['isRequest']): Translated {
-  const empty = (): Tables => ({ isRequest, local: new Map(), links: new Map(), channels: new Map(), changed: false });
+  const empty = (): Tables => ({
+    isRequest,
+    local: new Map(),
+    links: new Map(),
+    channels: new Map(),
+    changed: false,
+  });
   let tables = empty();
   for (let rounds = 0; rounds < roundsMax; rounds++) {
     const round = new Round();
@@ -72,9 +84,13 @@ function translateRole(system: System, tables: Tables, round: Round, role: Role)
   const streams = new Map<string, Stream | 'pending'>();
   const output = (operator: Operator, written: string): Stream => {
     const port = hasPorts(operator) ? written : '';
-    const [key, site] = [`${role.flow.operators.indexOf(operator)} ${port}`, new Site(state, operator)];
+    const [key, site] = [
+      `${role.flow.operators.indexOf(operator)} ${port}`,
+      new Site(state, operator),
+    ];
     const known = streams.get(key);
-    if (known === 'pending' && operator.isNamed) return site.table(port, `[${port}]`).read(operator.statement);
+    if (known === 'pending' && operator.isNamed)
+      return site.table(port, `[${port}]`).read(operator.statement);
     if (known !== undefined && known !== 'pending') return known;
     streams.set(key, 'pending');
     const stream = round.attempt(() => outputOf(site, port));
@@ -88,16 +104,32 @@ function translateRole(system: System, tables: Tables, round: Round, role: Role)
     singleton: (name, at) => {
       const operator = role.flow.outputs.get(name);
       if (operator === undefined || !isSingleton(operator)) {
-        refuse(at, `\`#${name}\``, 'it does not name a `fold`, a `reduce` or a `state`', 'join with the stream instead');
+        refuse(
+          at,
+          `\`#${name}\``,
+          'it does not name a `fold`, a `reduce` or a `state`',
+          'join with the stream instead',
+        );
       }
-      if (streams.get(`${role.flow.operators.indexOf(operator)} ${hasPorts(operator) ? 'state' : ''}`) === 'pending') {
-        refuse(at, `\`#${name}\``, 'the state is read while it is computed', 'put `defer_tick()` after it, and join with that');
+      if (
+        streams.get(
+          `${role.flow.operators.indexOf(operator)} ${hasPorts(operator) ? 'state' : ''}`,
+        ) === 'pending'
+      ) {
+        refuse(
+          at,
+          `\`#${name}\``,
+          'the state is read while it is computed',
+          'put `defer_tick()` after it, and join with that',
+        );
       }
       return output(operator, 'state');
     },
   };
   round.clauses.set(role.name, state.clauses);
-  const sources = new Set(role.flow.operators.flatMap(({ inputs }) => inputs.map(({ from }) => from)));
+  const sources = new Set(
+    role.flow.operators.flatMap(({ inputs }) => inputs.map(({ from }) => from)),
+  );
   for (const operator of role.flow.operators) {
     if (!sources.has(operator) && !hasPorts(operator)) output(operator, '');
   }
@@ -108,8 +140,11 @@ function outputOf(site: Site, port: string): Stream {
   const { operator, state } = site;
   const translation = operators.get(operator.kind) ?? unknown(operator);
   const hasIdentity =
-    state.system.givesIdentity.has(operator) && (isDistinct(operator) || !upstreamOf(operator, isDistinct).has(operator));
-  const stream = translation(site, port).map((branch) => (hasIdentity ? branch : { ...branch, identity: undefined }));
+    state.system.givesIdentity.has(operator) &&
+    (isDistinct(operator) || !upstreamOf(operator, isDistinct).has(operator));
+  const stream = translation(site, port).map((branch) =>
+    hasIdentity ? branch : { ...branch, identity: undefined },
+  );
   const isCyclic = upstreamOf(operator).has(operator);
   if (!operator.isNamed || (!isCyclic && !deservesRelation(operator, stream))) return stream;
   return site.store(site.table(port, `[${port}]`), stream);
@@ -122,9 +157,13 @@ function deservesRelation(operator: Operator, stream: Stream): boolean {
     another === undefined &&
     only.relation.name === operator.label &&
     termsIn(value, operator.at).every((term, index) => sameTerm(term, only.args[index]));
-  const isSocket = [...upstreamOf(operator), operator].every(({ kind }) => /^(source_stream\w*|map|inspect|tee)$/.test(kind));
+  const isSocket = [...upstreamOf(operator), operator].every(({ kind }) =>
+    /^(source_stream\w*|map|inspect|tee)$/.test(kind),
+  );
   const isWrapped = stream.some(({ value }) => value.kind === 'sequence');
-  return !hasPorts(operator) && !isWrapped && !stream.every(isCopy) && !(isSocket && stream.length > 1);
+  return (
+    !hasPorts(operator) && !isWrapped && !stream.every(isCopy) && !(isSocket && stream.length > 1)
+  );
 }
 
 function unknown({ kind, at }: Operator): never {

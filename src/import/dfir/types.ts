@@ -110,9 +110,8 @@ export function widened(a: Type, b: Type): Type | null {
   if (a.kind === 'address' && b.kind === 'address' && (a.role === '' || b.role === '')) {
     return a.role === '' ? b : a;
   }
-  const isSameProduct =
-    a.kind === 'product' && b.kind === 'product' && a.name === b.name && a.variant === b.variant;
-  if (!isSameProduct && shapeOf(a) !== shapeOf(b)) return null;
+  if (a.kind === 'product' && b.kind === 'product') return widenedProduct(a, b);
+  if (shapeOf(a) !== shapeOf(b)) return null;
   if (a.kind === 'int' && b.kind === 'int') return a.natural ? b : a;
   if (a.kind === 'string' && b.kind === 'string') {
     if (a.among === undefined || b.among === undefined) return STRING;
@@ -122,7 +121,11 @@ export function widened(a: Type, b: Type): Type | null {
     const item = widened(a.item, b.item);
     return item && { ...a, item };
   }
-  if (a.kind !== 'product' || b.kind !== 'product') return a;
+  return a;
+}
+
+function widenedProduct(a: ProductType, b: ProductType): Type | null {
+  if (a.name !== b.name || a.variant !== b.variant || a.fields.size !== b.fields.size) return null;
   const fields = new Map<string, Type>();
   for (const [name, field] of a.fields) {
     const both = widened(field, b.fields.get(name) ?? ANY);
@@ -209,6 +212,7 @@ export function printLattice(type: Type): string | null {
   const [key, value] = halves(type.item);
   const inner = printLattice(value);
   // Our `lex` needs totally ordered versions, which rules out vector clocks.
-  if (inner === null || (type.kind === 'lex' && !printLattice(key)?.startsWith('max<'))) return null;
+  if (inner === null || (type.kind === 'lex' && !printLattice(key)?.startsWith('max<')))
+    return null;
   return `${type.kind}<${printType(key)}, ${inner}>`;
 }

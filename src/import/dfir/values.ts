@@ -83,11 +83,14 @@ export function placeFor(initial: Value, borrowed = false): Place {
 export function fieldPlace(owner: Place, name: string, at: Origin): Place {
   const whole = (): Product => {
     const value = owner.get();
-    return value.kind === 'product' ? value : unsupported(at, `the field \`${name}\` of this value`);
+    return value.kind === 'product'
+      ? value
+      : unsupported(at, `the field \`${name}\` of this value`);
   };
   return {
     get: () => whole().fields.get(name) ?? unsupported(at, `the unknown field \`${name}\``),
-    set: (value, by) => owner.set({ ...whole(), fields: new Map(whole().fields).set(name, value) }, by),
+    set: (value, by) =>
+      owner.set({ ...whole(), fields: new Map(whole().fields).set(name, value) }, by),
     borrowed: owner.borrowed,
   };
 }
@@ -210,7 +213,13 @@ export function collection(
   items: readonly Value[],
   at: Origin,
 ): Scalar {
-  const type = { kind, item: commonType(items.map((item) => typeOf(item, at)), at) };
+  const type = {
+    kind,
+    item: commonType(
+      items.map((item) => typeOf(item, at)),
+      at,
+    ),
+  };
   const parts = kind === 'map' ? items.flatMap((item) => pairOf(item, 'this entry', at)) : items;
   const op = { list: '[]', set: '{}', map: '{:}' }[kind];
   return scalar(apply(op, ...parts.map((part) => pack(part, at))), type);

@@ -47,7 +47,7 @@ export type Wiring = z.infer<typeof schema> & {
 };
 
 export function invalidWiring(at: Origin | undefined, message: string, help: string): never {
-  const diagnostic = dfirMessages.report('IM0103', undefined, { message, help });
+  const diagnostic = dfirMessages.report('DF0003', undefined, { message, help });
   throw new Refusal(at === undefined ? diagnostic : located(diagnostic, at));
 }
 
@@ -58,7 +58,11 @@ export function readWiring(source: Source | undefined): Wiring {
   const document = parseDocument(source.text, { prettyErrors: false });
   const [error] = document.errors;
   if (error !== undefined) {
-    invalidWiring({ source, span: { start: error.pos[0], end: error.pos[1] } }, error.message, help);
+    invalidWiring(
+      { source, span: { start: error.pos[0], end: error.pos[1] } },
+      error.message,
+      help,
+    );
   }
   const originOf = (path: readonly PropertyKey[]): Origin => {
     const node = document.getIn(path, true);

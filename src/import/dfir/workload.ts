@@ -15,9 +15,16 @@ export function answerTo(
 ): Relation | undefined {
   const reached = new Set([request]);
   for (const relation of reached) {
-    for (const { head, body: [only, another] } of clauses) {
-      const reads = only?.kind === 'atom' && only.relation === relation && !only.negated && !another;
-      if (reads && new Set(only.args.filter(({ kind }) => kind === 'variable')).size === only.args.length) {
+    for (const {
+      head,
+      body: [only, another],
+    } of clauses) {
+      const reads =
+        only?.kind === 'atom' && only.relation === relation && !only.negated && !another;
+      if (
+        reads &&
+        new Set(only.args.filter(({ kind }) => kind === 'variable')).size === only.args.length
+      ) {
         reached.add(head.relation);
       }
     }

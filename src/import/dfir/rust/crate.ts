@@ -177,7 +177,17 @@ function libraryType(name: string, [first = ANY, second = ANY]: readonly Type[])
     [/^Max$/, { kind: 'max', item: first }],
     [/^Min$/, { kind: 'min', item: first }],
     [/^DomPair$/, { kind: 'lex', item: pair }],
-    [/^Pair$/, { ...pair, name, fields: new Map([['a', first], ['b', second]]) }],
+    [
+      /^Pair$/,
+      {
+        ...pair,
+        name,
+        fields: new Map([
+          ['a', first],
+          ['b', second],
+        ]),
+      },
+    ],
   ];
   return known.find(([pattern]) => pattern.test(name))?.[1];
 }

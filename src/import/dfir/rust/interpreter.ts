@@ -174,7 +174,9 @@ export class Interpreter {
         const place = value ? this.#argument(value, scope) : placeFor({ kind: 'default' });
         // A new scope keeps a name that is shadowed visible to the closures that captured it.
         scope = scopeIn(scope);
-        const matches = this.#context.path.holds(matchTyped(this.#matcher(scope), statement, place));
+        const matches = this.#context.path.holds(
+          matchTyped(this.#matcher(scope), statement, place),
+        );
         if (!matches) this.evaluate(child(statement, 'alternative'), scope);
       } else if (statement.type === 'expression_statement') {
         const value = this.evaluate(operand(statement), scope);
@@ -248,7 +250,11 @@ export class Interpreter {
       else given.set(operand(part).text, value);
     }
     const inherited = placeFor(base);
-    return construct(type, (name) => given.get(name) ?? fieldPlace(inherited, name, node).get(), node);
+    return construct(
+      type,
+      (name) => given.get(name) ?? fieldPlace(inherited, name, node).get(),
+      node,
+    );
   }
 
   /** Evaluates an expression that a name is bound to, which is a reference if it is a `&mut`. */
@@ -261,7 +267,10 @@ export class Interpreter {
   }
 
   #place(node: Node, scope: Scope): Place {
-    if (node.type === 'parenthesized_expression' || (node.type === 'unary_expression' && node.text.startsWith('*'))) {
+    if (
+      node.type === 'parenthesized_expression' ||
+      (node.type === 'unary_expression' && node.text.startsWith('*'))
+    ) {
       return this.#place(operand(node), scope);
     }
     if (!/^(identifier|self|field_expression)$/.test(node.type)) {
@@ -275,7 +284,9 @@ export class Interpreter {
     }
     const captured = local === undefined ? this.#context.captured(node) : undefined;
     if (captured !== undefined) return readOnly(captured);
-    return node.type === 'field_expression' ? this.#field(node, scope) : readOnly(this.#path(node, scope));
+    return node.type === 'field_expression'
+      ? this.#field(node, scope)
+      : readOnly(this.#path(node, scope));
   }
 
   #field(node: Node, scope: Scope): Place {
@@ -287,7 +298,8 @@ export class Interpreter {
     if (isScalar(value, 'hole')) {
       const { crate } = this.#context;
       const [struct, another] = crate.ownersOf(name, 'struct_item');
-      if (struct !== undefined && another === undefined) unify(value.type, crate.typeNamed(struct, [], node));
+      if (struct !== undefined && another === undefined)
+        unify(value.type, crate.typeNamed(struct, [], node));
       const why = 'the type of its owner is not stated';
       refuse(node, `the field \`${name}\``, why, 'annotate the parameter of the closure');
     }
@@ -315,7 +327,8 @@ export class Interpreter {
     const call = (args: readonly Place[]): Value => {
       const member = overload(members, args[0]?.get());
       if (member !== undefined) return this.#member(member, args);
-      if (item !== undefined && members.length === 0) return this.#enter(checked(item), args, scopeIn(undefined));
+      if (item !== undefined && members.length === 0)
+        return this.#enter(checked(item), args, scopeIn(undefined));
       return this.#library(owner, node, args);
     };
     if (/^[a-z_]/.test(name)) return { kind: 'function', call };
@@ -323,7 +336,8 @@ export class Interpreter {
   }
 
   #constant(item: Node): Value {
-    if (item.children.some(({ type }) => type === 'mutable_specifier')) unsupported(item, 'a `static mut`');
+    if (item.children.some(({ type }) => type === 'mutable_specifier'))
+      unsupported(item, 'a `static mut`');
     const value = this.#nested(item, () => this.evaluate(child(checked(item), 'value')));
     return conform(value, this.#context.crate.typeAt(optional(item, 'type')), item);
   }
@@ -340,7 +354,8 @@ export class Interpreter {
     const result = callLibrary(this.#context, owner, name, values, node);
     if (result !== undefined) return result;
     // `Result::unwrap` and `cmp::max` are methods of their first argument.
-    if (first === undefined || (ownerName === '' && name !== 'max' && name !== 'min')) undefinedType(node);
+    if (first === undefined || (ownerName === '' && name !== 'max' && name !== 'min'))
+      undefinedType(node);
     return this.#method(name, first, others, ANY, node);
   }
 
@@ -351,10 +366,15 @@ export class Interpreter {
     const plain = callee.type === 'generic_function' ? child(callee, 'function') : callee;
     if (/^Singleton(Set|Map)$/.test(lastName(plain))) {
       const values = args().map((arg) => arg.get());
-      return values.length === 1 ? collection('set', values, node) : collection('map', [tuple(values)], node);
+      return values.length === 1
+        ? collection('set', values, node)
+        : collection('map', [tuple(values)], node);
     }
     if (plain.type !== 'field_expression') {
-      const isItem = plain.type === 'identifier' && !lookUp(scope, plain.text) && !this.#context.declares(plain.text, plain);
+      const isItem =
+        plain.type === 'identifier' &&
+        !lookUp(scope, plain.text) &&
+        !this.#context.declares(plain.text, plain);
       const target = isItem ? this.#path(callee, scope) : this.evaluate(callee, scope);
       return target.kind === 'function' ? target.call(args()) : unsupported(callee, 'this call');
     }
@@ -388,7 +408,12 @@ export class Interpreter {
       if (fits[0] !== undefined) return this.#member(fits[0], [place]);
     }
     const [a = UNIT, b = UNIT] = args.map((arg) => arg.get());
-    if (name === 'merge' && self.kind === 'product' && a.kind === 'product' && self.variant === '') {
+    if (
+      name === 'merge' &&
+      self.kind === 'product' &&
+      a.kind === 'product' &&
+      self.variant === ''
+    ) {
       // A derived lattice merges field by field, and a field may have a hand-written `Merge`.
       for (const [key, field] of a.fields) this.merge(fieldPlace(place, key, at), field, at);
       return UNIT;
@@ -419,7 +444,11 @@ export class Interpreter {
       // The ports of `demux` are known by their names.
       if (place === undefined) continue;
       if (parameter.type !== 'self_parameter') matchPattern(this.#matcher(scope), parameter, place);
-      else scope.names.set('self', /&.*mut/.test(parameter.text) ? { ...place, borrowed: true } : placeFor(place.get()));
+      else
+        scope.names.set(
+          'self',
+          /&.*mut/.test(parameter.text) ? { ...place, borrowed: true } : placeFor(place.get()),
+        );
     }
     const result = this.#nested(node, () => {
       try {
@@ -451,7 +480,13 @@ export class Interpreter {
     const [name, tokens] = [lastName(child(node, 'macro')), operand(node, 1)];
     const parsed = (start: number, prefix: string, suffix: string): Node => {
       const span = { start, end: tokens.span.end - 1 };
-      const root = parseRange(context.parse, node.source, span, `const C:T=${prefix}`, `\n${suffix};`);
+      const root = parseRange(
+        context.parse,
+        node.source,
+        span,
+        `const C:T=${prefix}`,
+        `\n${suffix};`,
+      );
       return child(operand(root), 'value');
     };
     const list = (): Node => parsed(tokens.span.start + 1, '[', ']');
@@ -465,18 +500,25 @@ export class Interpreter {
     if (/^(dbg|morphism|monotonic_fn)$/.test(name)) return argument(0);
     if (/^(debug_)?assert(_eq|_ne)?$/.test(name)) {
       const op = name.endsWith('_eq') ? '==' : '!=';
-      const claim = name.endsWith('assert') ? argument(0) : operate(context, op, argument(0), argument(1), node);
+      const claim = name.endsWith('assert')
+        ? argument(0)
+        : operate(context, op, argument(0), argument(1), node);
       return context.path.holds(truth(claim, node)) ? UNIT : panic(context, node);
     }
     if (name === 'format') {
       return formatted(operand(list()), (key) =>
-        /^\d/.test(key) ? argument(Number(key) + 1) : this.evaluate({ ...node, type: 'identifier', text: key }, scope),
+        /^\d/.test(key)
+          ? argument(Number(key) + 1)
+          : this.evaluate({ ...node, type: 'identifier', text: key }, scope),
       );
     }
     const comma = tokens.children.find(({ type }) => type === ',');
     if (name !== 'matches' || comma === undefined) unsupported(node, `the macro \`${name}!\``);
     const subject = node.source.text.slice(tokens.span.start + 1, comma.span.start);
-    return this.evaluate(parsed(comma.span.end, `match (${subject}) {`, '=> true, _ => false }'), scope);
+    return this.evaluate(
+      parsed(comma.span.end, `match (${subject}) {`, '=> true, _ => false }'),
+      scope,
+    );
   }
 }
 
@@ -492,7 +534,10 @@ function readOnly(value: Value): Place {
 }
 
 function construct(type: ProductType, field: (name: string) => Value, at: Node): Value {
-  return { ...type, fields: mapFields(type.fields, (each, name) => conform(field(name), each, at)) };
+  return {
+    ...type,
+    fields: mapFields(type.fields, (each, name) => conform(field(name), each, at)),
+  };
 }
 
 function nameOf(type: Type): string {

@@ -73,7 +73,13 @@ export function callLibrary(
   if (second === undefined) return conform(first, owner, at);
   if (owner.kind === 'lex') return lattice('lex', conform(tuple(args), owner.item, at), at);
   if (owner.kind !== 'product' || owner.name !== 'Pair') return undefined;
-  return { ...owner, fields: new Map([['a', first], ['b', second]]) };
+  return {
+    ...owner,
+    fields: new Map([
+      ['a', first],
+      ['b', second],
+    ]),
+  };
 }
 
 /** Returns `u32::MAX` and its like. Limits beyond our integers are clamped. */
@@ -102,7 +108,9 @@ export function textOf(node: Node): string {
   return node.text
     .slice(1, -1)
     .replace(/\\(?:u\{(\w+)\}|x(..)|\r?\n\s*|(.))/g, (_, wide, byte, plain = '') =>
-      (wide ?? byte) ? String.fromCodePoint(Number.parseInt(wide ?? byte, 16)) : (escapes[plain] ?? plain),
+      (wide ?? byte)
+        ? String.fromCodePoint(Number.parseInt(wide ?? byte, 16))
+        : (escapes[plain] ?? plain),
     );
 }
 
@@ -119,5 +127,8 @@ export function formatted(template: Node, argument: (name: string) => Value): Va
       return displayed(argument(part.slice(1, -1) || String(position++)), template).term;
     });
   if (parts.length === 0) return literal('');
-  return scalar(parts.reduce((a, b) => apply('concat', a, b)), STRING);
+  return scalar(
+    parts.reduce((a, b) => apply('concat', a, b)),
+    STRING,
+  );
 }

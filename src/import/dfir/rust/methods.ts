@@ -151,7 +151,8 @@ function optionMethods({ context, a, b, at }: MethodCall, self: Product): Method
 function primitiveMethods({ context, a, at }: MethodCall, self: Scalar): Methods {
   const int = (value: Value): Term => primitive(value, INT, at).term;
   const arithmetic = (op: string) => (): Value => operate(context, op, self, a, at);
-  const when = (value: () => Value): Value => (context.path.holds(truth(self, at)) ? some(value()) : NONE);
+  const when = (value: () => Value): Value =>
+    context.path.holds(truth(self, at)) ? some(value()) : NONE;
   const difference = (): Term => binary('-', int(self), int(a));
   const isNatural = self.type.kind === 'int' && self.type.natural;
   return {
@@ -171,7 +172,8 @@ function primitiveMethods({ context, a, at }: MethodCall, self: Scalar): Methods
 
 /** Converts a value to the text that `{}` prints. */
 export function displayed(value: Value, at: Node): Scalar {
-  if (isScalar(value, 'int') || isScalar(value, 'bool')) return scalar(apply('str', value.term), STRING);
+  if (isScalar(value, 'int') || isScalar(value, 'bool'))
+    return scalar(apply('str', value.term), STRING);
   return primitive(value, STRING, at);
 }
 
@@ -265,7 +267,9 @@ export function elementAt(context: Context, self: Value, index: Value, at: Node)
   const isMap = self.type.kind === 'map';
   const type = isMap ? halves(self.type.item)[1] : self.type.item;
   const key = pack(index, at);
-  const exists = isMap ? apply('contains', self.term, key) : binary('<', key, apply('size', self.term));
+  const exists = isMap
+    ? apply('contains', self.term, key)
+    : binary('<', key, apply('size', self.term));
   if (type.kind === 'any' || !path.holds(exists)) return { ...NONE, absent: type };
   const found = fresh(type);
   const of = isMap ? self.term : apply('indexed', self.term);
@@ -301,12 +305,14 @@ function iteratorMethods({ context, a, type, at }: MethodCall, self: Value): Met
       known
         ? { kind: 'sequence', items: known.map((each) => invoke(a, [each], at)) }
         : lazy(() => invoke(a, [item()], at)),
-    filter: () => (known ? { kind: 'sequence', items: known.filter(accepts) } : lazy(filtered(accepts))),
+    filter: () =>
+      known ? { kind: 'sequence', items: known.filter(accepts) } : lazy(filtered(accepts)),
     filter_map: flattened,
     flat_map: flattened,
     flatten: () => lazy(() => itemOf(context, item(), at)),
     chain: () => lazy(() => (path.choose(2) === 0 ? item() : itemOf(context, a, at))),
-    enumerate: () => known && { kind: 'sequence', items: known.map((v, i) => tuple([literal(i), v])) },
+    enumerate: () =>
+      known && { kind: 'sequence', items: known.map((v, i) => tuple([literal(i), v])) },
     collect: () => conform(self, type, at),
     get: () => elementAt(context, self, a, at),
     len: length,
@@ -320,7 +326,10 @@ function iteratorMethods({ context, a, type, at }: MethodCall, self: Value): Met
     contains: () =>
       condition(
         known
-          ? connected('||', known.map((each) => equal(each, a, at)))
+          ? connected(
+              '||',
+              known.map((each) => equal(each, a, at)),
+            )
           : exists((value) => path.holds(equal(value, a, at))),
       ),
   };

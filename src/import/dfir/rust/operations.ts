@@ -131,7 +131,8 @@ export function cast(value: Value, target: Node): Value {
   const [, sign, width] = /^([ui])(\d+|size)$/.exec(target.text) ?? [];
   if (sign === undefined) unsupported(target, `a cast to \`${target.text}\``);
   const type = sign === 'u' ? NATURAL : INT;
-  if (isScalar(value, 'bool')) return scalar(apply('if', value.term, constant(1), constant(0)), type);
+  if (isScalar(value, 'bool'))
+    return scalar(apply('if', value.term, constant(1), constant(0)), type);
   const { term } = primitive(value, INT, target);
   if (!(Number(width) < 64)) return scalar(term, type);
   const offset = constant(sign === 'u' ? 0 : 2 ** (Number(width) - 1));

@@ -31,7 +31,10 @@ export function matchPattern(matcher: Matcher, pattern: Node, place: Place): Ter
     case 'reference_pattern':
       return matchPattern(matcher, operand(pattern), placeFor(place.get()));
     case 'ref_pattern':
-      return bind(matcher, pattern.text.replace(/^ref\s+(mut\s+)?/, ''), { ...place, borrowed: true });
+      return bind(matcher, pattern.text.replace(/^ref\s+(mut\s+)?/, ''), {
+        ...place,
+        borrowed: true,
+      });
     case 'captured_pattern':
       bind(matcher, operand(pattern).text, place);
       return matchPattern(matcher, operand(pattern, 1), place);
@@ -40,7 +43,13 @@ export function matchPattern(matcher: Matcher, pattern: Node, place: Place): Ter
     case 'range_pattern': {
       const ends = operands(pattern).map((end) => {
         const upper = /\.\.[=.]/.test(pattern.text) ? '<=' : '<';
-        return compare(context, end.field === 'left' ? '>=' : upper, place.get(), evaluate(end), end);
+        return compare(
+          context,
+          end.field === 'left' ? '>=' : upper,
+          place.get(),
+          evaluate(end),
+          end,
+        );
       });
       return connected('&&', ends);
     }

@@ -66,7 +66,16 @@ function copy(node: TreeSitter.Node, field: string | null, source: Source, shift
   }
   const span = { start: node.startIndex + shift, end: node.endIndex + shift };
   const type = node.isMissing ? 'ERROR' : node.type;
-  return { type, text: node.text, field, named: node.isNamed, children, comments: [], source, span };
+  return {
+    type,
+    text: node.text,
+    field,
+    named: node.isNamed,
+    children,
+    comments: [],
+    source,
+    span,
+  };
 }
 
 function isWord(node: Node): boolean {
@@ -129,7 +138,9 @@ export function parseRange(
 ): Node {
   const text = source.text
     .slice(start, end)
-    .replace(/"(?:[^"\\]|\\.)*"|(?<!\w)#(?=[a-z_])/gi, (found) => (found === '#' ? SINGLETON : found));
+    .replace(/"(?:[^"\\]|\\.)*"|(?<!\w)#(?=[a-z_])/gi, (found) =>
+      found === '#' ? SINGLETON : found,
+    );
   return checked(parse(source, `${prefix}${text}${suffix}`, start - prefix.length));
 }
 
