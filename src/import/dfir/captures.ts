@@ -51,7 +51,7 @@ export function captured(around: Surroundings, node: Node): Value | undefined {
   const isWhole = declaration && optional(declaration, 'pattern')?.text === root;
   const initializer = isWhole ? optional(declaration, 'value') : undefined;
   let type = isWhole ? system.crate.typeAt(optional(declaration, 'type')) : ANY;
-  if (initializer !== undefined) {
+  if (initializer !== undefined && !(declaration && isChanged(role, declaration, root))) {
     const value = evaluated(around, initializer);
     if (value !== undefined) return names.length === 1 ? conform(value, type, node) : undefined;
     // `let options = Options::parse()` says its type.
@@ -67,6 +67,12 @@ export function captured(around: Surroundings, node: Node): Value | undefined {
   const help = `to change that, give \`values: {${last}: ..}\` in a wiring file`;
   round.warnings.push(assumption(node, message, help));
   return valueFor(around, last, setting);
+}
+
+/** True if a `let mut` is used before the flow, so that its initializer may be out of date. */
+function isChanged({ flow }: Role, declaration: Node, name: string): boolean {
+  const between = declaration.source.text.slice(declaration.span.end, flow.at.span.start);
+  return /^let\s+mut\b/.test(declaration.text) && between.split(/\W+/).includes(name);
 }
 
 function evaluated({ evaluate, round }: Surroundings, initializer: Node): Value | undefined {

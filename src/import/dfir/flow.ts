@@ -84,7 +84,7 @@ export function readFile(source: Source, parse: Parse, crate: Crate): readonly B
     const own = isFunction ? child(node, 'name').text : name;
     const visible = isFunction ? [...operands(optional(node, 'parameters'))] : [...outer];
     for (const [index, each] of node.children.entries()) {
-      // Of all attributes, only those that mark tests are in the tree.
+      // Of all attributes, only `#[cfg(test)]` is in the tree.
       if (node.children[index - 1]?.type === 'attribute_item') continue;
       visit(each, own === 'main' && stem !== 'main' ? stem : own, visible);
       if (each.type === 'let_declaration') visible.push(each);
@@ -96,7 +96,7 @@ export function readFile(source: Source, parse: Parse, crate: Crate): readonly B
     root.children.some(({ type }) => !/_item$|^use_declaration$/.test(type)) &&
     source.text.includes('->');
   if (!isBare) {
-    crate.add(blocks.length === 0 && /_syntax\w*!/.test(source.text) ? checked(root) : root);
+    crate.add(/_syntax\w*!/.test(source.text) ? checked(root) : root);
     return blocks;
   }
   const wrapped = parseRange(parse, source, { start: 0, end: source.text.length }, 'm!{', '\n}');

@@ -43,11 +43,13 @@ import {
   invoke,
   pairOf,
   placeFor,
+  revealed,
   scalar,
   termsIn,
   tuple,
   typeOf,
   UNIT,
+  unpack,
   type Value,
 } from './values.ts';
 
@@ -85,7 +87,8 @@ interface Group {
   readonly cases: readonly Case[];
   /** True for a fold without keys, which has a value even without items. */
   readonly isTotal: boolean;
-  readonly relation: (purpose: string, columns: readonly Column[]) => Relation;
+  /** `qualifier` is added to the name only if that is taken. */
+  readonly relation: (purpose: string, columns: readonly Column[], qualifier?: string) => Relation;
 }
 
 export function fold(site: Site, kind: FoldKind): Stream {
@@ -155,10 +158,10 @@ function foldGroup(
     keys,
     cases,
     isTotal: !kind.keyed && !kind.reduces,
-    relation: (purpose, columns) => ({
+    relation: (purpose, columns, qualifier = '') => ({
       kind: 'relation',
       name: site.name(purpose),
-      qualifiers: qualifiersOf(keyType),
+      qualifiers: [...qualifiersOf(keyType), qualifier],
       columns: [...keys, ...columns],
     }),
   };
@@ -289,6 +292,7 @@ function joined({ site, cases, isTotal, relation }: Group, parts: readonly Part[
   const state = relation(
     '',
     parts.map(({ column }) => column),
+    'merged',
   );
   const initials = parts.flatMap(({ initial }) => initial ?? []);
   if (isTotal)
@@ -309,15 +313,21 @@ function joined({ site, cases, isTotal, relation }: Group, parts: readonly Part[
   return state;
 }
 
+/** True if merging the initial value changes nothing, so that it needs no clause. */
 function startsAtBottom({ op, column: { type }, initial }: Part): boolean {
   if (initial === undefined) return true;
-  const isEmpty = ['{}', '{:}'].some((each) => argumentsOf(initial, each)?.length === 0);
-  const value = constantOf(initial);
-  if (op !== 'max') return isEmpty || value === true;
-  const content = type.kind === 'max' ? type.item : type;
-  return (
-    value === false || value === '' || (value === 0 && content.kind === 'int' && content.natural)
-  );
+  return op === 'min' ? constantOf(initial) === true : isLeast(unpack(initial, type));
+}
+
+function isLeast(value: Value): boolean {
+  if (value.kind === 'product') return [...value.fields.values()].every(isLeast);
+  if (value.kind !== 'scalar') return false;
+  const { term, type } = value;
+  if (type.kind === 'max' || type.kind === 'lex') return isLeast(revealed(value));
+  if (type.kind === 'min') return false;
+  const isEmpty = ['{}', '{:}'].some((each) => argumentsOf(term, each)?.length === 0);
+  const least = type.kind === 'int' && type.natural ? [0] : [false, ''];
+  return isEmpty || least.some((each) => each === constantOf(term));
 }
 
 /** Emits the relation that holds the sums: those of this tick, added to those before it. */
@@ -328,7 +338,7 @@ function summed({ site, keys, cases, isTotal, relation }: Group, parts: readonly
   const [added, before, total] = [
     relation('added', columns),
     relation('before', columns),
-    relation('', columns),
+    relation('', columns, 'sum'),
   ];
   const isUnion = cases.some(({ source }) => source > 0);
   for (const each of cases) {

@@ -7,7 +7,7 @@ import type { Source } from '../../base/source.ts';
 import { didYouMean } from '../../base/suggest.ts';
 import type { Importer, ImportInput, Origin, Translation } from '../importer.ts';
 import { type Block, type Flow, readFile } from './flow.ts';
-import { assumption, malformed, Refusal, refusal } from './messages.ts';
+import { assumption, malformed, NO_PRINTING, Refusal, refusal } from './messages.ts';
 import { claimGlobal } from './names.ts';
 import { formerNames } from './operators.ts';
 import { assembleProgram } from './program.ts';
@@ -81,7 +81,7 @@ function translateFiles(
   return {
     kind: 'translation',
     fragments,
-    warnings: distinct([...warnings, ...round.warnings], true),
+    warnings: distinct([...warnings, ...round.warnings]),
     errors: [],
   };
 }
@@ -172,11 +172,14 @@ function modernized(flow: Flow, wiring: Wiring, warnings: Diagnostic[]): Flow {
   return flow;
 }
 
-/** Drops repeated diagnostics. With `anywhere`, only the first place of each is kept. */
-function distinct(diagnostics: readonly Diagnostic[], anywhere = false): readonly Diagnostic[] {
-  const keyOf = ({ message, source, span }: Diagnostic): string =>
-    [message, ...(anywhere ? [] : [source?.name, span?.start])].join();
-  return diagnostics.filter(
-    (each, index) => diagnostics.findIndex((other) => keyOf(other) === keyOf(each)) === index,
-  );
+/** Drops repeated diagnostics. An assumption, or that printing is left out, is said only once. */
+function distinct(diagnostics: readonly Diagnostic[]): readonly Diagnostic[] {
+  const first = new Map<string, Diagnostic>();
+  for (const diagnostic of diagnostics) {
+    const { code, message, source, span } = diagnostic;
+    const isGeneral = code === 'DF0004' || message === NO_PRINTING;
+    const key = isGeneral ? message : [message, source?.name, span?.start].join();
+    if (!first.has(key)) first.set(key, diagnostic);
+  }
+  return [...first.values()];
 }

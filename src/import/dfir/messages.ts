@@ -27,6 +27,8 @@ export const dfirMessages = defineMessages<{
   DF0005: { title: 'the import differs from DFIR', severity: 'warning', render: remark },
 });
 
+export const NO_PRINTING = 'printing is left out';
+
 function remark({ message, help }: Remark): { message: string; help: string[] } {
   return { message, help: [help] };
 }

@@ -6,7 +6,7 @@ import type { Relation } from './terms.ts';
 
 /** The functions that imported clauses call, and the names of types. */
 const builtIn =
-  'abs concat contains indexed max min ordinal quotient remainder size str union list set map lex'.split(
+  'abs concat contains indexed max min ordinal quotient remainder size str toList union list set map lex'.split(
     ' ',
   );
 
@@ -34,7 +34,7 @@ export function nameRelations(
   return relations.map((relation) => {
     const rivals = relations.filter(({ name }) => name === relation.name);
     const differing = (relation.qualifiers ?? []).filter(
-      (word) => !rivals.every(({ qualifiers }) => qualifiers?.includes(word)),
+      (word) => word !== '' && !rivals.every(({ qualifiers }) => qualifiers?.includes(word)),
     );
     const suffixes = differing.map((word) =>
       relation.kind === 'channel' ? word : `_${word.toLowerCase()}`,

@@ -84,7 +84,10 @@ function requests(
     const relation: Relation = {
       kind: 'channel',
       name: stream !== undefined && !isVariant ? stream : lowerFirst(name),
-      qualifiers: [...qualifiersOf(message), ...(system.roles.length > 1 ? [`To${upperFirst(role.name)}`] : [])],
+      qualifiers: [
+        ...qualifiersOf(message),
+        ...(system.roles.length > 1 ? [`To${upperFirst(role.name)}`] : []),
+      ],
       columns,
     };
     tables.channels.set(relation, {
@@ -161,7 +164,18 @@ export function receive(site: Site): Stream {
     ...branch,
     value: tuple([branch.value, sender]),
   }));
-  return [...asked, ...delivered].map((branch) => ({ ...branch, value: succeeded(branch.value) }));
+  const messages = [...asked, ...delivered];
+  return expectsPairs(site)
+    ? messages
+    : messages.map((branch) => ({ ...branch, value: succeeded(branch.value) }));
+}
+
+/** In early versions of Hydroflow a socket yields pairs, not `Result`s. The next closure tells. */
+function expectsPairs({ state, operator }: Site): boolean {
+  const next = state.role.flow.operators.find(({ inputs }) =>
+    inputs.some(({ from }) => from === operator),
+  );
+  return /^(move\s*)?\|\s*&?\(/.test(next?.args[0]?.text ?? '');
 }
 
 /** `source_stream`: a channel within the process, whose other end becomes the clients. */
@@ -176,6 +190,10 @@ export function receiveLocally(site: Site): Stream {
     const [item] = operands(generic);
     return system.crate.typeAt(item?.type === 'type_binding' ? optional(item, 'type') : item);
   });
+  const help = 'to connect two flows, use `dest_sink_serde` and `source_stream_serde`';
+  site.state.round.warnings.push(
+    assumption(argument, `clients are taken to feed \`${name}\``, help),
+  );
   return requests(site, filled(type), name).map(([branch]) => branch);
 }
 
@@ -198,7 +216,7 @@ export function interval(site: Site): Stream {
       if (literals.length > 0) unsupported(argument, 'a period that is not a constant');
       const timer: Relation = {
         kind: 'timer',
-        name: site.name(site.operator.label ? 'timer' : 'interval'),
+        name: site.operator.label === undefined ? 'interval' : site.name('timer'),
         columns: [],
         period: result,
       };
@@ -260,7 +278,8 @@ function sendTo(
   const value = to === CLIENT ? branch.value : tuple([branch.value, sender]);
   const head = link.table.headFor({ ...branch, value }, source);
   const { relation } = head;
-  relation.name = stream ?? lowerFirst(messageName(message));
+  const unnamed = `${role.name}To${upperFirst(to)}`;
+  relation.name = stream ?? (typeName(message) === '' ? unnamed : lowerFirst(messageName(message)));
   const ends = [`From${upperFirst(role.name)}`, `To${upperFirst(to)}`];
   const direction = system.roles.length > 1 ? ends : [to === CLIENT ? 'Reply' : 'FromPeer'];
   relation.qualifiers = [...qualifiersOf(message), ...direction];
@@ -328,9 +347,9 @@ export function sendLocally(site: Site): Stream {
   return [];
 }
 
-/** `for_each` and `inspect`. Printing is the output of a program only if it has no other. */
+/** `for_each` and `inspect`. Printing is the output of a flow only if it has no other. */
 export function effects(site: Site): Stream {
-  const operators = site.state.system.roles.flatMap(({ flow }) => flow.operators);
+  const { operators } = site.state.role.flow;
   const prints =
     site.operator.kind === 'for_each' && !operators.some(({ kind }) => kind.startsWith('dest_'));
   const input = site.input();

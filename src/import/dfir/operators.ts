@@ -18,7 +18,7 @@ import { panic, scopeIn } from './rust/context.ts';
 import { itemOf, truth } from './rust/operations.ts';
 import { descendants, operands, optional } from './rust/syntax.ts';
 import { continued, type Site } from './site.ts';
-import { type Branch, renamed, type Stream } from './streams.ts';
+import { plain, renamed, type Stream } from './streams.ts';
 import { absent, atom, conjuncts, constantOf, type Literal, type Term, test } from './terms.ts';
 import { shapeOf, unify } from './types.ts';
 import {
@@ -53,6 +53,7 @@ export const formerNames: ReadonlyMap<string, string> = new Map([
   ['sink_async_serde', 'dest_sink_serde'],
   ['sort_by', 'sort_by_key'],
   ['cast', 'identity'],
+  ['_upcast', 'identity'],
   ['difference_multiset', 'difference'],
   ['anti_join_multiset', 'anti_join'],
 ]);
@@ -71,6 +72,7 @@ export const operators: ReadonlyMap<string, Translate> = new Map<string, Transla
   ['source_interval', interval],
   ['source_iter', firstTick],
   ['initialize', firstTick],
+  ['repeat_iter', (site) => site.remember('kept', firstTick(site))],
   ['dest_sink_serde', send],
   ['dest_sink', sendLocally],
   ['for_each', effects],
@@ -79,9 +81,9 @@ export const operators: ReadonlyMap<string, Translate> = new Map<string, Transla
   ['identity', identity],
   ['union', passes],
   ['tee', passes],
-  ['chain', passes],
-  ['sort', passes],
-  ['sort_by_key', passes],
+  ['chain', reorders],
+  ['sort', reorders],
+  ['sort_by_key', reorders],
   ['next_stratum', passes],
   ['handoff', passes],
   ['_counter', passes],
@@ -193,6 +195,8 @@ export const refusedOperators: readonly (readonly [readonly string[], string, st
       'join_fused_rhs',
       'join_multiset_half',
       'lattice_bimorphism',
+      'lattice_join',
+      'lattice_batch',
       'state_by',
       'iter_ref',
       '_lattice_fold_batch',
@@ -219,6 +223,13 @@ export function isSingleton(operator: Operator): boolean {
     (keeps(operator) &&
       [...upstreamOf(operator, folds)].every((each) => folds(each) || keeps(each)))
   );
+}
+
+function reorders(site: Site): Stream {
+  const help = 'the items of a tick are a set; send a rank with each item to order them';
+  const message = `the order that \`${site.operator.kind}\` gives is not kept`;
+  site.state.round.warnings.push(difference(site.at, message, help));
+  return site.input();
 }
 
 function identity(site: Site): Stream {
@@ -402,15 +413,22 @@ function without(site: Site, stream: Stream, purpose: string, key: (item: Value)
   });
 }
 
-function plain(branch: Branch): Branch {
-  return { ...branch, identity: undefined };
-}
-
 function subtract(site: Site, key: (item: Value) => Value): Stream {
   const negative = site.input('neg').map(plain);
   if (site.isStatic(1)) site.remember('neg', negative);
   else site.store(site.table('neg'), negative);
-  return without(site, side(site, 0, 'pos', 'pos'), 'neg', key);
+  const positive = side(site, 0, 'pos', 'pos');
+  if (
+    !site.isStatic(1) &&
+    positive.some(({ replays }) => replays) &&
+    negative.some(({ replays }) => !replays)
+  ) {
+    const message = 'a remembered item passes in the empty tick that follows its match in `[neg]`';
+    const help =
+      "DFIR waits for the next input; make `[neg]` `'static` to hold the item back for good";
+    site.state.round.warnings.push(difference(site.at, message, help));
+  }
+  return without(site, positive, 'neg', key);
 }
 
 function unique(site: Site): Stream {

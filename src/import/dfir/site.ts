@@ -4,13 +4,21 @@ import { defined } from '../../base/assert.ts';
 import type { Origin } from '../importer.ts';
 import { captured, declarationOf } from './captures.ts';
 import { type Operator, upstreamOf } from './flow.ts';
-import { difference, malformed, refuse } from './messages.ts';
+import { difference, malformed, NO_PRINTING, refuse } from './messages.ts';
 import { type Effect, type Outcome, Path } from './paths.ts';
 import type { Context } from './rust/context.ts';
 import { Interpreter, PRINTED } from './rust/interpreter.ts';
 import { primitive } from './rust/operations.ts';
 import type { Node } from './rust/syntax.ts';
-import { type Branch, identityTerm, qualifiersOf, renamed, type Stream, Table } from './streams.ts';
+import {
+  type Branch,
+  identityTerm,
+  plain,
+  qualifiersOf,
+  renamed,
+  type Stream,
+  Table,
+} from './streams.ts';
 import type { Role, Round, System, Tables } from './system.ts';
 import {
   type Atom,
@@ -127,7 +135,9 @@ export class Site {
   name(purpose = ''): string {
     const { label, kind } = this.operator;
     const source = [...upstreamOf(this.operator)].find((each) => each.label !== undefined)?.label;
-    return (label === undefined ? [source, purpose || kind] : [label, purpose])
+    return (
+      label === undefined ? [source, kind === 'for_each' ? '' : kind, purpose] : [label, purpose]
+    )
       .filter(Boolean)
       .join('_');
   }
@@ -141,8 +151,10 @@ export class Site {
     this.state.clauses.push({ kind, head, body, at });
   }
 
+  /** Keeps a relation. The statement is printed after the last clause that derives it. */
   persist(relation: Relation): void {
-    this.emit('persist', atom(relation, []), []);
+    const last = this.state.clauses.findLast(({ head }) => head.relation === relation);
+    this.emit('persist', atom(relation, []), [], last?.at);
   }
 
   table(purpose: string, key = purpose): Table {
@@ -152,7 +164,11 @@ export class Site {
     const table =
       own.get(key) ??
       new Table(
-        (type) => ({ kind: 'relation', name, qualifiers: qualifiersOf(type) }),
+        (type) => ({
+          kind: 'relation',
+          name,
+          qualifiers: [...qualifiersOf(type), ...(key === '' ? ['items'] : [])],
+        }),
         () => {
           tables.changed = true;
         },
@@ -189,8 +205,11 @@ export class Site {
 
   /** Gives each item of a stream without duplicates its own value as its identity. */
   asSet(stream: Stream, lasting = false): Stream {
-    return stream.map((branch) => {
-      const terms = [...termsIn(branch.value, this.at)];
+    // The arms of a union may overlap, which matters only if the items are counted.
+    const overlaps = stream.length > 1 && this.state.system.givesIdentity.has(this.operator);
+    const items = overlaps ? this.store(this.table('distinct'), stream.map(plain)) : stream;
+    return items.map((branch) => {
+      const terms = termsIn(branch.value, this.at);
       return { ...branch, identity: { terms, lasting }, messages: [], at: this.operator.statement };
     });
   }
@@ -227,8 +246,8 @@ export class Site {
         const help = 'use `tee`, and send in a `for_each`';
         refuse(at, 'a send in this operator', 'only sinks have effects', help);
       }
-      const help = 'a program has no terminal; `optimize sim --trace` shows its messages';
-      round.warnings.push(difference(at, 'printing is left out', help));
+      const help = 'a program has no terminal; `optimize sim --events` shows its messages';
+      round.warnings.push(difference(at, NO_PRINTING, help));
       return false;
     };
     return round.attempt(() =>
@@ -307,7 +326,7 @@ export class Site {
       outcomes.map(({ result }) => typeOf(result, at)),
       at,
     );
-    const columns = [...keys.map(({ name, type }) => ({ name, type })), { name: at.text, type }];
+    const columns = [...keys.map(({ name, type }) => ({ name, type })), { name: 'n', type }];
     let total = totals.get(path.trace);
     if (total === undefined) {
       total = { kind: 'relation', name: this.name(at.text), columns };
@@ -331,7 +350,7 @@ export class Site {
       const aggregated = apply(`${op}<>`, ...all.slice(keys.length, op === 'sum' ? undefined : -1));
       this.emit(':-', atom(total, [...all.slice(0, keys.length), aggregated]), [atom(items, all)]);
     }
-    const result = variable(at.text, type);
+    const result = variable('n', type);
     const exists = path.choose(2) === 0;
     path.body.push((exists ? atom : absent)(total, [...keys, result]));
     return exists ? unpack(result, type) : undefined;

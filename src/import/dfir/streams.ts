@@ -45,6 +45,10 @@ export interface Branch {
 
 export type Stream = readonly Branch[];
 
+export function plain(branch: Branch): Branch {
+  return { ...branch, identity: undefined };
+}
+
 /** The name of the column that holds an identity. */
 const ITEM = 'item';
 

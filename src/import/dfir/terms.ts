@@ -201,5 +201,5 @@ export function binary(op: string, left: Term, right: Term): Term {
     if (result !== undefined && Number.isSafeInteger(result)) return constant(result);
   }
   if (op === '+' && (a === 0 || b === 0)) return a === 0 ? right : left;
-  return apply(op, left, right);
+  return op === '*' && b === 1 ? left : apply(op, left, right);
 }

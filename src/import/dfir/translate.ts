@@ -9,7 +9,7 @@ import { type Operator, upstreamOf } from './flow.ts';
 import { assumption, malformed, refuse } from './messages.ts';
 import { hasPorts, isSingleton, operators, refusedOperators } from './operators.ts';
 import { isDistinct, type RoleState, Site } from './site.ts';
-import type { Branch, Stream } from './streams.ts';
+import { type Branch, plain, type Stream } from './streams.ts';
 import { type Role, Round, type System, type Tables } from './system.ts';
 import { sameTerm } from './terms.ts';
 import { Restart } from './types.ts';
@@ -46,7 +46,7 @@ export function translate(system: System): Translated {
     .find(({ kind }) => kind === 'source_stream_serde');
   if (socket !== undefined && internal.length > 0) {
     const asked = accepted.filter((name) => !internal.includes(name)).join(', ') || 'nothing';
-    const message = `clients are taken to send ${asked}, and only the roles ${internal.join(', ')}`;
+    const message = `clients are taken to send ${asked}; only flows send ${internal.join(', ')}`;
     translated.round.warnings.push(
       assumption(socket.at, message, 'to change that, list the `requests` in a wiring file'),
     );
@@ -142,9 +142,7 @@ function outputOf(site: Site, port: string): Stream {
   const hasIdentity =
     state.system.givesIdentity.has(operator) &&
     (isDistinct(operator) || !upstreamOf(operator, isDistinct).has(operator));
-  const stream = translation(site, port).map((branch) =>
-    hasIdentity ? branch : { ...branch, identity: undefined },
-  );
+  const stream = translation(site, port).map((branch) => (hasIdentity ? branch : plain(branch)));
   const isCyclic = upstreamOf(operator).has(operator);
   if (!operator.isNamed || (!isCyclic && !deservesRelation(operator, stream))) return stream;
   return site.store(site.table(port, `[${port}]`), stream);

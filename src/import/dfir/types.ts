@@ -6,6 +6,8 @@ export interface ProductType {
   readonly name: string;
   readonly variant: string;
   readonly fields: ReadonlyMap<string, Type>;
+  /** True if its `Default` is written by hand. */
+  readonly hasOwnDefault?: boolean;
 }
 
 /** A type that rustc would infer. It is filled in when a use reveals it. */

@@ -12,6 +12,7 @@ import {
   component,
   connected,
   constant,
+  constantOf,
   packed,
   type Term,
   variable,
@@ -222,6 +223,12 @@ export function collection(
   };
   const parts = kind === 'map' ? items.flatMap((item) => pairOf(item, 'this entry', at)) : items;
   const op = { list: '[]', set: '{}', map: '{:}' }[kind];
+  if (kind === 'map' && items.length > 1) {
+    // Rust keeps the last value of a key, and we would merge them.
+    const keys = items.map((item) => constantOf(pack(pairOf(item, 'this entry', at)[0], at)));
+    if (new Set([...keys, undefined]).size <= keys.length)
+      unsupported(at, 'a map whose keys may repeat');
+  }
   return scalar(apply(op, ...parts.map((part) => pack(part, at))), type);
 }
 
@@ -265,7 +272,7 @@ export function defaultOf(type: Type, at: Origin): Value {
   if (type.kind === 'string') return literal('');
   if (type.kind === 'any' || type.kind === 'hole') return { kind: 'default' };
   if (type.kind === 'enum' && type.variants[0]?.name === 'Option') return NONE;
-  if (type.kind === 'product' && type.variant === '') {
+  if (type.kind === 'product' && type.variant === '' && !type.hasOwnDefault) {
     return { ...type, fields: mapFields(type.fields, (field) => defaultOf(field, at)) };
   }
   if (type.kind === 'list' || type.kind === 'set' || type.kind === 'map') {

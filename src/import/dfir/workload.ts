@@ -40,7 +40,9 @@ export function argumentsFor(columns: readonly Column[]): readonly string[] | nu
   const named = columns.findIndex(({ name }) => keyName.test(name));
   const args = columns.map(({ name, type }, index) => {
     if (type.kind === 'int' && versionName.test(name)) return 'id';
-    const isKey = index === Math.max(named, 0) && /int|string|opaque|hole/.test(type.kind);
+    // A number alone, before the sender and the id, is more likely an amount.
+    const isFirst = named < 0 && index === 0 && (type.kind !== 'int' || columns.length > 3);
+    const isKey = (index === named || isFirst) && /int|string|opaque|hole/.test(type.kind);
     return isKey ? 'key' : sample(type);
   });
   return args.every((arg) => arg !== null) ? args : null;

@@ -113,7 +113,8 @@ export class Crate {
       const fields = parts.every(({ type }) => type === 'field_declaration')
         ? new Map(parts.map((part) => [child(part, 'name').text, inner(child(part, 'type'))]))
         : numbered(parts.map(inner));
-      return { kind: 'product', name, variant, fields };
+      const hasOwnDefault = this.implementation('Default', name) !== undefined;
+      return { kind: 'product', name, variant, fields, hasOwnDefault };
     };
     if (item.type === 'struct_item') return product(item, '');
     const variants = operands(child(item, 'body'));
@@ -140,9 +141,14 @@ export class Crate {
     const whole = named(name);
     if (whole.kind === 'product') return { type: whole, whole };
     if (scope !== undefined) return undefined;
-    const [owner, another] = this.ownersOf(name, 'enum_item');
+    const owners = this.ownersOf(name, 'enum_item');
+    const isUsed = (each: string): boolean => new RegExp(`\\b${each}::[*{]`).test(at.source.text);
+    const [owner, another] = owners.length > 1 ? owners.filter(isUsed) : owners;
     const library = variantIn('Option') ?? variantIn('Result') ?? variantIn('Ordering');
-    if (library === undefined && another !== undefined) {
+    if (
+      library === undefined &&
+      (another !== undefined || (owner === undefined && owners.length > 0))
+    ) {
       unsupported(at, `\`${name}\`, which several enums have, without its enum`);
     }
     return library ?? variantIn(owner);

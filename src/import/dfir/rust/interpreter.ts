@@ -353,6 +353,7 @@ export class Interpreter {
     }
     const result = callLibrary(this.#context, owner, name, values, node);
     if (result !== undefined) return result;
+    if (/^(new|from|default)/.test(name)) unsupported(node, `\`${node.text}\``);
     // `Result::unwrap` and `cmp::max` are methods of their first argument.
     if (first === undefined || (ownerName === '' && name !== 'max' && name !== 'min'))
       undefinedType(node);

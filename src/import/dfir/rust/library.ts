@@ -70,7 +70,8 @@ export function callLibrary(
   if (name === 'drop') return UNIT;
   if (name === 'with_capacity') return defaultOf(owner, at);
   if (!/^(new|from)(_from|_iter)?$/.test(name) || owner.kind === 'opaque') return undefined;
-  if (second === undefined) return conform(first, owner, at);
+  const isStruct = owner.kind === 'product' || owner.kind === 'enum';
+  if (second === undefined) return isStruct ? undefined : conform(first, owner, at);
   if (owner.kind === 'lex') return lattice('lex', conform(tuple(args), owner.item, at), at);
   if (owner.kind !== 'product' || owner.name !== 'Pair') return undefined;
   return {

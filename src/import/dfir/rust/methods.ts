@@ -1,7 +1,16 @@
 /** The methods of Rust's standard library and of the `lattices` crate. */
 
 import { refuse, unsupported } from '../messages.ts';
-import { apply, argumentsOf, binary, connected, constant, not, type Term } from '../terms.ts';
+import {
+  apply,
+  argumentsOf,
+  binary,
+  connected,
+  constant,
+  not,
+  sameTerm,
+  type Term,
+} from '../terms.ts';
 import { ANY, BOOL, halves, INT, NATURAL, STRING, type Type, unify } from '../types.ts';
 import {
   collection,
@@ -212,6 +221,10 @@ function collectionMethods(call: MethodCall, self: Scalar): Methods {
     unify(element, typeOf(a, at));
     return apply('contains', term, pack(a, at));
   };
+  const sorted = (): Value => {
+    place.set(scalar(apply('toList', term), { kind: 'list', item: type.item }), at);
+    return UNIT;
+  };
   const common: Methods = { ...sized, contains: () => condition(has()) };
   if (type.kind === 'set') {
     return {
@@ -219,6 +232,9 @@ function collectionMethods(call: MethodCall, self: Scalar): Methods {
       insert: () => update('union', collection('set', [a], at)),
       extend: () => update('union', conform(a, type, at)),
       union: () => merged(self, a, at),
+      // A set that is collected into a `Vec` stays a set until it gets an order.
+      sort: sorted,
+      sort_unstable: sorted,
     };
   }
   if (type.kind === 'list') {
@@ -259,7 +275,10 @@ export function elementAt(context: Context, self: Value, index: Value, at: Node)
   }
   if (self.kind === 'iterator' && self.nth !== undefined && self.size !== undefined) {
     const position = primitive(index, INT, at).term;
-    return path.holds(binary('<', position, self.size)) ? some(self.nth(position)) : NONE;
+    const isReduced = sameTerm(self.size, argumentsOf(position, '%')?.[1]);
+    return isReduced || path.holds(binary('<', position, self.size))
+      ? some(self.nth(position))
+      : NONE;
   }
   if (self.kind !== 'scalar' || (self.type.kind !== 'list' && self.type.kind !== 'map')) {
     unsupported(at, 'an index into this value');

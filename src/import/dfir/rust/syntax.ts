@@ -58,7 +58,7 @@ function copy(node: TreeSitter.Node, field: string | null, source: Source, shift
       // A comment at the end of a line belongs to the code on that line.
       const owner = each.startPosition.row === row ? children.findLast(isWord) : undefined;
       (owner?.comments ?? comments).push(...commentLines(each.text));
-    } else if (each.type !== 'attribute_item' || /\btest\b/.test(each.text)) {
+    } else if (each.type !== 'attribute_item' || each.text === '#[cfg(test)]') {
       children.push({ ...copy(each, node.fieldNameForChild(index), source, shift), comments });
       comments = [];
       row = each.endPosition.row;
