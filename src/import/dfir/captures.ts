@@ -126,8 +126,16 @@ function kindOf(type: Type): string | undefined {
   return content?.kind === 'address' ? 'optional address' : type.kind;
 }
 
-function kindByName({ system, iterated }: Surroundings, name: string, at: Node): string {
-  const roles = system.roles.map((role) => role.name);
+/** True if `source_iter` streams the variable at `use`, directly or through `let`. */
+function isStreamed(role: Role, expression: Node | undefined, use: Node): boolean {
+  if (expression === undefined) return false;
+  const text = expression.text.replace(/\.(clone|into_iter)\(\)$/, '');
+  const declaration = declarationOf(role, text, expression);
+  return text === use.text || isStreamed(role, declaration && optional(declaration, 'value'), use);
+}
+
+function kindByName({ system, role, iterated }: Surroundings, name: string, at: Node): string {
+  const roles = system.roles.map((each) => each.name);
   const nouns = [
     'addr',
     'address',
@@ -144,8 +152,7 @@ function kindByName({ system, iterated }: Surroundings, name: string, at: Node):
   if (/^(num|n)_|_count$/.test(name)) return 'int';
   if (new RegExp(`(${nouns})(e?s|_list)$`).test(name) && !name.endsWith('address'))
     return 'addresses';
-  const isIterated =
-    iterated !== undefined && iterated.text.replace(/\.clone\(\)$/, '') === at.text;
+  const isIterated = isStreamed(role, iterated, at);
   if (new RegExp(`(${nouns})$`).test(name)) return isIterated ? 'optional address' : 'address';
   return isIterated ? 'unknown' : 'int';
 }

@@ -31,10 +31,14 @@ export function nameRelations(
   relations: readonly Relation[],
   taken: Set<string>,
 ): [Relation, string][] {
+  const declared = new Set(taken);
   return relations.map((relation) => {
     const rivals = relations.filter(({ name }) => name === relation.name);
+    const isShadowed = relation.kind === 'relation' && declared.has(relation.name);
     const differing = (relation.qualifiers ?? []).filter(
-      (word) => word !== '' && !rivals.every(({ qualifiers }) => qualifiers?.includes(word)),
+      (word) =>
+        word !== '' &&
+        (isShadowed || !rivals.every(({ qualifiers }) => qualifiers?.includes(word))),
     );
     const suffixes = differing.map((word) =>
       relation.kind === 'channel' ? word : `_${word.toLowerCase()}`,

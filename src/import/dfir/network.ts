@@ -1,5 +1,6 @@
 /** The operators through which a flow meets the world: sockets, streams, timers and printing. */
 
+import { at as itemAt } from '../../base/assert.ts';
 import { declarationOf } from './captures.ts';
 import { assumption, difference, refuse, unsupported } from './messages.ts';
 import { isScalar } from './rust/context.ts';
@@ -9,8 +10,21 @@ import { descendants, lastName, operands, optional } from './rust/syntax.ts';
 import { continued, type Site } from './site.ts';
 import { type Branch, columnsOf, qualifiersOf, readEntry, type Stream, Table } from './streams.ts';
 import { membersOf } from './system.ts';
-import { atom, constant, ME, type Relation, type Term, variable, variablesOf } from './terms.ts';
 import {
+  type Atom,
+  apply,
+  atom,
+  constant,
+  type Literal,
+  ME,
+  type Relation,
+  type Term,
+  type Variable,
+  variable,
+  variablesOf,
+} from './terms.ts';
+import {
+  ANY,
   alternatives,
   alternativesMax,
   CLIENT,
@@ -20,6 +34,7 @@ import {
   INT,
   mapFields,
   NATURAL,
+  printType,
   STRING,
   shapeOf,
   type Type,
@@ -78,9 +93,9 @@ function requests(
       variable('id', NATURAL),
     ];
     const isVariant = message.kind === 'product' && message.variant !== '';
-    const args = [...termsIn(value, site.at), sender, id];
-    // A later pattern may still name a variable, and with it its column.
-    const columns = args.flatMap(variablesOf);
+    // The variables are the columns, so a pattern that names one later also names its column.
+    const fields = termsIn(value, site.at).flatMap(variablesOf);
+    const columns = [...fields.map(asSent), sender, id];
     const relation: Relation = {
       kind: 'channel',
       name: stream !== undefined && !isVariant ? stream : lowerFirst(name),
@@ -98,15 +113,32 @@ function requests(
       at: site.at,
     });
     const identity = { terms: [sender, id], lasting: true };
-    const branch = {
-      ...site.always,
-      body: [atom(relation, args)],
-      value,
-      identity,
-      replays: false,
-    };
+    const request = atom(relation, columns);
+    const sets = fields.flatMap((field, index) =>
+      field.type.kind === 'set' ? [gathered(site, request, index, field)] : [],
+    );
+    const branch = { ...site.always, body: [request, ...sets], value, identity, replays: false };
     return [[branch, scalar(sender, CLIENT_ADDRESS)] as const];
   });
+}
+
+/** Clients send a set as a list, because a workload cannot make sets. */
+function asSent(field: Variable): Variable {
+  const { name, type } = field;
+  return type.kind === 'set' ? variable(name, { kind: 'list', item: type.item }) : field;
+}
+
+/** Returns an atom that binds `set` to the items of the list in column `index` of a request. */
+function gathered(site: Site, request: Atom, index: number, set: Variable): Atom {
+  const key = request.args.slice(-2).flatMap(variablesOf);
+  const column = { name: set.name, type: set.type, lattice: printType(set.type) };
+  const name = `${request.relation.name}_${set.name || 'set'}`;
+  const relation: Relation = { kind: 'relation', name, columns: [...key, column] };
+  const item = variable('x', ANY);
+  const each: Literal = { kind: 'each', pattern: item, of: itemAt(request.args, index) };
+  site.emit(':-', atom(relation, [...key, apply('{}')]), [request]);
+  site.emit(':-', atom(relation, [...key, apply('{}', item)]), [request, each]);
+  return atom(relation, [...key, set]);
 }
 
 function upperFirst(name: string): string {

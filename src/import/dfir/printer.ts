@@ -144,6 +144,7 @@ export class Printer {
       return `${op.slice(0, -1)}${args.join(', ')}${op.slice(-1)}`;
     if (op === 'if') return `(if ${a} then ${b} else ${c})`;
     if (op === '.') return `(${a}).${b}`;
+    if (op === '-' && a === '0') return `(-(${b}))`;
     if (op === '!') return `(!${a})`;
     return /^\w/.test(op) ? `${op}(${args.join(', ')})` : `(${a} ${op} ${b})`;
   }

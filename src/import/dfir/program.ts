@@ -195,7 +195,7 @@ class ProgramWriter {
     if (args === null) {
       const message = `the workload never sends \`${printer.nameOf(request)}\``;
       const help =
-        'a workload cannot make sets, maps or lists of enums; send their items one by one';
+        'a workload cannot make maps, nested sets or lists of enums; send their items one by one';
       this.#translated.round.warnings.push(difference(channel.at, message, help));
       return [];
     }

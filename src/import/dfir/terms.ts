@@ -107,12 +107,9 @@ export function sameTerm(a: Term, b: Term | undefined): boolean {
   return sameHead && a.args.every((arg, index) => sameTerm(arg, b.args[index]));
 }
 
-export function subterms(term: Term): readonly Term[] {
-  return term.kind === 'apply' ? [term, ...term.args.flatMap(subterms)] : [term];
-}
-
 export function variablesOf(term: Term): readonly Variable[] {
-  return subterms(term).filter((each) => each.kind === 'variable');
+  if (term.kind === 'apply') return term.args.flatMap(variablesOf);
+  return term.kind === 'variable' ? [term] : [];
 }
 
 export function substituted(term: Term, replace: (variable: Variable) => Term): Term {

@@ -95,12 +95,20 @@ export function unify(left: Type, right: Type): void {
 export function generalized(type: Type): Type {
   if (type.kind === 'any') return { kind: 'hole' };
   if (type.kind === 'string') return STRING;
+  if (type.kind === 'enum') {
+    const variants = type.variants.map((each) => ({
+      ...each,
+      fields: mapFields(each.fields, generalized),
+    }));
+    return { ...type, variants };
+  }
   if (type.kind === 'product') return { ...type, fields: mapFields(type.fields, generalized) };
   return 'item' in type ? { ...type, item: generalized(type.item) } : type;
 }
 
 export function holesOf(type: Type): readonly Hole[] {
   if (type.kind === 'hole') return type.type === undefined ? [type] : holesOf(type.type);
+  if (type.kind === 'enum') return type.variants.flatMap(holesOf);
   if (type.kind === 'product') return [...type.fields.values()].flatMap(holesOf);
   return 'item' in type ? holesOf(type.item) : [];
 }

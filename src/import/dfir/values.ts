@@ -165,7 +165,7 @@ export function typeOf(value: Value, at: Origin): Type {
 }
 
 /** Builds a value of an enum-free type. `leaf` gets the type and the field name of each column. */
-export function build(type: Type, leaf: (type: Type, name: string) => Term, name = ''): Value {
+function build(type: Type, leaf: (type: Type, name: string) => Term, name = ''): Value {
   if (type.kind !== 'product') return scalar(leaf(type, name), type);
   const fields = mapFields(type.fields, (field, key) => {
     const inherits = type.fields.size === 1;

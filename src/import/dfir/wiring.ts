@@ -9,7 +9,7 @@ import { dfirMessages, Refusal } from './messages.ts';
 const name = z.string().regex(/^[A-Za-z_]\w*$/, 'expected a name');
 
 /** How a captured variable refers to the members of a role. */
-export const selections = ['first', 'next', 'seed', 'all', 'others'] as const;
+const selections = ['first', 'next', 'seed', 'all', 'others'] as const;
 
 const setting = z.union(
   [

@@ -45,6 +45,21 @@ describe('a key-value store', () => {
     expect(store.send([['read', 'a']])).toEqual(['foundSome a two']);
   });
 
+  it('takes sets from clients, and does not merge them on the way', async () => {
+    const store = await deployed(`
+      struct Put { key: u8, items: HashSet<u8> }
+      source_stream_serde(inbound) -> map(Result::unwrap)
+        -> map(|(Put { key, items }, from)| (key, items, from)) -> puts;
+      puts = tee();
+      puts -> map(|(_, items, from)| (items.len(), from)) -> dest_sink_serde(outbound);`);
+    const sizes = store.send([
+      ['put', 1, [7, 7]],
+      ['put', 1, [8, 9]],
+      ['put', 1, []],
+    ]);
+    expect(sizes).toEqual(['nodeToClient 0', 'nodeToClient 1', 'nodeToClient 2']);
+  });
+
   it('keeps the names and comments of the source', async () => {
     const { text } = await imported(filesOf('register'));
     expect(text).toContain(

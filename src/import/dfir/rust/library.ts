@@ -70,8 +70,8 @@ export function callLibrary(
   if (name === 'drop') return UNIT;
   if (name === 'with_capacity') return defaultOf(owner, at);
   if (!/^(new|from)(_from|_iter)?$/.test(name) || owner.kind === 'opaque') return undefined;
-  const isStruct = owner.kind === 'product' || owner.kind === 'enum';
-  if (second === undefined) return isStruct ? undefined : conform(first, owner, at);
+  const wraps = !['product', 'enum', 'address'].includes(owner.kind);
+  if (second === undefined) return wraps ? conform(first, owner, at) : undefined;
   if (owner.kind === 'lex') return lattice('lex', conform(tuple(args), owner.item, at), at);
   if (owner.kind !== 'product' || owner.name !== 'Pair') return undefined;
   return {
@@ -103,7 +103,7 @@ export function literalAt(node: Node): Value {
 
 const escapes: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', 0: '\0' };
 
-export function textOf(node: Node): string {
+function textOf(node: Node): string {
   if (node.text.startsWith('b')) unsupported(node, 'a byte literal');
   if (node.type === 'raw_string_literal') return operands(node)[0]?.text ?? '';
   return node.text

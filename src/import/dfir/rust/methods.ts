@@ -1,6 +1,6 @@
 /** The methods of Rust's standard library and of the `lattices` crate. */
 
-import { refuse, unsupported } from '../messages.ts';
+import { difference, refuse, unsupported } from '../messages.ts';
 import {
   apply,
   argumentsOf,
@@ -157,22 +157,31 @@ function optionMethods({ context, a, b, at }: MethodCall, self: Product): Method
   };
 }
 
-function primitiveMethods({ context, a, at }: MethodCall, self: Scalar): Methods {
+function primitiveMethods({ context, place, a, b, at }: MethodCall, self: Scalar): Methods {
   const int = (value: Value): Term => primitive(value, INT, at).term;
   const arithmetic = (op: string) => (): Value => operate(context, op, self, a, at);
   const when = (value: () => Value): Value =>
     context.path.holds(truth(self, at)) ? some(value()) : NONE;
-  const difference = (): Term => binary('-', int(self), int(a));
+  const distance = (): Term => binary('-', int(self), int(a));
   const isNatural = self.type.kind === 'int' && self.type.natural;
   return {
     to_string: () => displayed(self, at),
     to_uppercase: () => tabulated(self, (text) => text.toUpperCase(), at),
     to_lowercase: () => tabulated(self, (text) => text.toLowerCase(), at),
     abs: () => scalar(apply('abs', int(self)), NATURAL),
-    abs_diff: () => scalar(apply('abs', difference()), NATURAL),
+    abs_diff: () => scalar(apply('abs', distance()), NATURAL),
+    clamp: () => extreme(context, 'min', extreme(context, 'max', self, a, at), b, at),
+    push_str: () => {
+      place.set(operate(context, '+', self, a, at), at);
+      return UNIT;
+    },
+    checked_sub: () => {
+      const isNegative = isNatural && context.path.holds(binary('<', int(self), int(a)));
+      return isNegative ? NONE : some(scalar(distance(), self.type));
+    },
     saturating_add: arithmetic('+'),
     saturating_sub: () =>
-      isNatural ? scalar(binary('max', difference(), constant(0)), NATURAL) : undefined,
+      isNatural ? scalar(binary('max', distance(), constant(0)), NATURAL) : undefined,
     rem_euclid: () => scalar(binary('%', int(self), apply('abs', int(a))), NATURAL),
     then: () => when(() => invoke(a, [], at)),
     then_some: () => when(() => a),
@@ -205,8 +214,13 @@ function collectionMethods(call: MethodCall, self: Scalar): Methods {
   const size = apply('size', term);
   const sized: Methods = {
     is_empty: () => condition(binary('==', size, constant(0))),
-    // Rust counts the bytes of a string, and we count its characters.
-    len: () => (type.kind === 'string' ? undefined : scalar(size, NATURAL)),
+    len: () => {
+      if (type.kind === 'string') {
+        const help = 'Rust counts bytes; the two agree on ASCII text';
+        context.warn(difference(at, 'the length of a string counts its characters', help));
+      }
+      return scalar(size, NATURAL);
+    },
   };
   if (type.kind === 'string') return sized;
   if (type.kind !== 'list' && type.kind !== 'set' && type.kind !== 'map') return {};
