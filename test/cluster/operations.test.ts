@@ -3,10 +3,12 @@
  * Both are in one file, so that they never compete for the cores.
  */
 
-import { writeFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { copyFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { groupBy } from '../../src/base/collections.ts';
+import { engineCache } from '../../src/cli/input/dfir-engine.ts';
 import { integration } from '../support/tiers.ts';
 import { Clients } from './support/clients.ts';
 import { follow, PaxosOnKubernetes, startWithPlan } from './support/guide.ts';
@@ -39,6 +41,14 @@ workload {
 }
 `;
 
+const twiceInRust = `
+impl crate::functions::Externs for crate::functions::Implementation {
+    fn twice(x: i64) -> Result<i64, String> {
+        Ok(2 * x)
+    }
+}
+`;
+
 describe('the operations guide', integration, () => {
   let sandbox: Sandbox;
   beforeAll(async () => {
@@ -68,7 +78,7 @@ describe('the operations guide', integration, () => {
       expect(await clients.finish()).toMatchObject(intact);
     });
 
-    test('another program with external functions is backed up and restored', async () => {
+    test('another program with external functions is restored, and changes its engine', async () => {
       writeFileSync(join(sandbox.folder, 'adder.ir'), adder);
       writeFileSync(join(sandbox.folder, 'twice.mjs'), 'export const twice = (x) => 2 * x;');
       // The credentials belong to a user who is neither root nor the user of the image.
@@ -92,6 +102,27 @@ describe('the operations guide', integration, () => {
       await compose('down --volumes');
       await sandbox.run('local/volumes.sh load cold');
       expect(await add(10)).toBe('{"n":22}\n');
+      await compose('down');
+      writeFileSync(join(sandbox.folder, 'twice.rs'), twiceInRust);
+      await sandbox.run(`npx optimize emit adder.json -t compose --engine dfir \\
+        --functions twice.mjs --image adder:2 --out local`);
+      // The sandbox has no Rust image and no registry. Its `cargo` copies a binary built outside.
+      const target = join(engineCache(), 'target');
+      const cwd = join(sandbox.folder, 'local/engine');
+      execFileSync('cargo', ['build', '--release', '--locked', '-q', '--target-dir', target], {
+        cwd,
+      });
+      await sandbox.run('mkdir rust');
+      copyFileSync(join(target, 'release/compart-node'), join(sandbox.folder, 'rust/built'));
+      const answer = await sandbox.run(`cd rust
+        printf '#!/bin/sh\\nmkdir -p target/release; busybox cp /bin/built target/release/compart-node' >cargo
+        printf 'FROM node:20-bookworm-slim\\nCOPY cargo built /bin/' >Dockerfile
+        chmod 755 cargo built; docker build --tag rust . >&2; cd ..
+        docker build --build-arg RUST_IMAGE=rust --tag adder:2 local >&2
+        docker compose --project-directory local up --wait >&2
+        curl -fsS localhost:8080/v1/add --json '{"x": 100}' --oauth2-bearer secret`);
+      expect(answer).toBe('{"n":222}\n');
+      expect(await compose('top')).toContain('/app/compart-node');
     });
   });
 
