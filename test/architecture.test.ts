@@ -31,7 +31,7 @@ const libraryLayers: Readonly<Record<string, readonly string[]>> = {
   'src/client': inSrc('base ir exec wire'),
   'src/gateway': inSrc('base exec wire client runtime'),
   'src/runtime': inSrc('base ir plan exec wire'),
-  'src/dfir': inSrc('base ir exec wire runtime'),
+  'src/dfir': inSrc('base ir syntax plan exec wire runtime'),
   'src/migrate': inSrc('base ir syntax plan certify exec wire runtime'),
   'src/measure': inSrc('base ir plan exec sim verify wire client runtime'),
 };
@@ -47,7 +47,8 @@ const layers: Readonly<Record<string, readonly string[]>> = {
   'src/index.ts': [...engine, ...shipped, ...inSrc('optimize.ts api')],
   'src/lsp': inSrc('base ir syntax analysis api'),
   'src/explorer': inSrc('base ir syntax plan certify extract exec sim verify measure api'),
-  'src/cli': [...engine, ...shipped, ...inSrc('optimize.ts api index.ts lsp explorer')],
+  'src/import': inSrc('base ir syntax analysis'),
+  'src/cli': [...engine, ...shipped, ...inSrc('optimize.ts api index.ts lsp explorer import')],
 };
 
 function inSrc(names: string): readonly string[] {

@@ -232,18 +232,19 @@ function defineEmit(program: Command, context: Context, record: RecordStatus): v
     .command('emit')
     .summary('write a plan as a program, a diagram or a deployment')
     .description(
-      `Writes a plan as a program, as JSON, as a diagram, or as a folder that deploys it.
+      `Writes a plan as a program, as JSON, as a diagram, as a Rust project, or as a folder that deploys it.
 
   optimize emit plan.json --target ir > paxos.plan.ir
   optimize emit plan.json --target svg --out diagrams
   optimize emit latest --target mermaid
   optimize emit plan.json --target client --out src
+  optimize emit plan.json --target dfir --out paxos-rs
   optimize emit plan.json --target kubernetes --out deploy`,
     )
-    .argument('<plan>', 'a plan, or latest; for client and service, also a program')
+    .argument('<plan>', 'a plan, or latest; for client, service and dfir, also a program')
     .requiredOption(
       '-t, --target <target>',
-      'ir, json, dot, mermaid, svg, client, service, kubernetes or compose',
+      'ir, json, dot, mermaid, svg, client, service, dfir, kubernetes or compose',
     )
     .option('-o, --out <folder>', 'write into this folder instead of to stdout')
     .optionsGroup('For kubernetes and compose:')
@@ -339,6 +340,26 @@ function defineProgramCommands(program: Command, context: Context, record: Recor
     .action(async (files, flags) => {
       const { fmtCommand } = await import('./commands/fmt.ts');
       await record(fmtCommand(context, files, flags));
+    });
+  program
+    .command('import')
+    .summary('translate a program from another dialect')
+    .description(
+      `Translates a Dedalus or DFIR program into a .ir program, and refuses what it cannot translate
+faithfully. A wiring file says what the source does not: roles, channels and the workload. If one
+is needed and missing, a draft is written.
+
+  optimize import voting/ --from dedalus --out voting.ir
+  optimize import kvs.rs --from dfir --wiring kvs.yaml`,
+    )
+    .argument('<file...>', 'source files, a folder of them, or - for stdin')
+    .requiredOption('--from <dialect>', 'dedalus or dfir')
+    .option('--wiring <file>', 'the wiring file (default: FOLDER/wiring.yaml or NAME.wiring.yaml)')
+    .option('--out <file>', 'write the program to a file instead of stdout')
+    .option('--json', 'print JSON', false)
+    .action(async (files, flags) => {
+      const { importCommand } = await import('./commands/import.ts');
+      await record(importCommand(context, files, flags));
     });
   program
     .command('lsp')
