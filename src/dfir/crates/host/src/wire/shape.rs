@@ -39,7 +39,8 @@ impl Shape {
     }
 
     /// `depth` counts the opaque collections that enclose the value.
-    #[inline]
+    // The two commonest shapes then cost a tuple no call.
+    #[inline(always)]
     fn check(&self, from: &mut Reader, depth: usize) -> Decoded<()> {
         match self {
             Shape::Int => from.int().map(drop),
@@ -48,12 +49,17 @@ impl Shape {
         }
     }
 
+    #[inline(never)]
     fn check_other(&self, from: &mut Reader, depth: usize) -> Decoded<()> {
         match self {
             Shape::Int | Shape::Id(_) => self.check(from, depth),
             Shape::Bool => require(from.u8()? <= 1),
             Shape::Unit => require(from.u8()? == 0),
-            Shape::String => read_string(from).map(drop),
+            Shape::String => {
+                let size = from.count()?;
+                let bytes = from.take(size)?;
+                require(bytes.is_ascii() || str::from_utf8(bytes).is_ok())
+            }
             Shape::Tuple(items) => items.iter().try_for_each(|item| item.check(from, depth)),
             Shape::List(item) => (0..from.count()?).try_for_each(|_| item.check(from, depth)),
             Shape::Set(item) => check_ascending(from, item, None, depth),
