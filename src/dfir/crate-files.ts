@@ -11,9 +11,9 @@ import { fileURLToPath } from 'node:url';
 
 const folder = fileURLToPath(new URL('../dfir/crates', import.meta.url));
 
-/** Returns the files of the crates `flow` and `host`, by their paths from the folder of both. */
+/** Returns the files of all crates, by their paths from the folder that holds them. */
 export function crateFiles(): ReadonlyMap<string, string> {
-  const paths = ['flow', 'host'].flatMap((crate) => {
+  const paths = ['flow', 'host', 'macro'].flatMap((crate) => {
     const sources = readdirSync(join(folder, crate, 'src'), { recursive: true, encoding: 'utf8' });
     const modules = sources.filter((path) => path.endsWith('.rs')).sort();
     return [

@@ -144,7 +144,7 @@ function emitMain(program: Program): Lines {
   ]);
 }
 
-/** Returns `Cargo.toml`. `crates` is the folder of the two hand-written crates. */
+/** Returns `Cargo.toml`. `crates` is the folder of the hand-written crates. */
 export function cargoManifest(binary: string, crates: string): string {
   return `[package]
 name = "compart-node"
@@ -160,7 +160,7 @@ path = "src/main.rs"
 [dependencies]
 compart-flow = { path = ${JSON.stringify(`${crates}/flow`)} }
 compart-host = { path = ${JSON.stringify(`${crates}/host`)} }
-dfir_rs = { version = "=0.17.0-alpha.6", default-features = false, features = ["macros"] }
+dfir_rs = { version = "=0.17.0-alpha.6", default-features = false }
 
 [profile.release]
 strip = true

@@ -12,12 +12,18 @@ import {
   planDeltaJoin,
   startingArguments,
 } from '../../exec/codegen/plan/delta-join.ts';
-import type { Goal } from '../../exec/goal.ts';
+import { evaluable, type Goal } from '../../exec/goal.ts';
 import { type Expression, variable, variablesOf } from '../../ir/expression.ts';
 import { emitFaultSearch } from './fault-search.ts';
-import { type HeadWriter, headConstraints, headType, headWriter } from './head.ts';
+import { type Found, headConstraints, headType, headWriter } from './head.ts';
 import { columnReader, emitKey, JoinWriter, type View } from './join-writer.ts';
-import { parameterOf, type RoleContext, sourceComment, tableOf } from './role-context.ts';
+import {
+  isIncremental,
+  parameterOf,
+  type RoleContext,
+  sourceComment,
+  tableOf,
+} from './role-context.ts';
 import { block, type Lines } from './rust-source.ts';
 import { type Constraint, Typing } from './types.ts';
 
@@ -32,11 +38,11 @@ export interface ClauseCode {
   readonly faultSearch: (() => Lines) | null;
 }
 
-/** One clause while it is emitted. */
+/** The body of a clause, or the `over` of one of its defaults, while it is emitted. */
 interface Emission {
   readonly context: RoleContext;
   readonly plan: ClausePlan;
-  readonly head: HeadWriter;
+  readonly found: Found;
   readonly join: () => JoinWriter;
 }
 
@@ -49,15 +55,21 @@ interface Evaluation {
 export function emitClause(context: RoleContext, plan: ClausePlan, name: string): ClauseCode {
   const typing = new Typing(context.program, constraintsOf(context, plan));
   const head = headWriter(context, plan, name);
-  const emission = { context, plan, head, join: () => new JoinWriter(context, typing) };
+  const join = (): JoinWriter => new JoinWriter(context, typing);
   const isRecursive = context.recursive.has(plan);
-  const evaluate = plan.strategy === 'delta' ? incremental : fromScratch;
-  const { idle, joins } = isRecursive ? semiNaive(emission) : evaluate(emission);
-  const { before, after } = head.around(emission.join);
+  const evaluate = isIncremental(context, plan) ? incremental : fromScratch;
+  const main = { context, plan, found: head.found, join };
+  const domains = plan.defaultDomains.map((over, number): Emission => {
+    const its = { ...plan, goals: evaluable([{ kind: 'match', ...over }]) };
+    return { context, plan: its, found: at(head.domains ?? [], number), join };
+  });
+  const { idle, joins: own } = isRecursive ? semiNaive(main) : evaluate(main);
+  const joins = [...own, ...domains.flatMap((each) => evaluate(each).joins)];
+  const { before, after } = head.around();
   let body: Lines = [...before, ...joins, ...after];
   let isIdle = idle.join(' || ');
   const tables = plan.reads.map((slot) => tableOf(context, slot));
-  if (plan.strategy === 'recompute' && !isRecursive) {
+  if (plan.strategy === 'recompute' && evaluate === fromScratch && !isRecursive) {
     const result = context.names.take(`${name} result`);
     context.fields.push(
       `${result}: Recomputed<${headType(context, plan)}> = Recomputed::default();`,
@@ -136,7 +148,7 @@ function constraintsOf(context: RoleContext, plan: ClausePlan): readonly Constra
 
 /** Joins goals over the facts of this tick, after `bound` has been bound, and derives the head. */
 function joinAll(
-  { context, head }: Emission,
+  { context, found }: Emission,
   writer: JoinWriter,
   goals: readonly Goal[],
   bound: readonly Expression[] = [],
@@ -144,7 +156,7 @@ function joinAll(
   for (const next of joinOrderIn(context.plan, goals, bound.flatMap(variablesOf))) {
     writer.step({ goal: at(goals, next), isOld: false });
   }
-  return head.found(writer, '1');
+  return found(writer, '1');
 }
 
 /** Returns the conditions that a table which the head needs is empty. */
@@ -225,5 +237,5 @@ function emitDeltaJoin(emission: Emission, { changed, start, steps, bounded }: D
     const { row, condition } = writer.matches(table, changed.args, tests);
     weigh(`${table.name}.net_change(|${row}| ${condition})`);
   }
-  return emission.head.found(writer, 'weight');
+  return emission.found(writer, 'weight');
 }

@@ -7,7 +7,7 @@ import { repeatsGoal } from '../../exec/codegen/plan/solutions.ts';
 import type { Expression } from '../../ir/expression.ts';
 import { type Code, itemOf, owned } from './expression.ts';
 import { type JoinWriter, rowCode } from './join-writer.ts';
-import { type RoleContext, tableOf } from './role-context.ts';
+import { isIncremental, type RoleContext, tableOf } from './role-context.ts';
 import { block, itemPath, type Lines, tuple } from './rust-source.ts';
 import {
   type Constraint,
@@ -20,11 +20,16 @@ import {
 
 type Aggregate = Extract<HeadPart, { readonly kind: 'aggregate' }>;
 
+/** Emits a whole join with its last step. `weight` is the number of derivations. */
+export type Found = (writer: JoinWriter, weight: string) => Lines;
+
 export interface HeadWriter {
-  /** Emits a whole join that ends in the head. `weight` is the number of derivations. */
-  readonly found: (writer: JoinWriter, weight: string) => Lines;
-  /** Returns the code before and after the joins. Call it after `found`. */
-  readonly around: (join: () => JoinWriter) => { readonly before: Lines; readonly after: Lines };
+  /** Ends a join of the body. */
+  readonly found: Found;
+  /** By default: ends a join of the atom after its `over`. */
+  readonly domains?: readonly Found[];
+  /** Returns the code before and after the joins. Call it after they have been emitted. */
+  readonly around: () => { readonly before: Lines; readonly after: Lines };
 }
 
 /** Returns the types of the head's columns, which start with the destination of a message. */
@@ -125,10 +130,26 @@ function aggregateHead(context: RoleContext, plan: ClausePlan, name: string): He
   const { parts, fallbacks } = plan.head;
   const plain = parts.filter(({ kind }) => kind === 'plain');
   const aggregates = parts.filter((part) => part.kind === 'aggregate');
-  const bagOf = (part: Aggregate): string =>
-    `bags${itemPath(aggregates.indexOf(part), aggregates.length)}`;
+  // A group has one bag per aggregate, followed by one with the values of each default.
+  const bagTypes: RustType[] = [];
+  const bag = (number: number): string =>
+    `bags${itemPath(number, aggregates.length + fallbacks.length)}`;
   let keyTypes: readonly RustType[] = [];
-  let valueTypes: readonly RustType[] = [];
+  const read = (number: number, method: string): Code => {
+    const isValue = method === 'min' || method === 'max';
+    // Only the form matters of a result that is not one of the values.
+    return {
+      text: `${bag(number)}.${method}()${method === 'sum' ? '?' : ''}`,
+      type: at(bagTypes, number),
+      form: isValue ? 'reference' : 'value',
+      canFail: method === 'sum',
+    };
+  };
+  // Any value is correct for `choose`. The Node engine takes the least too.
+  const computed = (part: Aggregate): Code =>
+    read(aggregates.indexOf(part), part.aggregate === 'choose' ? 'min' : part.aggregate);
+  const fallback = (part: Aggregate): Code =>
+    read(aggregates.length + fallbacks.findIndex((each) => parts[each.part] === part), 'min');
   /** Emits the head fact of a group. `resultOf` gives the result of each aggregate. */
   const fact = (resultOf: (part: Aggregate) => Code): string => {
     const columns = parts.flatMap((part): readonly Code[] => {
@@ -139,81 +160,55 @@ function aggregateHead(context: RoleContext, plan: ClausePlan, name: string): He
       if (!isExtremum(part) || part.width === 1) return [result];
       return Array.from({ length: part.width }, (_, item) => itemOf(result, item));
     });
-    return factOf(plan, columns.map(owned));
+    return `Ok(Some(${factOf(plan, columns.map(owned))}))`;
   };
-  const reference = (part: Aggregate, text: string): Code => {
-    const isValue = isExtremum(part) || part.aggregate === 'choose';
-    const item = at(valueTypes, aggregates.indexOf(part));
-    const other = part.aggregate === 'collect' ? typeNamed('List', item) : typeNamed('i64');
-    return { text, type: isValue ? item : other, form: 'reference', canFail: false };
-  };
-  const computed = (part: Aggregate): Code => {
-    // Any value is correct for `choose`. The Node engine takes the least too.
-    const method = part.aggregate === 'choose' ? 'min' : part.aggregate;
-    const code = reference(part, `${bagOf(part)}.${method}()${method === 'sum' ? '?' : ''}`);
-    return method === 'min' || method === 'max' ? code : { ...code, form: 'value' };
-  };
-  const withDefaults = (join: () => JoinWriter): Lines => {
-    const lists = fallbacks.map(() => context.names.take('defaults'));
-    const values = fallbacks.map(() => context.names.take('default'));
-    const domains = plan.defaultDomains.flatMap((over, number) => {
-      const writer = join();
-      writer.step({ goal: { kind: 'match', ...over }, isOld: false });
-      const row = at(fallbacks, number).row.map((each) => owned(writer.value(each)));
-      const insert = `${lists[number]}.insert(${tuple(row.slice(0, -1))}, ${row.at(-1)});`;
-      return [`let mut ${lists[number]} = Defaults::default();`, ...writer.text([insert])];
-    });
-    const fallback = (part: Aggregate): Code =>
-      reference(
-        part,
-        at(
-          values,
-          fallbacks.findIndex((each) => parts[each.part] === part),
-        ),
-      );
-    return [
-      ...domains,
-      ...block(`for key in ${lists[0]}.keys()`, [
-        ...lists.map((list, at) => `let Some(${values[at]}) = ${list}.get(key) else { continue };`),
-        ...block(
-          'let fact = attempt(|| match groups.get(key)',
-          [`Some(bags) => Ok(${fact(computed)}),`, `None => Ok(${fact(fallback)}),`],
-          ');',
-        ),
-        'if let Some(fact) = join.or_fault(fact) { join.derive(fact, 1); }',
-      ]),
-      'groups.clear();',
-    ];
+  const update = (writer: JoinWriter, weight: string, key: readonly Expression[]): string => {
+    const codes = key.map((each) => writer.value(each));
+    keyTypes = codes.map(({ type }) => type);
+    return `let bags = groups.update(${tuple(codes.map(owned))}, ${weight});`;
   };
   return {
     found: (writer, weight) => {
-      const key = plain.map((part) => writer.value(expressionOf(plan, part)));
-      const values = aggregates.map((part) => writer.value(expressionOf(plan, part)));
-      [keyTypes, valueTypes] = [key.map(({ type }) => type), values.map(({ type }) => type)];
+      const group = update(
+        writer,
+        weight,
+        plain.map((part) => expressionOf(plan, part)),
+      );
       const adds = aggregates.map((part, number) => {
-        const value = at(values, number);
-        if (part.aggregate !== 'sum') return `${bagOf(part)}.add(${owned(value)}, ${weight});`;
+        const value = writer.value(expressionOf(plan, part));
+        bagTypes[number] = value.type;
+        if (part.aggregate !== 'sum') return `${bag(number)}.add(${owned(value)}, ${weight});`;
         const addend = part.width === 1 ? value : itemOf(value, 0);
-        return `${bagOf(part)}.add_to_sum(${owned(addend)}, ${owned(value)}, ${weight});`;
+        return `${bag(number)}.add_to_sum(${owned(addend)}, ${owned(value)}, ${weight});`;
       });
-      return writer.text([
-        `let bags = groups.update(${tuple(key.map(owned))}, ${weight});`,
-        ...adds,
-      ]);
+      return writer.text([group, ...adds]);
     },
-    around: (join) => {
+    domains: fallbacks.map(({ row }, number) => (writer, weight) => {
+      const group = update(writer, weight, row.slice(0, -1));
+      const value = writer.value(at(row, row.length - 1));
+      bagTypes[aggregates.length + number] = value.type;
+      const add = `${bag(aggregates.length + number)}.add(${owned(value)}, ${weight});`;
+      return writer.text([group, add]);
+    }),
+    around: () => {
       const field = context.names.take(`${name} groups`);
       const bags = tuple(
-        valueTypes.map((type) => `Bag<${printRustType(type)}>`),
+        bagTypes.map((type) => `Bag<${printRustType(type)}>`),
         true,
       );
       const type = `Groups<${rowType(keyTypes)}, ${bags}, ${headType(context, plan)}>`;
       context.fields.push(`${field}: ${type} = Groups::default();`);
-      const method = plan.strategy === 'delta' ? 'flush' : 'drain';
-      const derive = `groups.${method}(join, |key, bags| Ok(${fact(computed)}));`;
+      const isEmpty = (number: number): string => `${bag(number)}.count() == 0`;
+      const isOutside = fallbacks.map((_, number) => isEmpty(aggregates.length + number));
+      const defaults = () => [
+        `if ${isOutside.join(' || ')} { return Ok(None); }`,
+        `if ${isEmpty(0)} { return ${fact(fallback)}; }`,
+      ];
+      const method = isIncremental(context, plan) ? 'flush' : 'drain';
+      const head = [...(fallbacks.length > 0 ? defaults() : []), fact(computed)];
       return {
         before: [`let mut groups = db.${field}.open();`],
-        after: fallbacks.length > 0 ? withDefaults(join) : [derive],
+        after: block(`groups.${method}(join, |key, bags|`, head, ');'),
       };
     },
   };

@@ -3,7 +3,13 @@
 import { at, defined } from '../../base/assert.ts';
 import { probedColumns } from '../../exec/codegen/plan/access-patterns.ts';
 import type { ClausePlan } from '../../exec/codegen/plan/clause-plan.ts';
-import { isPersist, planRole, type RolePlan } from '../../exec/codegen/plan/role-plan.ts';
+import { isPartial } from '../../exec/codegen/plan/partial.ts';
+import {
+  canStartDeltaJoin,
+  isPersist,
+  planRole,
+  type RolePlan,
+} from '../../exec/codegen/plan/role-plan.ts';
 import { layoutOf } from '../../exec/layout.ts';
 import type { Clause } from '../../ir/clause.ts';
 import { constantIn } from '../../ir/constant.ts';
@@ -141,6 +147,16 @@ export function roleContext(
     names,
     fields: [],
   };
+}
+
+/**
+ * Whether a clause is maintained by delta joins. A head with a default is too, although the Node
+ * engine recomputes it, unless it can fault: whether it does depends on all of its `over`.
+ */
+export function isIncremental({ plan: role }: RoleContext, plan: ClausePlan): boolean {
+  if (plan.strategy !== 'recompute' || plan.defaultDomains.length === 0)
+    return plan.strategy === 'delta';
+  return plan.goals.every(canStartDeltaJoin(plan.goals)) && !isPartial(plan, role.isTotal);
 }
 
 export function tableOf({ tables }: RoleContext, slot: number): Table {

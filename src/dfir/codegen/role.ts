@@ -54,13 +54,7 @@ export function emitRole(
   const main = [
     title('The dataflow of the role ROLE.'),
     ['mod clauses;', 'mod faults;', 'mod state;'],
-    [
-      'use crate::functions;',
-      'use compart_flow::*;',
-      'use dfir_rs::dfir_syntax;',
-      'use state::Tables;',
-      'use std::rc::Rc;',
-    ],
+    ['use crate::functions;', 'use compart_flow::*;', 'use state::Tables;', 'use std::rc::Rc;'],
     block('pub fn engine(start: &Start) -> Engine', [
       'let tables = Rc::new(Tables::new(start));',
       'let db = Rc::clone(&tables);',

@@ -227,7 +227,7 @@ function planClause(clause: Clause, index: number, site: ClauseSite): ClausePlan
  * Returns a test of whether a delta join can start from a goal. A negated goal qualifies only if
  * each argument is `_` or is fully bound by other goals.
  */
-function canStartDeltaJoin(goals: readonly Goal[]): (goal: Goal) => boolean {
+export function canStartDeltaJoin(goals: readonly Goal[]): (goal: Goal) => boolean {
   return (goal) => {
     if (goal.kind !== 'absent') return true;
     const elsewhere = boundBy(goals);

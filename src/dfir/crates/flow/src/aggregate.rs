@@ -113,6 +113,9 @@ pub(crate) fn sorted(len: usize, compare: &dyn Fn(usize, usize) -> Ordering) -> 
     order
 }
 
+/// The head fact of a group. A clause with a default has none outside the groups of its `over`.
+type Head<R> = Result<Option<R>, Undefined>;
+
 struct Group<A, R> {
     bags: A,
     /// The number of derivations.
@@ -128,7 +131,7 @@ impl<A: Default, R> Default for Group<A, R> {
     }
 }
 
-/// The groups of one clause. `K` has the plain arguments, `A` one [`Bag`] per aggregate, and `R` is
+/// The groups of one clause. `K` has the plain arguments, `A` one [`Bag`] per aggregate and per default, and `R` is
 /// the head fact.
 pub struct Groups<K, A, R>(RefCell<GroupTable<K, A, R>>);
 
@@ -164,11 +167,11 @@ impl<K: Value, A: Default, R: Value> GroupTable<K, A, R> {
     }
 
     /// Replaces the head facts of the groups that have changed.
-    pub fn flush(&mut self, join: &mut Join<R>, head: impl Fn(&K, &A) -> Result<R, Undefined>) {
+    pub fn flush(&mut self, join: &mut Join<R>, head: impl Fn(&K, &A) -> Head<R>) {
         self.dirty.retain(|&at| {
             let (key, group) = &mut self.groups.entries[at];
             group.is_dirty = false;
-            let fact = if group.size > 0 { join.or_fault(head(key, &group.bags)) } else { None };
+            let fact = if group.size > 0 { join.or_fault(head(key, &group.bags)).flatten() } else { None };
             if fact != group.fact {
                 if let Some(old) = std::mem::replace(&mut group.fact, fact.clone()) {
                     join.derive(old, -1);
@@ -186,21 +189,16 @@ impl<K: Value, A: Default, R: Value> GroupTable<K, A, R> {
     }
 
     /// Derives the head fact of each group, for a clause that is evaluated from scratch.
-    pub fn drain(&mut self, join: &mut Join<R>, head: impl Fn(&K, &A) -> Result<R, Undefined>) {
+    pub fn drain(&mut self, join: &mut Join<R>, head: impl Fn(&K, &A) -> Head<R>) {
         for (key, group) in &self.groups.entries {
-            if let Some(fact) = join.or_fault(head(key, &group.bags)) {
+            if let Some(fact) = join.or_fault(head(key, &group.bags)).flatten() {
                 join.derive(fact, 1);
             }
         }
         self.clear();
     }
 
-    /// Returns the bags of a group, or `None` if it is empty.
-    pub fn get(&self, key: &K) -> Option<&A> {
-        self.groups.position(key).map(|at| &self.groups.entries[at].1.bags)
-    }
-
-    pub fn clear(&mut self) {
+    fn clear(&mut self) {
         self.groups.clear();
         self.dirty.clear();
     }
@@ -209,30 +207,6 @@ impl<K: Value, A: Default, R: Value> GroupTable<K, A, R> {
 impl<K: Value, A: Default, R: Value> State for Groups<K, A, R> {
     fn rewind(&self) {
         self.open().clear();
-    }
-}
-
-/// The groups that the `over` of a default defines, each with its default value.
-pub struct Defaults<K, D>(Keyed<K, Option<D>>);
-
-impl<K, D> Default for Defaults<K, D> {
-    fn default() -> Self {
-        Self(Keyed::default())
-    }
-}
-
-impl<K: Value, D> Defaults<K, D> {
-    pub fn insert(&mut self, key: K, default: D) {
-        let at = self.0.entry(key);
-        self.0.entries[at].1 = Some(default);
-    }
-
-    pub fn keys(&self) -> impl Iterator<Item = &K> {
-        self.0.entries.iter().map(|entry| &entry.0)
-    }
-
-    pub fn get(&self, key: &K) -> Option<&D> {
-        self.0.entries[self.0.position(key)?].1.as_ref()
     }
 }
 

@@ -21,9 +21,10 @@ mod relation;
 mod table;
 mod value;
 
-pub use aggregate::{Bag, Defaults, Groups, Ranks, Recomputed};
+pub use aggregate::{Bag, Groups, Ranks, Recomputed};
 pub use codec::{Key, Value, decode, partition};
 pub use compart_host::evaluator::{Facts, Input, Outcome, Start};
+pub use compart_macro::dfir_syntax;
 pub use context::{Context, Exceeded, Search, Undefined, attempt};
 pub use delay::Delay;
 pub use disk::{Disk, Durable};
