@@ -162,9 +162,6 @@ compart-flow = { path = ${JSON.stringify(`${crates}/flow`)} }
 compart-host = { path = ${JSON.stringify(`${crates}/host`)} }
 dfir_rs = { version = "=0.17.0-alpha.6", default-features = false }
 
-[profile.release]
-strip = true
-
 [workspace]
 exclude = ["crates"]
 `;

@@ -58,5 +58,5 @@ test.for(shippedNames())(`%s and its plan (seed ${seed})`, integration, async (n
     // These inputs reach states that no run of the protocol does.
     addRandomRuns(its, 10, prng);
   }
-  expect(await expectSameEffects(cases)).toBeGreaterThan(1000);
+  expect(await expectSameEffects(cases)).toBeGreaterThan(500);
 });

@@ -21,11 +21,13 @@ import {
   isIncremental,
   parameterOf,
   type RoleContext,
+  slotsReadBy,
   sourceComment,
+  storedSlot,
   tableOf,
 } from './role-context.ts';
 import { block, type Lines } from './rust-source.ts';
-import { type Constraint, Typing } from './types.ts';
+import { type Constraint, rustTypeOf, Typing } from './types.ts';
 
 export interface ClauseCode {
   readonly plan: ClausePlan;
@@ -68,7 +70,7 @@ export function emitClause(context: RoleContext, plan: ClausePlan, name: string)
   const { before, after } = head.around();
   let body: Lines = [...before, ...joins, ...after];
   let isIdle = idle.join(' || ');
-  const tables = plan.reads.map((slot) => tableOf(context, slot));
+  const tables = slotsReadBy(context, plan).map((slot) => tableOf(context, slot));
   if (plan.strategy === 'recompute' && evaluate === fromScratch && !isRecursive) {
     const result = context.names.take(`${name} result`);
     context.fields.push(
@@ -121,14 +123,17 @@ function targetOf(context: RoleContext, plan: ClausePlan, name: string): string 
   if (plan.strategy === 'event')
     return defined(context.outboxes.get(head.relation), 'a channel').name;
   const sent = context.names.take(`${name} sent`);
-  const value = 'Relation::new("sent", Kind::Sent, &[|row| hash(row)])';
+  const value = 'Relation::new("sent", Kind::Sent, &[|row| hash(row)], None)';
   context.fields.push(`${sent}: Relation<${headType(context, plan)}> = ${value};`);
   return sent;
 }
 
 function constraintsOf(context: RoleContext, plan: ClausePlan): readonly Constraint[] {
   const ofAtom = ({ slot, args }: ClausePlan['defaultDomains'][number]): readonly Constraint[] =>
-    args.map((arg, column) => [arg, at(tableOf(context, slot).types, column)]);
+    args.map((arg, column) => [
+      arg,
+      rustTypeOf(at(at(context.plan.layout.columns, slot), column).type, context.program),
+    ]);
   const ofGoal = (goal: Goal): readonly Constraint[] => {
     if (goal.kind === 'test') return [[goal.expression, null]];
     if (goal.kind === 'match') return ofAtom(goal);
@@ -163,7 +168,11 @@ function joinAll(
 function lacksFacts({ context, plan }: Emission): readonly string[] {
   const matches = plan.goals.filter((goal) => goal.kind === 'match');
   const needed = plan.defaultDomains.length > 0 ? plan.defaultDomains : matches;
-  return [...new Set(needed.map(({ slot }) => `${tableOf(context, slot).name}.is_empty(NEW)`))];
+  return [
+    ...new Set(
+      needed.map(({ slot }) => `${tableOf(context, storedSlot(context, slot)).name}.is_empty(NEW)`),
+    ),
+  ];
 }
 
 function fromScratch(emission: Emission): Evaluation {

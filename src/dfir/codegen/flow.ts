@@ -13,6 +13,7 @@ import type { ClauseCode } from './clause.ts';
 import {
   type RoleContext,
   relationOf,
+  slotsReadBy,
   sourceComment,
   type Table,
   tableOf,
@@ -28,6 +29,13 @@ export function emitFlow(context: RoleContext, clauses: readonly ClauseCode[]): 
   const given = [...tables.values()].filter(({ slot }) => !derived.has(slot));
   const strata = plan.strata.map((stratum) => {
     const own = clauses.filter((each) => stratum.clauses.includes(each.plan));
+    const tally = context.tallies.get(at(stratum.slots, 0));
+    if (tally !== undefined) {
+      return [
+        sourceComment(context, tally.clause, '//'),
+        ...indent(['// Its readers count the votes.']),
+      ];
+    }
     return stratum.recursive ? emitRecursion(context, stratum, own) : emitRelation(context, own);
   });
   const ofKind = (kind: string): readonly ClauseCode[] =>
@@ -58,7 +66,7 @@ function seal({ isLattice }: Table): string {
 
 /** Emits the operator of a clause. */
 function operatorOf(context: RoleContext, { name, plan }: ClauseCode): string {
-  const reads = plan.reads.map((slot) => `#${tableOf(context, slot).name}`);
+  const reads = slotsReadBy(context, plan).map((slot) => `#${tableOf(context, slot).name}`);
   return `${eachTick} -> map(|_| clauses::${name}(${['&db', ...reads].join(', ')}))`;
 }
 

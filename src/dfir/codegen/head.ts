@@ -3,7 +3,7 @@
 import { at, defined } from '../../base/assert.ts';
 import type { HeadPart } from '../../exec/aggregate.ts';
 import type { ClausePlan } from '../../exec/codegen/plan/clause-plan.ts';
-import { repeatsGoal } from '../../exec/codegen/plan/solutions.ts';
+import { countsSolutions, repeatsGoal } from '../../exec/codegen/plan/solutions.ts';
 import type { Expression } from '../../ir/expression.ts';
 import { type Code, itemOf, owned } from './expression.ts';
 import { type JoinWriter, rowCode } from './join-writer.ts';
@@ -134,6 +134,8 @@ function aggregateHead(context: RoleContext, plan: ClausePlan, name: string): He
   const bagTypes: RustType[] = [];
   const bag = (number: number): string =>
     `bags${itemPath(number, aggregates.length + fallbacks.length)}`;
+  // Distinct solutions have distinct values then, so none needs to be stored.
+  const isCounter = countsSolutions(plan);
   let keyTypes: readonly RustType[] = [];
   const read = (number: number, method: string): Code => {
     const isValue = method === 'min' || method === 'max';
@@ -147,7 +149,9 @@ function aggregateHead(context: RoleContext, plan: ClausePlan, name: string): He
   };
   // Any value is correct for `choose`. The Node engine takes the least too.
   const computed = (part: Aggregate): Code =>
-    read(aggregates.indexOf(part), part.aggregate === 'choose' ? 'min' : part.aggregate);
+    isCounter
+      ? { ...read(0, 'count'), text: `i64::from(${bag(0)})` }
+      : read(aggregates.indexOf(part), part.aggregate === 'choose' ? 'min' : part.aggregate);
   const fallback = (part: Aggregate): Code =>
     read(aggregates.length + fallbacks.findIndex((each) => parts[each.part] === part), 'min');
   /** Emits the head fact of a group. `resultOf` gives the result of each aggregate. */
@@ -177,6 +181,7 @@ function aggregateHead(context: RoleContext, plan: ClausePlan, name: string): He
       const adds = aggregates.map((part, number) => {
         const value = writer.value(expressionOf(plan, part));
         bagTypes[number] = value.type;
+        if (isCounter) return `${bag(number)} += ${weight};`;
         if (part.aggregate !== 'sum') return `${bag(number)}.add(${owned(value)}, ${weight});`;
         const addend = part.width === 1 ? value : itemOf(value, 0);
         return `${bag(number)}.add_to_sum(${owned(addend)}, ${owned(value)}, ${weight});`;
@@ -193,7 +198,7 @@ function aggregateHead(context: RoleContext, plan: ClausePlan, name: string): He
     around: () => {
       const field = context.names.take(`${name} groups`);
       const bags = tuple(
-        bagTypes.map((type) => `Bag<${printRustType(type)}>`),
+        bagTypes.map((type) => (isCounter ? 'i32' : `Bag<${printRustType(type)}>`)),
         true,
       );
       const type = `Groups<${rowType(keyTypes)}, ${bags}, ${headType(context, plan)}>`;

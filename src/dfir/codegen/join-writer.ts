@@ -6,7 +6,7 @@
 import { at, invariant } from '../../base/assert.ts';
 import type { BoundedGoal, JoinStep } from '../../exec/codegen/plan/delta-join.ts';
 import { type AbsentGoal, bindingOf, type Goal, isKnown, type MatchGoal } from '../../exec/goal.ts';
-import type { Expression } from '../../ir/expression.ts';
+import { type Expression, substitute, variable, variablesOf } from '../../ir/expression.ts';
 import {
   allOf,
   type Code,
@@ -18,7 +18,7 @@ import {
   owned,
   passed,
 } from './expression.ts';
-import { indexFor, type RoleContext, type Table, tableOf } from './role-context.ts';
+import { indexFor, type RoleContext, type Table, type Tally, tableOf } from './role-context.ts';
 import { block, itemPath, type Lines, type Names, tuple } from './rust-source.ts';
 import { type Typing, typeNamed } from './types.ts';
 
@@ -137,14 +137,16 @@ export class JoinWriter {
     this.open(`for ${pattern(row)} in ${rows}`);
     this.line(`${this.budget}.step()?;`);
     for (const [column, arg] of matched.entries()) {
-      this.#unify(itemOf(rowCode(row, table), column), arg, this.variables, {
-        bind: (name, code) => this.define(name, code),
-        test: (condition) => this.test(condition),
-      });
+      this.#bindOrTest(itemOf(rowCode(row, table), column), arg);
     }
   }
 
   #match(goal: MatchGoal, view: View): void {
+    const tally = this.context.tallies.get(goal.slot);
+    if (tally !== undefined) {
+      this.#countVotes(goal, tally);
+      return;
+    }
     const table = tableOf(this.context, goal.slot);
     const bound = new Set(this.variables.keys());
     if (this.bounded?.args === goal.args && !goal.args.some((arg) => isKnown(arg, bound))) {
@@ -166,13 +168,46 @@ export class JoinWriter {
     this.each(goal, this.#candidates(table, args, view), { matched: args });
   }
 
+  /** Looks up a count without a table. The planner has checked that its group is bound by now. */
+  #countVotes({ args }: MatchGoal, { clause: { head }, votes }: Tally): void {
+    const counted = head.parts.findIndex(({ kind }) => kind !== 'plain');
+    const given = new Map(
+      head.row.flatMap((each, column) =>
+        variablesOf(each).map(
+          (name) => [name, column === counted ? variable('#voter') : at(args, column)] as const,
+        ),
+      ),
+    );
+    const table = tableOf(this.context, votes.slot);
+    const its = votes.args.map((arg) => substitute(arg, given));
+    const { row, condition } = this.matches(table, its, []);
+    const count = this.names.take('count');
+    this.line(
+      `let ${count} = ${this.#candidates(table, its, 'NEW')}.filter(|${row}| ${condition}).count() as i64;`,
+    );
+    this.require(`${count} > 0`, `${count} == 0`);
+    this.#bindOrTest(local(count, typeNamed('i64')), at(args, counted));
+  }
+
+  #bindOrTest(value: Code, arg: Expression): void {
+    this.#unify(value, arg, this.variables, {
+      bind: (name, code) => this.define(name, code),
+      test: (condition) => this.test(condition),
+    });
+  }
+
   /** Emits an iterator over at least the rows that match the arguments. */
   #candidates(table: Table, args: readonly Expression[], view: View): string {
     const bound = new Set(this.variables.keys());
     const known = [...args.keys()].filter((column) => isKnown(at(args, column), bound));
     const index = indexFor(table, { args, known }, this.mayAddIndexes);
     if (index === null) return `${table.name}.scan(${view})`;
-    const key = at(table.indexes, index).map((column) => this.emit(at(args, column)));
+    const columns = at(table.indexes, index);
+    const key = columns.map((column) => this.emit(at(args, column)));
+    if (table.lead !== null && columns.includes(table.lead) && columns.length > 1) {
+      const lead = owned(this.emit(at(args, table.lead)));
+      return `${table.name}.seek(${view}, ${index}, ${lead}, || ${emitHash(key)})`;
+    }
     return `${table.name}.probe(${view}, ${index}, ${emitHash(key)})`;
   }
 

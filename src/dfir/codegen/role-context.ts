@@ -9,7 +9,11 @@ import {
   isPersist,
   planRole,
   type RolePlan,
+  toleratesDuplicates,
 } from '../../exec/codegen/plan/role-plan.ts';
+import { solutionsDiffer } from '../../exec/codegen/plan/solutions.ts';
+import { virtualCountOf } from '../../exec/codegen/plan/virtual-counts.ts';
+import type { MatchGoal } from '../../exec/goal.ts';
 import { layoutOf } from '../../exec/layout.ts';
 import type { Clause } from '../../ir/clause.ts';
 import { constantIn } from '../../ir/constant.ts';
@@ -35,9 +39,11 @@ export interface Table {
   readonly isLattice: boolean;
   /** The field in which the facts for the next tick are merged. Null unless a lattice is carried. */
   readonly next: string | null;
-  readonly kind: 'Derived' | 'Persisted' | 'PerTick' | 'Given';
+  readonly kind: 'Derived' | 'Persisted' | 'PerTick' | 'Listed' | 'Given';
   /** The columns of each index. Joins add to it while they are emitted. */
   readonly indexes: (readonly number[])[];
+  /** An integer column that the first indexes have in common (`Lead` in table.rs), or null. */
+  readonly lead: number | null;
 }
 
 /** The messages of one channel. */
@@ -45,6 +51,12 @@ export interface Outbox {
   readonly name: string;
   readonly channel: Channel;
   readonly types: readonly RustType[];
+}
+
+/** `tally(count<a>, s) :- votes(a, s)`, where `a` is a member of a small role. */
+export interface Tally {
+  readonly clause: ClausePlan;
+  readonly votes: MatchGoal;
 }
 
 export interface RoleContext {
@@ -58,6 +70,8 @@ export interface RoleContext {
   readonly recursive: ReadonlySet<ClausePlan>;
   /** The tables that the role needs, by slot. */
   readonly tables: ReadonlyMap<number, Table>;
+  /** By slot: the counts that have no table, because their readers count the votes themselves. */
+  readonly tallies: ReadonlyMap<number, Tally>;
   readonly outboxes: ReadonlyMap<string, Outbox>;
   /** Hands out the names of fields, flow nodes and clause functions. */
   readonly names: Names;
@@ -69,25 +83,32 @@ export interface RoleContext {
 const reserved = `attempt bags changes context db decode df fact flow groups hash join key moved
   partition rank ranks round row search tick weight`.split(/\s+/);
 
+/** `draft` is a context in which all clauses have been emitted, so that it knows every index. */
 export function roleContext(
   program: Program,
   role: Role,
   functions: Functions,
   locate: Locate,
+  draft: RoleContext | null,
 ): RoleContext {
   const constant = (expression: Expression): number => constantIn(program, expression);
-  const plan = planRole(program, role, layoutOf(program, role, constant), constant, false);
+  const plan =
+    draft?.plan ?? planRole(program, role, layoutOf(program, role, constant), constant, false);
   const { layout } = plan;
   const isFlag = ({ clause, slot }: ClausePlan): boolean =>
     isPersist(clause) && !plan.isLattice[slot];
-  const clauses = plan.clauses.filter((each) => each.strategy !== 'view' && !isFlag(each));
+  const tallies = talliesOf(plan);
+  const clauses = plan.clauses.filter(
+    (each) => each.strategy !== 'view' && !isFlag(each) && !tallies.has(each.slot),
+  );
   const recursive = new Set(
     plan.strata.flatMap(({ slots, clauses: its }) =>
       its.filter(({ reads }) => reads.some((slot) => slots.includes(slot))),
     ),
   );
   const needed = new Set([
-    ...clauses.flatMap(({ slot, reads }) => (slot === -1 ? reads : [slot, ...reads])),
+    ...clauses.flatMap(({ slot }) => (slot === -1 ? [] : [slot])),
+    ...clauses.flatMap((each) => slotsReadBy({ tallies }, each)),
     ...layout.stable.keys(),
     ...plan.watched,
     ...layout.sites.flatMap(({ source, slot }) => [source, slot]),
@@ -104,7 +125,12 @@ export function roleContext(
   ]);
   const kindOf = (slot: number): Table['kind'] => {
     if (given.has(slot)) return 'Given';
-    if (plan.isPerTick[slot] && !remembered.has(slot)) return 'PerTick';
+    if (plan.isPerTick[slot] && !remembered.has(slot)) {
+      // A projection could list a fact very often.
+      const isRare = clauses.every((each) => each.slot !== slot || solutionsDiffer(each));
+      const isSite = layout.sites.some((site) => site.slot === slot);
+      return isRare && !isSite && toleratesDuplicates(plan, slot) ? 'Listed' : 'PerTick';
+    }
     return plan.persisted.has(slot) && !plan.isLattice[slot] ? 'Persisted' : 'Derived';
   };
   const names = new Names(reserved);
@@ -115,7 +141,9 @@ export function roleContext(
     const columns = at(layout.columns, slot);
     const isLattice = plan.isLattice[slot] === true;
     const plain = [...columns.keys()].filter((column) => columns[column]?.type.kind !== 'lattice');
-    const indexes = [isLattice ? plain : at(plan.keyColumns, slot)];
+    const kind = kindOf(slot);
+    const first = kind === 'Listed' ? [] : [isLattice ? plain : at(plan.keyColumns, slot)];
+    const drafted = draft?.tables.get(slot);
     const name = names.take(at(layout.names, slot));
     tables.set(slot, {
       slot,
@@ -124,8 +152,8 @@ export function roleContext(
       types: typesOf(columns),
       isLattice,
       next: isLattice && plan.carried.has(slot) ? names.take(`${name} next`) : null,
-      kind: kindOf(slot),
-      indexes,
+      kind,
+      ...(drafted === undefined ? { indexes: first, lead: null } : withLead(drafted)),
     });
   }
   const outboxes = new Map<string, Outbox>();
@@ -143,10 +171,56 @@ export function roleContext(
     clauses,
     recursive,
     tables,
+    tallies,
     outboxes,
     names,
     fields: [],
   };
+}
+
+/** Finds the virtual counts of votes whose readers only look them up, and cannot fault. */
+function talliesOf(plan: RolePlan): ReadonlyMap<number, Tally> {
+  const tallies = new Map<number, Tally>();
+  for (const slot of plan.hidden) {
+    const count = virtualCountOf(plan, slot);
+    const looksUp = (reader: ClausePlan): boolean =>
+      !isPartial(reader, plan.isTotal) &&
+      reader.goals.every((goal) => goal.kind !== 'absent' || goal.slot !== slot);
+    const readers = plan.clauses.filter(({ reads }) => reads.includes(slot));
+    if (count?.votes == null || !readers.every(looksUp)) continue;
+    tallies.set(slot, { clause: at(plan.clauses, count.index), votes: count.votes });
+  }
+  return tallies;
+}
+
+/** Returns the slot whose table a goal on `slot` reads. */
+export function storedSlot({ tallies }: Pick<RoleContext, 'tallies'>, slot: number): number {
+  return tallies.get(slot)?.votes.slot ?? slot;
+}
+
+export function slotsReadBy(
+  context: Pick<RoleContext, 'tallies'>,
+  plan: ClausePlan,
+): readonly number[] {
+  return [...new Set(plan.reads.map((slot) => storedSlot(context, slot)))];
+}
+
+/**
+ * Chooses the integer column of the first index that most other indexes have, and moves those to the
+ * front. A bad guess costs little, because the table then gives it up.
+ */
+function withLead({ indexes, types, isLattice, kind }: Table): Pick<Table, 'indexes' | 'lead'> {
+  const having = (column: number) => indexes.filter((index) => index.includes(column));
+  // A short index suggests that its columns almost identify a fact.
+  const score = (column: number): number =>
+    having(column).reduce((sum, { length }) => sum + 1 / length, 0);
+  const candidates = isLattice || kind === 'Listed' ? [] : at(indexes, 0);
+  const [lead] = candidates
+    .filter((column) => types[column]?.kind === 'i64')
+    .sort((a, b) => score(b) - score(a));
+  if (lead === undefined || having(lead).every(({ length }) => length === 1))
+    return { indexes, lead: null };
+  return { indexes: [...new Set([...having(lead), ...indexes])], lead };
 }
 
 /**
@@ -182,12 +256,13 @@ export function indexFor(
   { args, known }: { readonly args: readonly Expression[]; readonly known: readonly number[] },
   mayAdd: boolean,
 ): number | null {
-  const columns = table.kind === 'PerTick' ? probedColumns(args, known) : known;
+  const columns =
+    table.kind === 'PerTick' || table.kind === 'Listed' ? probedColumns(args, known) : known;
   if (columns.length === 0) return null;
   const found = table.indexes.findIndex(
     (its, number) =>
       its.every((column) => columns.includes(column)) &&
-      (number === 0 || !mayAdd || its.length === columns.length),
+      ((number === 0 && table.kind !== 'Listed') || !mayAdd || its.length === columns.length),
   );
   if (found !== -1) return found;
   return mayAdd ? table.indexes.push(columns) - 1 : null;

@@ -10,7 +10,7 @@ import { type ClauseCode, emitClause } from './clause.ts';
 import { borrowed, type Code, emitExpression, itemOf, owned } from './expression.ts';
 import { emitFlow } from './flow.ts';
 import type { Functions } from './functions.ts';
-import { emitHash, emitKey, rowCode } from './join-writer.ts';
+import { columnReader, emitHash, emitKey, rowCode } from './join-writer.ts';
 import {
   type Locate,
   type Outbox,
@@ -39,11 +39,11 @@ export function emitRole(
   functions: Functions,
   locate: Locate,
 ): ReadonlyMap<string, Lines> {
-  const context = roleContext(program, role, functions, locate);
-  const names = new Names(['attempt', 'decode', 'hash', 'partition']);
-  const clauses = context.clauses.map((plan) =>
-    emitClause(context, plan, names.take(`${plan.clause.head.relation} ${plan.index}`)),
-  );
+  // The layout of a table depends on all of its indexes, which a first pass over the joins finds.
+  const draft = roleContext(program, role, functions, locate, null);
+  emitClauses(draft);
+  const context = roleContext(program, role, functions, locate, draft);
+  const clauses = emitClauses(context);
   // The searches come after all joins, so that they can use their indexes.
   const searches = clauses.flatMap(({ faultSearch }) =>
     faultSearch === null ? [] : [faultSearch()],
@@ -97,8 +97,15 @@ export function emitRole(
   ]);
 }
 
+function emitClauses(context: RoleContext): readonly ClauseCode[] {
+  const names = new Names(['attempt', 'decode', 'hash', 'partition']);
+  return context.clauses.map((plan) =>
+    emitClause(context, plan, names.take(`${plan.clause.head.relation} ${plan.index}`)),
+  );
+}
+
 function emitTable(context: RoleContext, table: Table): Lines {
-  const { name, columns, types, kind, indexes } = table;
+  const { name, columns, types, kind, indexes, lead } = table;
   const source = at(context.plan.layout.names, table.slot);
   const cell = (row: string, column: number): Code => itemOf(rowCode(row, table), column);
   const hashers = (keys: readonly (readonly number[])[]): string =>
@@ -109,10 +116,15 @@ function emitTable(context: RoleContext, table: Table): Lines {
   );
   const start = `${stringLiteral(source)}, Kind::${kind}`;
   if (!table.isLattice) {
+    const shared = indexes.filter((index) => lead !== null && index.includes(lead)).length;
+    const its =
+      lead === null
+        ? 'None'
+        : `Some(Lead { column: ${columnReader(table, lead)}, indexes: ${shared} })`;
     return [
       doc,
       `${name}: Relation<${rowType(types)}> =`,
-      `    Relation::new(${start}, ${hashers(indexes)});`,
+      `    Relation::new(${start}, ${hashers(indexes)}, ${its});`,
     ];
   }
   const key = at(indexes, 0);

@@ -15,6 +15,7 @@ import type { ClausePlan } from './plan/clause-plan.ts';
 import { joinOrderIn } from './plan/delta-join.ts';
 import { logClause, tailColumn } from './plan/logs.ts';
 import type { RolePlan } from './plan/role-plan.ts';
+import { toleratesDuplicates } from './plan/role-plan.ts';
 import { solutionsDiffer } from './plan/solutions.ts';
 import { type VirtualCount, virtualCountOf } from './plan/virtual-counts.ts';
 import { Table } from './storage/table.ts';
@@ -163,23 +164,6 @@ function slotTables(plan: RolePlan, slot: number, make: MakeTable): SlotTables {
     tailBy: isLog ? tailColumn(plan, slot) : null,
   });
   return { holds: table, derived: table, nextDerived: table, nextHolds: table };
-}
-
-/** Whether all readers of an event slot derive the same facts if an event occurs twice. */
-function toleratesDuplicates({ clauses, strata }: RolePlan, slot: number): boolean {
-  const isRecursive = strata.some(
-    (stratum) => stratum.recursive && stratum.clauses.some(({ reads }) => reads.includes(slot)),
-  );
-  const readers = clauses.filter(({ reads }) => reads.includes(slot));
-  return (
-    !isRecursive &&
-    readers.every(
-      ({ clause, head, strategy }) =>
-        strategy === 'event' &&
-        clause.kind !== 'send' &&
-        (head.shape === 'plain' || head.shape === 'index'),
-    )
-  );
 }
 
 /** Whether the slot is a channel with columns that clauses only scan and never probe. */

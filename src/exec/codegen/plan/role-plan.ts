@@ -356,3 +356,20 @@ function keyColumnsOf(
     return keys.reduce((best, key) => (key.length < best.length ? key : best), all);
   });
 }
+
+/** Whether all readers of an event slot derive the same facts if an event occurs twice. */
+export function toleratesDuplicates({ clauses, strata }: RolePlan, slot: number): boolean {
+  const isRecursive = strata.some(
+    (stratum) => stratum.recursive && stratum.clauses.some(({ reads }) => reads.includes(slot)),
+  );
+  const readers = clauses.filter(({ reads }) => reads.includes(slot));
+  return (
+    !isRecursive &&
+    readers.every(
+      ({ clause, head, strategy }) =>
+        strategy === 'event' &&
+        clause.kind !== 'send' &&
+        (head.shape === 'plain' || head.shape === 'index'),
+    )
+  );
+}

@@ -35,7 +35,7 @@ impl<R: Value> Delay<R> {
         if context.is_first() {
             for at in (0..facts.entries.len()).rev() {
                 let fact = &facts.entries[at].0;
-                if !source.probe(NEW, 0, source.hashers[0](fact)).any(|other| other == fact) {
+                if !source.holds(fact) {
                     facts.swap_remove(at);
                 }
             }

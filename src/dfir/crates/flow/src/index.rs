@@ -102,6 +102,7 @@ impl Index {
     }
 
     /// Adds the next row.
+    #[inline]
     pub fn push(&mut self, hash: u32) {
         if self.links.len() * 2 >= self.buckets.len() {
             self.rebuild(self.buckets.len() * 2);
@@ -142,6 +143,7 @@ impl Index {
     }
 
     /// Removes a row and gives its number to the last one, as `Vec::swap_remove` does.
+    #[inline]
     pub fn swap_remove(&mut self, row: u32) {
         let link = self.links[row as usize];
         self.redirect(link, link.next, link.previous);
@@ -149,6 +151,18 @@ impl Index {
         if let Some(&moved) = self.links.get(row as usize) {
             self.redirect(moved, row, row);
         }
+        self.shrink();
+    }
+
+    /// Removes many rows at once. The others keep their order, and are numbered densely again.
+    pub fn retain(&mut self, is_kept: &[bool]) {
+        let mask = self.buckets.len() - 1;
+        let mut is_kept = is_kept.iter();
+        self.links.retain(|link| {
+            self.buckets[link.hash as usize & mask] = NONE;
+            is_kept.next() == Some(&true)
+        });
+        (0..self.links.len() as u32).for_each(|row| self.link(row));
         self.shrink();
     }
 

@@ -23,8 +23,8 @@ impl<R: Value> Lattice<R> {
         same_key: fn(&R, &R) -> bool,
         merge: fn(&R, &R) -> Result<R, Undefined>,
     ) -> Self {
-        let unmerged = Relation::new(name, kind, unmerged);
-        Self { unmerged, merged: Relation::new(name, Kind::Derived, merged), same_key, merge }
+        let unmerged = Relation::new(name, kind, unmerged, None);
+        Self { unmerged, merged: Relation::new(name, Kind::Derived, merged, None), same_key, merge }
     }
 
     /// See [`Relation::derive`].

@@ -35,6 +35,7 @@ pub use outbox::Outbox;
 pub use records::{Kind, NEW, OLD};
 pub use recursion::{Recursion, Round};
 pub use relation::{Changes, Relation, State, Support};
+pub use table::Lead;
 pub use value::{Any, Id, List, Map, More, Set, Text, Unit};
 
 /// Declares the state of a role: a struct with a [`Context`] named `context`, and one [`State`] per

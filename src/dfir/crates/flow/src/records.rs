@@ -36,10 +36,19 @@ pub enum Kind {
     Persisted,
     /// They are dropped, because no clause needs the facts of the previous tick.
     PerTick,
+    /// The same, and a fact may be listed twice, because that changes no result.
+    Listed,
     /// They are loaded from outside: static tables, member lists and stable views.
     Given,
     /// They are the messages of a clause that sends only when its body becomes true.
     Sent,
+}
+
+impl Kind {
+    #[inline]
+    pub(crate) fn is_per_tick(self) -> bool {
+        matches!(self, Kind::PerTick | Kind::Listed)
+    }
 }
 
 #[derive(Clone, Copy, Default)]
@@ -49,7 +58,7 @@ struct Record {
     /// The number of derivations by `:+` clauses.
     next: i32,
     flags: u16,
-    /// The position in the list of touched rows.
+    /// The position in the list of touched rows, while rows are removed.
     position: u32,
 }
 
@@ -82,6 +91,7 @@ impl Record {
 pub(crate) struct Records {
     pub kind: Kind,
     records: Vec<Record>,
+    /// The indexes that are maintained.
     pub indexes: Vec<Index>,
     /// The rows whose support may differ from the previous tick.
     pub touched: Vec<u32>,
@@ -93,6 +103,8 @@ pub(crate) struct Records {
     pub flipped: Vec<u32>,
     /// The rows that `end` has removed, each by a `swap_remove`.
     pub removed: Vec<u32>,
+    /// By row: whether it is left, if `end` has removed many rows at once instead. Otherwise empty.
+    pub is_kept: Vec<bool>,
     pub old_count: usize,
     pub new_count: usize,
     pub carried_count: usize,
@@ -110,6 +122,7 @@ impl Records {
             pending: Vec::new(),
             flipped: Vec::new(),
             removed: Vec::new(),
+            is_kept: Vec::new(),
             old_count: 0,
             new_count: 0,
             carried_count: 0,
@@ -142,7 +155,6 @@ impl Records {
         let record = &mut self.records[row as usize];
         if !record.has(TOUCHED) {
             record.flags |= TOUCHED;
-            record.position = self.touched.len() as u32;
             self.touched.push(row);
         }
         record
@@ -150,7 +162,7 @@ impl Records {
 
     #[inline]
     pub fn support(&mut self, row: u32, support: Support, weight: i32) {
-        if self.kind == Kind::PerTick {
+        if self.kind.is_per_tick() {
             self.records[row as usize].flags = HOLDS;
             self.new_count = self.records.len();
             return;
@@ -243,7 +255,7 @@ impl Records {
         })
     }
 
-    /// Ends the tick. The caller must apply `removed` to its rows.
+    /// Ends the tick. The caller must apply `removed` and `is_kept` to its rows.
     pub fn end(&mut self) {
         self.changed.clear();
         self.has_shrunk = false;
@@ -273,16 +285,25 @@ impl Records {
             }
         }
         self.touched.truncate(kept);
-        for (position, &row) in self.touched.iter().enumerate() {
-            self.records[row as usize].position = position as u32;
+        if !self.removed.is_empty() {
+            self.remove_rows();
         }
-        self.remove_rows();
-        self.flipped.extend_from_slice(&self.touched[..flips]);
+        for at in 0..flips {
+            self.flipped.push(self.touched[at]);
+        }
     }
 
     fn remove_rows(&mut self) {
+        for (position, &row) in self.touched.iter().enumerate() {
+            self.records[row as usize].position = position as u32;
+        }
+        if self.removed.len() >= 16 && self.removed.len() * 4 >= self.records.len() {
+            self.compact();
+        }
         // In descending order, the row that fills a hole is never one that is still to be removed.
-        self.removed.sort_unstable_by(|a, b| b.cmp(a));
+        if self.removed.len() > 1 {
+            self.removed.sort_unstable_by(|a, b| b.cmp(a));
+        }
         for &row in &self.removed {
             self.indexes.iter_mut().for_each(|index| index.swap_remove(row));
             self.records.swap_remove(row as usize);
@@ -291,6 +312,18 @@ impl Records {
             }
         }
         shrink(&mut self.records);
+    }
+
+    /// Removes the rows in one sequential pass, which misses the cache far less often.
+    fn compact(&mut self) {
+        self.is_kept.resize(self.records.len(), true);
+        self.removed.drain(..).for_each(|row| self.is_kept[row as usize] = false);
+        self.indexes.iter_mut().for_each(|index| index.retain(&self.is_kept));
+        let mut is_kept = self.is_kept.iter();
+        self.records.retain(|_| is_kept.next() == Some(&true));
+        for (row, record) in (0..).zip(&self.records).filter(|(_, record)| record.has(TOUCHED)) {
+            self.touched[record.position as usize] = row;
+        }
     }
 
     pub fn clear(&mut self) {

@@ -9,7 +9,7 @@ use crate::codec::Value;
 use crate::context::{Context, Exceeded, Undefined};
 use crate::index::shrink;
 use crate::records::{Kind, NEW};
-use crate::table::{Hashers, Table};
+use crate::table::{Hashers, Lead, Table};
 
 /// A part of the state of a role.
 pub trait State {
@@ -140,8 +140,8 @@ pub struct Relation<R: 'static> {
 }
 
 impl<R: Value> Relation<R> {
-    pub fn new(name: &'static str, kind: Kind, hashers: Hashers<R>) -> Self {
-        let table = RefCell::new(Table::new(kind, hashers));
+    pub fn new(name: &'static str, kind: Kind, hashers: Hashers<R>, lead: Option<Lead<R>>) -> Self {
+        let table = RefCell::new(Table::new(kind, hashers, lead));
         Self { name, table, spare: Spare::new(), is_dirty: Cell::new(false) }
     }
 
@@ -205,7 +205,7 @@ impl<R: Value> Relation<R> {
     pub fn seal(&self) -> &Self {
         if self.is_dirty.get() {
             let records = &mut self.table.borrow_mut().records;
-            if records.kind != Kind::PerTick {
+            if !records.kind.is_per_tick() {
                 records.decide();
                 records.list_changes();
             }
@@ -295,7 +295,7 @@ impl<R: Value> State for Relation<R> {
     fn rewind(&self) {
         let table = &mut *self.table.borrow_mut();
         table.frontier.clear();
-        if table.records.kind == Kind::PerTick {
+        if table.records.kind.is_per_tick() {
             table.end();
         } else {
             table.records.rewind();
