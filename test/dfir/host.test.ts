@@ -144,6 +144,19 @@ describe('a single node', integration, () => {
     },
   );
 
+  test.each(['group', 'each', 'none'] as const)(
+    'no answer leaves before the write that it depends on, with durability %s',
+    async (durability) => {
+      const { cluster, call } = await storeOn('dfir', { durability });
+      await cluster.start();
+      await call('put', 1, 'a');
+      // The system kills the process at its next write to a file, so only its successor can answer.
+      execFileSync('prlimit', ['--fsize=1', '--core=0', `--pid=${cluster.pidOf('server')}`]);
+      expect(await call('put', 1, 'b')).toBe('b');
+      expect(cluster.events).toContain('server exited: SIGXFSZ');
+    },
+  );
+
   test('has the metrics and the status of a Node process', async () => {
     const observe = async (engines: Engines) => {
       const { cluster, call } = await storeOn(engines);

@@ -3,7 +3,15 @@
  * credentials of `optimize credentials`.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
-import { readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -294,10 +302,11 @@ function attacks(): void {
   });
 
   test(
-    'a node restarts from its folder with other settings, but not from an empty one',
+    'a node restarts from its folder with other settings, but not from an old or empty one',
     soak,
     async () => {
       await stopNode('replica', 'SIGKILL');
+      cpSync('replica', 'old', { recursive: true });
       await until(async () =>
         (await page('leader', '/readyz')).includes('503 waiting for half of'),
       );
@@ -309,6 +318,10 @@ function attacks(): void {
         incarnation: 1,
       });
       expect(await stopNode('replica', 'SIGTERM')).toBe(0);
+      rmSync('replica', { recursive: true });
+      renameSync('old', 'replica');
+      expect(await startNode('replica')).toBe(4);
+      expect(JSON.parse(readFileSync('replica/node.json', 'utf8')).retired).toContain('old copy');
       rmSync('replica', { recursive: true });
       expect(await startNode('replica')).toBe(4);
       expect(processes.get('replica')?.log).toContain('leader knew this node with another folder');

@@ -279,44 +279,42 @@ describe.each(engineTiers)('on %s', (engines, tier) => {
       expect(await cluster.finish()).toEqual([]);
     },
   );
-});
 
-test(
-  'under tenfold overload it keeps replying, sheds load cheaply, and uses bounded memory',
-  soak,
-  async () => {
-    const cluster = new TestCluster(
-      programOf(readFileSync(join(root, 'protocols/voting.ir'), 'utf8'), 'voting'),
-      nodeEntry,
-      { clients: 4096, statusMs: 50 },
-    );
-    try {
-      expect(await cluster.supervisor.start()).toBe(null);
-      const measured = await overload({
-        supervisor: cluster.supervisor,
-        channel: 'req',
-        fact: (client, id) => [client, id, 'sixteen bytes ..'],
-        factor: 10,
-        clients: 4096,
-        peakMs: 1500,
-        overloadMs: 3000,
-      });
-      const { goodput, peak, residentMax, shed } = measured;
-      const details = JSON.stringify(measured);
-      expect(goodput.perSecond, details).toBeGreaterThan(0);
-      // Compare CPU time, which does not depend on other load. On a busy machine, clients may be
-      // too slow to cause shedding.
-      const answerCost = 1 / peak.perCpuSecond;
-      const refusals = shed / goodput.perSecond;
-      const allowed = answerCost * (1.5 + 0.3 * refusals);
-      expect(1 / goodput.perCpuSecond, details).toBeLessThan(allowed);
-      expect(residentMax, details).toBeLessThan(1 << 30);
-      expect(cluster.events).toEqual([]);
-    } finally {
-      cluster.remove();
-    }
-  },
-);
+  test(
+    'under tenfold overload it keeps replying, sheds load cheaply, and uses bounded memory',
+    tier,
+    async () => {
+      const program = programOf(readFileSync(join(root, 'protocols/voting.ir'), 'utf8'), 'voting');
+      const options = { clients: 4096, statusMs: 50, ...(await runningOn(engines, program)) };
+      const cluster = new TestCluster(program, nodeEntry, options);
+      try {
+        expect(await cluster.supervisor.start()).toBe(null);
+        const measured = await overload({
+          supervisor: cluster.supervisor,
+          channel: 'req',
+          fact: (client, id) => [client, id, 'sixteen bytes ..'],
+          factor: 10,
+          clients: 4096,
+          peakMs: 1500,
+          overloadMs: 3000,
+        });
+        const { goodput, peak, residentMax, shed } = measured;
+        const details = JSON.stringify(measured);
+        expect(goodput.perSecond, details).toBeGreaterThan(0);
+        // Compare CPU time, which does not depend on other load. On a busy machine, clients may be
+        // too slow to cause shedding.
+        const answerCost = 1 / peak.perCpuSecond;
+        const refusals = shed / goodput.perSecond;
+        const allowed = answerCost * (1.5 + 0.3 * refusals);
+        expect(1 / goodput.perCpuSecond, details).toBeLessThan(allowed);
+        expect(residentMax, details).toBeLessThan(1 << 30);
+        expect(cluster.events).toEqual([]);
+      } finally {
+        cluster.remove();
+      }
+    },
+  );
+});
 
 test(
   `a plan and its original program refuse each other's connections, and both keep running (seed ${seed})`,

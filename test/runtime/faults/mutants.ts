@@ -272,7 +272,7 @@ const bounds: readonly Mutant[] = [
   {
     name: 'the backlog of a client is unbounded',
     file: 'src/runtime/transport/client-port.ts',
-    edits: edit('this.#stream.queued() > this.#options.queueMax', 'this.#stream.queued() > 1e12'),
+    edits: edit('this.#stream.queued() > queueMax', 'this.#stream.queued() > 1e12'),
     test: 'a client that stops reading is disconnected',
     testFile: unit('hostile-peers'),
   },
