@@ -9,13 +9,14 @@ import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { shippedText } from '../../bench/shipped.ts';
 import { defined } from '../../src/base/assert.ts';
+import { engineCache } from '../../src/cli/input/dfir-engine.ts';
 import { defaultExecLimits } from '../../src/exec/node-code.ts';
 import type { Fact } from '../../src/exec/value.ts';
 import { defaultRuntimeLimits } from '../../src/runtime/limits.ts';
 import type { DeploymentOptions } from '../../src/runtime/supervisor/deployment-options.ts';
 import { parsePeers } from '../../src/wire/peers.ts';
 import { printAddress } from '../../src/wire/stream.ts';
-import { freshFolder, runProcess } from '../cli/support.ts';
+import { freshFolder, run, runProcess } from '../cli/support.ts';
 import { optimized } from '../migrate/support.ts';
 import { FaultCluster } from '../runtime/faults/fault-cluster.ts';
 import { TestCluster } from '../runtime/support/cluster.ts';
@@ -241,4 +242,24 @@ test('`run` builds the engine, and mixes it with Node processes', integration, a
   // No Node.js process is this small.
   const isSmall = ({ residentBytes }: { residentBytes: number }) => residentBytes < 30 << 20;
   expect(document.measured.nodes.map(isSmall)).toEqual([true, false, true, false]);
+});
+
+test('the unit tests of the crate pass', integration, async () => {
+  freshFolder();
+  expect((await run('emit', 'voting.ir', '--target', 'dfir', '--out', 'project')).status).toBe(0);
+  // The release profile reuses the compiled dependencies.
+  const profile = ['--release', '--config', 'profile.release.package.compart-host.opt-level=0'];
+  const target = ['--target-dir', join(engineCache(), 'target')];
+  const args = [
+    'test',
+    '--locked',
+    '--quiet',
+    '--lib',
+    '-p',
+    'compart-host',
+    ...profile,
+    ...target,
+  ];
+  const output = execFileSync('cargo', args, { cwd: 'project', encoding: 'utf8' });
+  expect(output).toMatch(/test result: ok\. [1-9]/);
 });
