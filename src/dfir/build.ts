@@ -54,16 +54,13 @@ export function buildEngine(program: Program, options: BuildOptions): Promise<Bu
   );
 }
 
-/** Builds a project with these files in `src`. */
+/** Builds a project with these generated files. */
 export async function buildSources(sources: Files, options: BuildOptions): Promise<Built> {
   const { cache, isOptimized = true } = options;
   const crates = crateFiles();
   const cratesName = `crates-${digestOf(crates)}`;
   const manifestOfCargo = (binary: string): string =>
-    cargoManifest(binary, `../${cratesName}`) +
-    (isOptimized
-      ? ''
-      : '\n[profile.release.package.compart-node]\nopt-level = 0\noverflow-checks = true\n');
+    cargoManifest(binary, `../${cratesName}`, isOptimized);
   const files = new Map([
     ...sources,
     ['Cargo.lock', lockFile()],

@@ -25,7 +25,7 @@ import { type ChannelCodec, programCodecs } from '../wire/program-codecs.ts';
 import { senderPath } from '../wire/service.ts';
 
 /**
- * Returns the text of `manifest.json`.
+ * Returns the text of the manifest.
  *
  * A binary that runs without a supervisor needs `origin`, because it writes `program.json` itself.
  * Its manifest then also has the workload's retry time and the default limits. Without `origin`, the

@@ -12,6 +12,7 @@ import {
   externsPath,
   type Files,
   hasExterns,
+  manifestPath,
   standaloneProject,
 } from '../../dfir/project.ts';
 import { dnsLabel } from '../../emit/deployment.ts';
@@ -32,7 +33,7 @@ interface DfirFlags {
 }
 
 /** Its presence shows that the generated files of a folder may be replaced. */
-const marker = 'src/manifest.json';
+const marker = manifestPath;
 
 /** The folders that hold only generated files. Stale files in them are removed. */
 const generatedFolders = ['src/roles', 'crates'];

@@ -26,6 +26,7 @@ export async function obtainPlan(
   context: Context,
   file: string,
   { set, machines, functions, model, routeClients = false }: PlanFlags,
+  defaultModel?: string,
 ): Promise<Result<ObtainedPlan, Failure>> {
   const read = await readPlanOrProgram(file);
   if (read.kind === 'err') return read;
@@ -37,12 +38,13 @@ export async function obtainPlan(
     return ok({ plan: read.value.plan, finished: null, interrupted: null });
   }
   if (read.value.isShipped) noteShipped(context.terminal, file);
+  const chosen = model ?? defaultModel;
   const job = await readJob({
     ...defaultJobFlags,
     set,
     routeClients,
     ...(machines === undefined ? {} : { machines }),
-    ...(model === undefined ? {} : { model }),
+    ...(chosen === undefined ? {} : { model: chosen }),
     ...(functions === undefined ? {} : { functions }),
   });
   if (job.kind === 'err') return job;

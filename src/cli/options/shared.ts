@@ -19,7 +19,7 @@ export function functionsOption(): Option {
 }
 
 export function modelOption(): Option {
-  const text = 'cost model: node, published or a JSON file (default: node)';
+  const text = 'cost model: node, dfir, published or a JSON file (default: node)';
   return new Option('--model <name>', text);
 }
 

@@ -68,7 +68,7 @@ export class JoinWriter {
   }
 
   /** Emits an expression as it stands. It may contain `?`. */
-  protected emit(expression: Expression, variables = this.variables): Code {
+  protected emit(expression: Expression, variables: Map<string, Code> = this.variables): Code {
     const { program, functions } = this.context;
     const scope = { program, typing: this.#typing, variables, callee: functions.callee };
     return emitExpression(expression, scope);
@@ -129,8 +129,12 @@ export class JoinWriter {
   each(
     { slot, args }: Pick<MatchGoal, 'slot' | 'args'>,
     rows: string,
-    { matched = args, pattern = (row: string): string => row } = {},
+    options: {
+      readonly matched?: readonly Expression[];
+      readonly pattern?: (row: string) => string;
+    } = {},
   ): void {
+    const { matched = args, pattern = (row) => row } = options;
     const table = tableOf(this.context, slot);
     const row = this.names.take(`${table.name} row`);
     this.rows.set(args, row);

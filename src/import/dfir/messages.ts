@@ -1,18 +1,20 @@
 /** The diagnostics of `import --from dfir`. */
 
-import { type Diagnostic, defineMessages } from '../../base/diagnostic.ts';
+import { type Diagnostic, defineMessages, type Messages } from '../../base/diagnostic.ts';
 import { located, type Origin } from '../importer.ts';
 
 type Reason = { readonly what: string; readonly why: string; readonly instead: string };
 type Remark = { readonly message: string; readonly help: string };
 
-export const dfirMessages = defineMessages<{
+type Table = {
   DF0001: Remark;
   DF0002: Reason;
   DF0003: Remark;
   DF0004: Remark;
   DF0005: Remark;
-}>()({
+};
+
+export const dfirMessages: Messages<Table> = defineMessages<Table>()({
   DF0001: { title: 'the Rust or DFIR source is malformed', render: remark },
   DF0002: {
     title: 'a construct has no faithful translation',

@@ -29,9 +29,9 @@ function isWrapped({ type, lattice }: Column): boolean {
 }
 
 export class Printer {
-  readonly names = new Map<Relation, string>();
+  readonly names: Map<Relation, string> = new Map();
   /** The declarations of the types and functions that the printed text uses. */
-  readonly declarations = new Set<string>();
+  readonly declarations: Set<string> = new Set();
   readonly #parameters: ReadonlyMap<string, string>;
 
   /** `parameters` maps the names in terms to those in the program. */

@@ -157,7 +157,7 @@ export class Site {
     this.emit('persist', atom(relation, []), [], last?.at);
   }
 
-  table(purpose: string, key = purpose): Table {
+  table(purpose: string, key: string = purpose): Table {
     const { tables } = this.state;
     const own = tables.local.get(this.operator) ?? new Map<string, Table>();
     const name = this.name(purpose);

@@ -117,7 +117,7 @@ export interface Entry {
  * grows, so that a cycle can read in one round what was written in the round before.
  */
 export class Table {
-  readonly entries = new Map<string, Entry>();
+  readonly entries: Map<string, Entry> = new Map();
   readonly #describe: (type: Type) => Omit<Relation, 'columns'>;
   readonly #changed: () => void;
 

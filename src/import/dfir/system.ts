@@ -60,17 +60,17 @@ export interface Tables {
 
 /** The result of translating every role once. */
 export class Round {
-  readonly clauses = new Map<string, Clause[]>();
+  readonly clauses: Map<string, Clause[]> = new Map();
   readonly errors: Diagnostic[] = [];
   readonly warnings: Diagnostic[] = [];
-  readonly parameters = new Map<string, number>();
+  readonly parameters: Map<string, number> = new Map();
   /** The sizes of the roles that need more than one member. */
-  readonly sizes = new Map<string, number>();
+  readonly sizes: Map<string, number> = new Map();
   /** The names of the messages that the sockets can take, and of those that the roles send. */
-  readonly accepted = new Set<string>();
-  readonly sent = new Set<string>();
+  readonly accepted: Set<string> = new Set();
+  readonly sent: Set<string> = new Set();
   /** The keys of the wiring file's `values` that were read. */
-  readonly valuesUsed = new Set<string>();
+  readonly valuesUsed: Set<string> = new Set();
 
   /** Returns the result of `translate`, or records its refusal and returns nothing. */
   attempt<T>(translate: () => readonly T[]): readonly T[] {

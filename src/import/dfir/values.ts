@@ -263,7 +263,7 @@ export function equal(a: Value, b: Value, at: Origin): Term {
 }
 
 /** The largest integer of our language, which stands for `u64::MAX`. */
-export const LARGEST = Number.MAX_SAFE_INTEGER;
+export const LARGEST: number = Number.MAX_SAFE_INTEGER;
 
 /** Returns Rust's `Default` for a type. For a lattice that is its bottom. */
 export function defaultOf(type: Type, at: Origin): Value {

@@ -39,12 +39,27 @@ const schema = z.strictObject({
   workload: z.string().optional(),
 });
 
-export type Setting = z.infer<typeof setting>;
+export type Setting =
+  | number
+  | boolean
+  | string
+  | { own: 'address' | 'index' | 'name' }
+  | Partial<Record<(typeof selections)[number], string>>;
 
-export type Wiring = z.infer<typeof schema> & {
+type Optional<T> = { readonly [Key in keyof T]?: T[Key] | undefined };
+
+export interface Wiring
+  extends Optional<{
+    requests: readonly string[];
+    persistence: 'tick' | 'static';
+    workload: string;
+  }> {
+  readonly roles: Record<string, Optional<{ name: string; members: number; external: boolean }>>;
+  readonly values: Record<string, Setting>;
+  readonly delivery: readonly ('reliable' | 'lossy' | 'duplicating' | 'ordered')[];
   /** Returns the place of an entry, or undefined if there is no wiring file. */
   readonly originOf: (path: readonly PropertyKey[]) => Origin | undefined;
-};
+}
 
 export function invalidWiring(at: Origin | undefined, message: string, help: string): never {
   const diagnostic = dfirMessages.report('DF0003', undefined, { message, help });

@@ -51,7 +51,8 @@ export async function benchCommand(
   }
   const writable = flags.plot === undefined ? null : checkWritable(flags.plot, file);
   if (writable?.kind === 'err') return reportFailure(terminal, writable.error, flags.json);
-  const input = await obtainPlan(context, file, flags);
+  // Each engine has a cost model of its name.
+  const input = await obtainPlan(context, file, flags, options.value.engine);
   if (input.kind === 'err') return reportFailure(terminal, input.error, flags.json);
   const { plan, finished, interrupted } = input.value;
   const tooEarly = 'interrupted before anything was measured';

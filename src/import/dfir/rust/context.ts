@@ -31,7 +31,10 @@ export interface Scope {
   readonly generics: Generics;
 }
 
-export function scopeIn(parent: Scope | undefined, generics = parent?.generics): Scope {
+export function scopeIn(
+  parent: Scope | undefined,
+  generics: Scope['generics'] | undefined = parent?.generics,
+): Scope {
   return { names: new Map(), parent, generics: generics ?? new Map() };
 }
 

@@ -171,7 +171,8 @@ impl<K: Value, A: Default, R: Value> GroupTable<K, A, R> {
         self.dirty.retain(|&at| {
             let (key, group) = &mut self.groups.entries[at];
             group.is_dirty = false;
-            let fact = if group.size > 0 { join.or_fault(head(key, &group.bags)).flatten() } else { None };
+            let fact =
+                if group.size > 0 { join.or_fault(head(key, &group.bags)).flatten() } else { None };
             if fact != group.fact {
                 if let Some(old) = std::mem::replace(&mut group.fact, fact.clone()) {
                     join.derive(old, -1);

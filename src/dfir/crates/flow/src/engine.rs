@@ -132,7 +132,10 @@ impl Engine {
         while !self.is_settled {
             if ticks >= limits.ticks {
                 let limit = format!("the limit of {ticks} ticks without input");
-                return stuck("tick-limit", format!("the process reached {limit}; `--limit-ticks` raises it"));
+                return stuck(
+                    "tick-limit",
+                    format!("the process reached {limit}; `--limit-ticks` raises it"),
+                );
             }
             if ticks >= WATCH_AFTER_TICKS && ticks.is_power_of_two() {
                 reference = fingerprint.get().or(Some(0));
@@ -150,7 +153,12 @@ impl Engine {
     }
 
     /// Repeats a failed tick with one input at a time, and discards each input that fails alone.
-    fn isolate(&mut self, mut fault: Fault, inputs: &[Input], outcome: &mut Outcome) -> Result<(), Fault> {
+    fn isolate(
+        &mut self,
+        mut fault: Fault,
+        inputs: &[Input],
+        outcome: &mut Outcome,
+    ) -> Result<(), Fault> {
         if inputs.is_empty() || !self.role.context().limits.skips_faults {
             return Err(fault);
         }
@@ -185,7 +193,9 @@ impl Evaluator for Engine {
         }
         if let Some(messages) = self.first_write.clone() {
             outcome.ticks.push(Tick { messages_end: messages.start, changes: None });
-            outcome.ticks.push(Tick { messages_end: messages.end, changes: self.take_disk_changes() });
+            outcome
+                .ticks
+                .push(Tick { messages_end: messages.end, changes: self.take_disk_changes() });
         }
         outcome.ticks.push(Tick { messages_end: outcome.messages.len(), changes: None });
     }

@@ -49,7 +49,8 @@ impl<F: Value> Outbox<F> {
     pub fn send(&self, changes: Changes<(Id, F)>, are_distinct: bool) {
         let Some(mut batch) = changes.0 else { return };
         let pending = &mut *self.pending.borrow_mut();
-        pending.may_repeat |= !batch.facts.is_empty() && !(are_distinct && pending.messages.is_empty());
+        pending.may_repeat |=
+            !batch.facts.is_empty() && !(are_distinct && pending.messages.is_empty());
         let clause = batch.clause;
         pending.messages.extend(batch.facts.drain(..).map(|((to, fact), _)| (to, fact, clause)));
         self.spare.recycle(batch);
@@ -90,7 +91,13 @@ impl<F: Value> Outbox<F> {
                 }
             };
             let (channel, fact) = (self.channel, outcome.facts.len() as u32 - 1);
-            outcome.messages.push(Outgoing { channel, clause: *clause, member: to.0, partition, fact });
+            outcome.messages.push(Outgoing {
+                channel,
+                clause: *clause,
+                member: to.0,
+                partition,
+                fact,
+            });
         };
         if messages.len() > 1 && (*may_repeat || self.is_ordered) {
             self.select(messages, *may_repeat).into_iter().for_each(send);
@@ -113,7 +120,10 @@ impl<F: Value> Outbox<F> {
             return all.into_iter().map(|at| at as usize).collect();
         }
         let fact = |at: usize| &messages[all[at] as usize].1;
-        sorted(all.len(), &|a, b| fact(a).cmp(fact(b))).into_iter().map(|at| all[at] as usize).collect()
+        sorted(all.len(), &|a, b| fact(a).cmp(fact(b)))
+            .into_iter()
+            .map(|at| all[at] as usize)
+            .collect()
     }
 }
 

@@ -180,7 +180,8 @@ impl Records {
     pub fn set_carried(&mut self, row: u32, is_carried: bool) {
         let was_carried = self.is_carried(row);
         self.touch(row).set(CARRIED, is_carried);
-        self.carried_count = self.carried_count + usize::from(is_carried) - usize::from(was_carried);
+        self.carried_count =
+            self.carried_count + usize::from(is_carried) - usize::from(was_carried);
     }
 
     /// Sets whether a row holds, for tables whose facts do not follow from their counts.
@@ -251,7 +252,8 @@ impl Records {
     pub fn next_carried_count(&self) -> usize {
         self.touched.iter().fold(self.carried_count, |count, &row| {
             let record = self.records[row as usize];
-            count + usize::from(record.will_be_carried(self.kind)) - usize::from(record.has(CARRIED))
+            count + usize::from(record.will_be_carried(self.kind))
+                - usize::from(record.has(CARRIED))
         })
     }
 

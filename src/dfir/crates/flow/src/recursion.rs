@@ -222,7 +222,9 @@ impl<R: Value> Recursive for Lattice<R> {
         self.merged.restart(Restart::Base, context);
         let unmerged = self.unmerged.read();
         for fact in unmerged.scan(NEW) {
-            if matches!(from, Restart::Base) || unmerged.records.is_carried(unmerged.number_of(fact)) {
+            if matches!(from, Restart::Base)
+                || unmerged.records.is_carried(unmerged.number_of(fact))
+            {
                 self.grow(fact, context);
             }
         }
