@@ -83,7 +83,7 @@ function placeOf({ source, spans }: Checked, clauseId: string): string | null {
 /** Returns the files of the project that depend on the program. */
 export function generateSources(program: Program, options: SourceOptions): Files {
   const functions = new Functions(program);
-  const names = new Names(['engine']);
+  const names = new Names(['compart_flow', 'engine']);
   const roles = program.roles
     .filter(({ external }) => !external)
     .map((role) => ({ role, module: names.take(role.name) }));

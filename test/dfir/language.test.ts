@@ -26,6 +26,23 @@ function caseOf(name: string): Case {
   return { name, program: programOf(read(name)), scripts: [] };
 }
 
+/** A relation and a recursion with more clauses than one `union()` can take. */
+function manyClauses(): Case {
+  const clauses = Array.from(
+    { length: 49 },
+    (_, n) => `all(x + ${n}) :- ask(_, x)\ndown(${n} * x) :- ask(_, x)`,
+  );
+  const text = `role client external
+role server {
+  ${clauses.join('\n')}
+  down(x / 2) :- down(x), x > 0
+  tell@c(x) :~ ask(c, _), all(x), !down(x)
+}
+channel ask(c: client, x: int): client -> server
+channel tell(x: int): server -> client`;
+  return { name: 'many clauses', program: programOf(text), scripts: [] };
+}
+
 /** The functions of `values.rs`. */
 const functions: ExternalFunctions = {
   scramble: (x, text) => {
@@ -53,6 +70,7 @@ test(
     const own = [
       { ...caseOf('values.ir'), functions, externs: read('values.rs') },
       caseOf('recursions.ir'),
+      manyClauses(),
     ];
     for (const its of examples) addRandomRuns(its, 10, prng);
     for (const its of own) addRandomRuns(its, 100, prng);

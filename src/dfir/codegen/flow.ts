@@ -78,6 +78,26 @@ function emitSink(context: RoleContext, clause: ClauseCode, sink: string): Lines
   ];
 }
 
+/** The type of a `union()` nests once per input, and the Rust compiler limits the depth of types. */
+const unionInputsMax = 16;
+
+/** Emits the inputs of the union `name`, through smaller unions if there are many. */
+function emitInputs<T>(
+  context: RoleContext,
+  name: string,
+  inputs: readonly T[],
+  emit: (input: T, to: string) => Lines,
+): Lines {
+  if (inputs.length <= unionInputsMax) return inputs.flatMap((input) => emit(input, name));
+  const size = Math.max(unionInputsMax, Math.ceil(inputs.length / unionInputsMax));
+  return Array.from({ length: Math.ceil(inputs.length / size) }, (_, number) => {
+    const part = context.names.take(`${name} part`);
+    const its = inputs.slice(number * size, (number + 1) * size);
+    const merge = its.length > 1 ? 'union()' : 'identity()';
+    return [...emitInputs(context, part, its, emit), `${part} = ${merge} -> handoff() -> ${name};`];
+  }).flat();
+}
+
 /** Emits the node that applies the changes of some clauses to their common target. */
 function emitRelation(context: RoleContext, clauses: readonly ClauseCode[]): Lines {
   const first = at(clauses, 0);
@@ -91,9 +111,9 @@ function emitRelation(context: RoleContext, clauses: readonly ClauseCode[]): Lin
     ];
   }
   return [
-    ...clauses.flatMap((each) => [
+    ...emitInputs(context, name, clauses, (each, to) => [
       sourceComment(context, each.plan, '//'),
-      `${operatorOf(context, each)} -> ${name};`,
+      `${operatorOf(context, each)} -> ${to};`,
     ]),
     `${name} = union() -> fold(|| (), |_, changes| _ = db.${name}.apply(changes))`,
     `    -> map(|()| db.${name}${sealed}) -> singleton();`,
@@ -132,10 +152,10 @@ function emitRecursion(
   const start = `filter_map(|_| db.${state}.start(&db.context, ${relations}, ${inputs('match')}, ${inputs('absent')}))`;
   const merged = others.length > 1 ? 'union() -> fold(|| (), |_, ()| ())' : 'identity()';
   return [
-    ...others.flatMap((each) => [
+    ...emitInputs(context, `${base}`, others, (each, to) => [
       sourceComment(context, each.plan, '//'),
       operatorOf(context, each),
-      `    -> map(|changes| _ = db.${each.target}.apply(changes)) -> ${base};`,
+      `    -> map(|changes| _ = db.${each.target}.apply(changes)) -> ${to};`,
     ]),
     `${base} = ${others.length === 0 ? eachTick : merged}`,
     `    -> ${start};`,
