@@ -26,6 +26,7 @@ type Table = {
   readonly DD0023: { readonly timers: readonly string[] };
   readonly DD0024: Readonly<Record<never, never>>;
   readonly DD0025: Readonly<Record<never, never>>;
+  readonly DD0026: { readonly name: string };
 };
 
 const effects: Readonly<Record<Impurity, string>> = {
@@ -138,6 +139,17 @@ const messages = defineMessages<Table>()({
     render: () => ({
       message: '`%` of a negative difference is negative in Rust, and is not here',
       help: ['check that the difference is never negative'],
+    }),
+  },
+  DD0026: {
+    title: 'a cycle that may never settle',
+    severity: 'warning',
+    render: ({ name }) => ({
+      message: `the facts of \`${name}\` may come and go forever without input`,
+      notes: [
+        { message: 'a node ticks until nothing changes, so it would never take input again' },
+      ],
+      help: ['add a timer or a message to a rule of the cycle, or persist its relations'],
     }),
   },
   DD0024: {

@@ -67,8 +67,6 @@ export function normalize(written: Rule, surroundings: Surroundings): readonly R
     };
     surroundings.diagnostics.push(report('DD0004', rule.origin, refused));
   }
-  if (expressionsOfRule(rule).flatMap(partsOf).some(isRemainderOfDifference))
-    surroundings.diagnostics.push(report('DD0025', rule.origin, {}));
   const ranges = expandRanges(rule, fresh, surroundings.newRelation);
   const aggregated = splitAggregates(
     countRows(ranges.rule, fresh),
@@ -150,11 +148,6 @@ function countsTicks({ operator, relation, args, body }: Rule): boolean {
     body.every(isFree) &&
     args.some(({ of }) => of.some(isStep))
   );
-}
-
-function isRemainderOfDifference(expression: Expression): boolean {
-  if (expression.kind !== 'binary' || expression.operator !== '%') return false;
-  return partsOf(expression.left).some((part) => part.kind === 'binary' && part.operator === '-');
 }
 
 /** `r(*x)` becomes `r(list), x in list`. */

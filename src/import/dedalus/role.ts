@@ -7,6 +7,7 @@ import { printExpression } from '../../ir/print/expression.ts';
 import { expressionWords } from '../../syntax/parse/keywords.ts';
 import type { Origin } from '../importer.ts';
 import type { Channel, Mapping } from './channels.ts';
+import { alternatingRules } from './hazards.ts';
 import type { Input, Row } from './inputs.ts';
 import { report } from './messages.ts';
 import { normalize, partsOf } from './normalize.ts';
@@ -315,6 +316,8 @@ class RoleTranslation {
       lasting: new Set([...Object.keys(wiring.roles), ...kept]),
     };
     this.#checkTimers(rulesOf(statements), facts, timers);
+    for (const { origin, relation } of alternatingRules(facts))
+      diagnostics.push(report('DD0026', origin, { name: relation }));
     const lasting = rulesOf(statements).filter(
       (rule) => rule.operator === ':~' && !isFalseWhenSettled(rule, facts),
     );

@@ -12,6 +12,7 @@ import { parse } from '../../syntax/parse/parser.ts';
 import type { Fragment, Origin, Translation } from '../importer.ts';
 import { readChannels } from './channels.ts';
 import { wireRole } from './completeness.ts';
+import { signedRemainders } from './hazards.ts';
 import { report } from './messages.ts';
 import { partsOf } from './normalize.ts';
 import { parseDedalus } from './parse.ts';
@@ -72,6 +73,8 @@ export function translateProgram(
   const surroundings = { wiring, channels, globals, parameters, diagnostics };
   const roles = sources.map((source) => translateRole(source, surroundings));
   if (hasErrors(diagnostics)) return failure();
+  for (const origin of signedRemainders(roles, new Set(channels.map(({ name }) => name))))
+    diagnostics.push(report('DD0025', origin, {}));
 
   const schema = new Schema(names, roles, channels, functions);
   const files = [...new Set(programs.map(({ source }) => fileName(source)))];
