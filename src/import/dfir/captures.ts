@@ -46,8 +46,7 @@ export function captured(around: Surroundings, node: Node): Value | undefined {
     return valueFor(around, last, wired[1]);
   }
   const declaration = declarationOf(role, root, node);
-  const isItem = /^[A-Z]|^(drop|identity)$/.test(root) || system.crate.item(root, node);
-  if (declaration === undefined && isItem) return undefined;
+  if (declaration === undefined && isItem(system, root, node)) return undefined;
   const isWhole = declaration && optional(declaration, 'pattern')?.text === root;
   const initializer = isWhole ? optional(declaration, 'value') : undefined;
   let type = isWhole ? system.crate.typeAt(optional(declaration, 'type')) : ANY;
@@ -56,17 +55,31 @@ export function captured(around: Surroundings, node: Node): Value | undefined {
     if (value !== undefined) return names.length === 1 ? conform(value, type, node) : undefined;
     // `let options = Options::parse()` says its type.
     const owner = /^([A-Z]\w*)::/.exec(initializer.text)?.[1];
-    if (type === ANY && owner !== undefined) type = system.crate.typeNamed(owner, [], node);
+    if (type === ANY && owner !== undefined) type = system.crate.typeAtPath([owner], [], node);
   }
   for (const field of names.slice(1)) {
     type = (type.kind === 'product' && type.fields.get(field)) || ANY;
   }
   const isBound = /\bbind_\w+\(/.test(declaration?.text ?? '');
   const setting = isBound ? { own: 'address' as const } : guess(around, last, type, node);
+  if (typeof setting === 'number' && initializer && evaluated(around, initializer)) {
+    refuse(
+      node,
+      `the captured variable \`${last}\``,
+      'the statements between its `let mut` and the flow may change it, and they are not run',
+      `define it with one \`let\`, or give \`values: {${last}: ..}\` in a wiring file`,
+    );
+  }
   const message = `\`${last}\` is taken to be ${describe(setting)}`;
   const help = `to change that, give \`values: {${last}: ..}\` in a wiring file`;
   round.warnings.push(assumption(node, message, help));
   return valueFor(around, last, setting);
+}
+
+/** True if a name is a definition or an import, and so is not a variable. */
+function isItem({ crate }: System, name: string, at: Node): boolean {
+  const { items, rest } = crate.resolve([name], at);
+  return /^[A-Z]|^(drop|identity)$/.test(name) || items.length > 0 || rest.length > 1;
 }
 
 /** True if a `let mut` is used before the flow, so that its initializer may be out of date. */

@@ -83,9 +83,7 @@ export function readFile(source: Source, parse: Parse, crate: Crate): readonly B
     const isFunction = node.type === 'function_item';
     const own = isFunction ? child(node, 'name').text : name;
     const visible = isFunction ? [...operands(optional(node, 'parameters'))] : [...outer];
-    for (const [index, each] of node.children.entries()) {
-      // Of all attributes, only `#[cfg(test)]` is in the tree.
-      if (node.children[index - 1]?.type === 'attribute_item') continue;
+    for (const each of node.children) {
       visit(each, own === 'main' && stem !== 'main' ? stem : own, visible);
       if (each.type === 'let_declaration') visible.push(each);
     }
@@ -130,6 +128,10 @@ function parseFlow(tree: Node, parse: Parse, crate: Crate): Graph {
     if (token.text === 'loop' && tokens.length === 0) {
       const why = 'its iterations are a second clock inside a tick';
       refuse(token, 'a `loop` block', why, 'write the recursion as a cycle of operators');
+    }
+    if (token.text === 'let' && tokens.length === 0) {
+      const help = 'write a `const`, or put the `let` before a `dfir_syntax!` block in a function';
+      malformed(token, 'a flow cannot have a `let` between its statements', help);
     }
     if (token.type !== ';') tokens.push(token);
     if (token.type === ';' || (token.text.startsWith('{') && isItem(tokens))) finish();
@@ -188,15 +190,25 @@ class GraphBuilder {
     return { statements: this.#statements, operators: this.#operators, outputs };
   }
 
-  #resolve({ target, port }: End, side: keyof Ends, depth = 0): readonly [Operator, string] {
+  #resolve(
+    { target, port }: End,
+    side: keyof Ends,
+    passed: readonly string[] = [],
+  ): readonly [Operator, string] {
     if ('kind' in target) return [target, port];
+    const names = [...passed, target.text];
+    if (passed.includes(target.text)) {
+      const cycle = names.slice(passed.indexOf(target.text)).join(' = ');
+      const help = 'put an operator, such as `union()`, into one of them';
+      malformed(target, `these names only refer to each other: \`${cycle}\``, help);
+    }
     const end = this.#names.get(target.text)?.[side];
-    if (end === undefined || depth > this.#names.size) {
-      const nearest = end === undefined && nearestName(target.text, [...this.#names.keys()]);
+    if (end === undefined) {
+      const nearest = nearestName(target.text, [...this.#names.keys()]);
       const help = nearest ? `did you mean \`${nearest}\`?` : `define it: \`${target.text} = ..;\``;
       malformed(target, `no pipeline is named \`${target.text}\``, help);
     }
-    return this.#resolve({ target: end.target, port: port || end.port }, side, depth + 1);
+    return this.#resolve({ target: end.target, port: port || end.port }, side, names);
   }
 
   #pipeline(tokens: readonly Node[], statement: Statement, label: string | undefined): Ends {

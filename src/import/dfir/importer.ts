@@ -7,7 +7,7 @@ import type { Source } from '../../base/source.ts';
 import { didYouMean } from '../../base/suggest.ts';
 import type { Importer, ImportInput, Origin, Translation } from '../importer.ts';
 import { type Block, type Flow, readFile } from './flow.ts';
-import { assumption, malformed, NO_PRINTING, Refusal, refusal } from './messages.ts';
+import { assumption, malformed, NO_OVERFLOW, NO_PRINTING, Refusal, refusal } from './messages.ts';
 import { claimGlobal } from './names.ts';
 import { formerNames } from './operators.ts';
 import { assembleProgram } from './program.ts';
@@ -172,12 +172,12 @@ function modernized(flow: Flow, wiring: Wiring, warnings: Diagnostic[]): Flow {
   return flow;
 }
 
-/** Drops repeated diagnostics. An assumption, or that printing is left out, is said only once. */
+/** Drops repeated diagnostics. An assumption, or a remark on printing or overflow, is said once. */
 function distinct(diagnostics: readonly Diagnostic[]): readonly Diagnostic[] {
   const first = new Map<string, Diagnostic>();
   for (const diagnostic of diagnostics) {
     const { code, message, source, span } = diagnostic;
-    const isGeneral = code === 'DF0004' || message === NO_PRINTING;
+    const isGeneral = code === 'DF0004' || message === NO_PRINTING || message === NO_OVERFLOW;
     const key = isGeneral ? message : [message, source?.name, span?.start].join();
     if (!first.has(key)) first.set(key, diagnostic);
   }

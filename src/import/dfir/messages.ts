@@ -30,6 +30,8 @@ export const dfirMessages: Messages<Table> = defineMessages<Table>()({
 });
 
 export const NO_PRINTING = 'printing is left out';
+export const NO_OVERFLOW = 'integers of 32 bits or fewer do not overflow';
+export const PANICS = 'an item that would panic here is discarded';
 
 function remark({ message, help }: Remark): { message: string; help: string[] } {
   return { message, help: [help] };

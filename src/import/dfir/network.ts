@@ -2,7 +2,7 @@
 
 import { at as itemAt } from '../../base/assert.ts';
 import { declarationOf } from './captures.ts';
-import { assumption, difference, refuse, unsupported } from './messages.ts';
+import { assumption, difference, PANICS, refuse, unsupported } from './messages.ts';
 import { isScalar } from './rust/context.ts';
 import { PRINTED } from './rust/interpreter.ts';
 import { itemOf, primitive } from './rust/operations.ts';
@@ -153,6 +153,7 @@ function succeeded(value: Value): Value {
 export function receive(site: Site): Stream {
   const { system, tables, role } = site.state;
   const type = filled(site.inferred(() => system.crate.typeAt(site.operator.types[0])));
+  system.crate.checkSerialized(type);
   const twin = role.flow.operators.find((other) => {
     const theirs =
       other.kind === site.operator.kind && other !== site.operator && system.inferred.get(other);
@@ -176,12 +177,7 @@ export function receive(site: Site): Stream {
         type.kind === 'hole' &&
         role.flow.operators.filter(({ kind }) => kind === site.operator.kind).length === 1
       ) {
-        unify(
-          type,
-          typeName(message) === ''
-            ? message
-            : system.crate.typeNamed(typeName(message), [], site.at),
-        );
+        unify(type, typeName(message) === '' ? message : system.crate.typeNamed(typeName(message)));
       }
       if (typeName(message) !== typeName(type)) return [];
       const branch = readEntry(entry, site.operator.statement);
@@ -352,6 +348,7 @@ export function send(site: Site): Stream {
         refuse(branch.at, 'this destination', 'it is not known to be an address', help);
       }
       const type = typeOf(message, site.at);
+      system.crate.checkSerialized(type);
       round.sent.add(messageName(type));
       const isCounted = address.type.role !== CLIENT && system.countedMessages.has(shapeOf(type));
       if (isCounted) site.requireIdentities([branch]);
@@ -384,20 +381,19 @@ export function effects(site: Site): Stream {
   const { operators } = site.state.role.flow;
   const prints =
     site.operator.kind === 'for_each' && !operators.some(({ kind }) => kind.startsWith('dest_'));
-  const input = site.input();
-  for (const branch of input) {
+  const { warnings } = site.state.round;
+  return site.input().flatMap((branch) => {
     const takes = (target: string): boolean => prints || target !== PRINTED;
-    for (const outcome of site.explore(
-      branch,
-      (runner) => site.call(runner, branch.value),
-      takes,
-    )) {
+    const before = warnings.length;
+    const outcomes = site.explore(branch, (runner) => site.call(runner, branch.value), takes);
+    const panics = warnings.slice(before).some(({ message }) => message === PANICS);
+    for (const outcome of outcomes) {
       for (const { target, value } of outcome.effects) {
         const isPrint = target === PRINTED;
         const name = isPrint ? site.name(PRINTED) : target;
         publish(site, continued(branch, outcome, isPrint ? branch.value : value), name);
       }
     }
-  }
-  return input;
+    return panics ? outcomes.map((each) => continued(branch, each, branch.value)) : [branch];
+  });
 }

@@ -5,7 +5,7 @@
 
 import type { Origin } from '../importer.ts';
 import { refuse } from './messages.ts';
-import { conjuncts, type Literal, not, sameTerm, type Term, test } from './terms.ts';
+import { conjuncts, constantOf, type Literal, not, sameTerm, type Term, test } from './terms.ts';
 import type { Value } from './values.ts';
 
 /** Ends a run without a result, because its item is filtered out. */
@@ -68,6 +68,23 @@ export class Path {
     const holds = this.choose(2) === 0;
     this.body.push(...conjuncts(holds ? condition : not(condition)).map(test));
     return holds;
+  }
+
+  /** True if a test on the path so far shows that the integer `a` is at least `b`. */
+  showsAtLeast(a: Term, b: Term): boolean {
+    const exceeds = (bound: Term | undefined, gap: number): boolean => {
+      const [known, wanted] = [bound && constantOf(bound), constantOf(b)];
+      if (typeof known === 'number' && typeof wanted === 'number') return known + gap >= wanted;
+      return sameTerm(b, bound);
+    };
+    const shows = (literal: Literal): boolean => {
+      if (literal.kind !== 'test' || literal.term.kind !== 'apply') return false;
+      const { op, args } = literal.term;
+      const [greater, smaller] = op.startsWith('<') ? args.toReversed() : args;
+      const gap = op.length === 1 ? 1 : 0;
+      return /^([<>]=?|==)$/.test(op) && sameTerm(a, greater) && exceeds(smaller, gap);
+    };
+    return exceeds(a, 0) || this.body.some(shows);
   }
 
   discard(): never {

@@ -11,7 +11,7 @@ import { type Channel, type Role, type System, sizeOf } from './system.ts';
 import { atom, type Clause, type Relation, variablesFor } from './terms.ts';
 import type { Translated } from './translate.ts';
 import { CLIENT, NATURAL } from './types.ts';
-import { answerTo, argumentsFor } from './workload.ts';
+import { answerTo, argumentsFor, responsesTo } from './workload.ts';
 
 /** Returns the program. The warnings about its workload are added to the round. */
 export function assembleProgram(system: System, translated: Translated): readonly Fragment[] {
@@ -199,10 +199,20 @@ class ProgramWriter {
       this.#translated.round.warnings.push(difference(channel.at, message, help));
       return [];
     }
-    const answer = answerTo(request, [...this.#clauses.values()].flat(), this.#channels);
+    const clauses = [...this.#clauses.values()].flat();
+    const pattern = (reply: Relation): string =>
+      `${printer.nameOf(reply)}(${reply.columns.map(() => '_').join(', ')})`;
+    const answer = answerTo(request, clauses, this.#channels);
+    const responses = answer ? [] : responsesTo(request, clauses, this.#channels).map(pattern);
     const until = answer
-      ? `${printer.nameOf(answer)}(${answer.columns.map(() => '_').join(', ')})`
+      ? pattern(answer)
       : `${printer.nameOf(this.#receipt(request, channel))}(id)`;
+    if (responses.length > 0) {
+      const message = `a call of \`${printer.nameOf(request)}\` returns the receipt \`${until}\`, and no value`;
+      const choices = responses.map((each) => `\`until ${each}\``).join(' or ');
+      const help = `to return the response, write ${choices} in the workload; a call that gets no such response then times out`;
+      this.#translated.round.warnings.push(assumption(channel.at, message, help));
+    }
     const any = (this.#parameters.get(sizeOf(channel.to).name) ?? 1) > 1 ? 'any ' : '';
     return [
       `issue ${printer.nameOf(request)}(${args.join(', ')}) to ${any}${channel.to} until ${until}`,

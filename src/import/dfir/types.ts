@@ -17,8 +17,8 @@ export interface Hole {
 }
 
 export type Type =
-  /** A `natural` integer is never negative. */
-  | { readonly kind: 'int'; readonly natural: boolean }
+  /** A `natural` integer is never negative. A narrow one has at most 32 bits in Rust. */
+  | { readonly kind: 'int'; readonly natural: boolean; readonly isNarrow?: boolean }
   /** `among` lists all possible values, if they are known. */
   | { readonly kind: 'string'; readonly among?: readonly string[] }
   | { readonly kind: 'bool' }

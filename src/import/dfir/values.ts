@@ -154,6 +154,25 @@ export function leaves(value: Value, at: Origin): readonly Scalar[] {
   );
 }
 
+const sizes = new WeakMap<Value | Term, number>();
+
+/** Counts the parts of a value as they are printed: a shared part counts once for each use. */
+export function printedSize(whole: Value | Term): number {
+  let size = sizes.get(whole);
+  if (size === undefined) {
+    size = partsOf(whole).reduce((sum, part) => sum + printedSize(part), 1);
+    sizes.set(whole, size);
+  }
+  return size;
+}
+
+function partsOf(whole: Value | Term): readonly (Value | Term)[] {
+  if (whole.kind === 'scalar') return [whole.term];
+  if (whole.kind === 'product') return [...whole.fields.values()];
+  if (whole.kind === 'sequence') return whole.items;
+  return whole.kind === 'apply' ? whole.args : [];
+}
+
 export function termsIn(value: Value, at: Origin): readonly Term[] {
   return leaves(value, at).map(({ term }) => term);
 }

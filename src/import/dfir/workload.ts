@@ -32,6 +32,23 @@ export function answerTo(
   return [...reached].find((relation) => channels.get(relation)?.to === CLIENT);
 }
 
+/** Returns the channels to the clients that a request can lead to, other than through state. */
+export function responsesTo(
+  request: Relation,
+  clauses: readonly Clause[],
+  channels: ReadonlyMap<Relation, Channel>,
+): readonly Relation[] {
+  const kept = clauses.flatMap(({ kind, head }) => (kind === 'persist' ? [head.relation] : []));
+  const reached = new Set([request]);
+  for (const relation of reached) {
+    for (const { head, body } of clauses) {
+      const reads = body.some((each) => each.kind === 'atom' && each.relation === relation);
+      if (reads && !kept.includes(head.relation)) reached.add(head.relation);
+    }
+  }
+  return [...reached].filter((relation) => channels.get(relation)?.to === CLIENT);
+}
+
 const keyName = /key|^k$|account|topic|user/;
 const versionName = /(^|_)(x?id|ts|timestamp|time|version|seq|clock)$/;
 

@@ -1,7 +1,7 @@
 /** What the interpreter of closures needs from the flow around it. */
 
 import type { Diagnostic } from '../../../base/diagnostic.ts';
-import { difference } from '../messages.ts';
+import { difference, PANICS } from '../messages.ts';
 import type { Path } from '../paths.ts';
 import type { Type } from '../types.ts';
 import type { Place, Scalar, Value } from '../values.ts';
@@ -45,7 +45,7 @@ export function lookUp(scope: Scope | undefined, name: string): Place | undefine
 /** Ends a path on which Rust panics. */
 export function panic(context: Context, at: Node): never {
   const help = 'in DFIR the process stops; state the condition as an `invariant` to check it';
-  context.warn(difference(at, 'an item that would panic here is discarded', help));
+  context.warn(difference(at, PANICS, help));
   return context.path.discard();
 }
 

@@ -1,7 +1,7 @@
 /** A symbolic interpreter for the Rust in closures. It inlines the functions that they call. */
 
-import { refuse, unsupported } from '../messages.ts';
-import { binary, connected, constant, not, type Term } from '../terms.ts';
+import { assumption, difference, Refusal, refuse, unsupported } from '../messages.ts';
+import { binary, conjuncts, connected, constant, not, type Term, test } from '../terms.ts';
 import { ANY, BOOL, INT, mapFields, type ProductType, type Type, unify } from '../types.ts';
 import {
   collection,
@@ -13,14 +13,17 @@ import {
   literal,
   type Place,
   placeFor,
+  printedSize,
   revealed,
   scalar,
   tuple,
   UNIT,
   type Value,
 } from '../values.ts';
+import { isEnabled } from './attributes.ts';
 import { type Context, isScalar, lookUp, panic, type Scope, scopeIn } from './context.ts';
-import type { Member } from './crate.ts';
+import { isDeclaration, type Member } from './crate.ts';
+import { hasEffect, mayPanic, tokensHaveEffect } from './effects.ts';
 import { callLibrary, formatted, libraryConstant, literalAt, refuseVarying } from './library.ts';
 import { callMethod, elementAt } from './methods.ts';
 import { cast, constantInteger, operate, primitive, truth } from './operations.ts';
@@ -53,6 +56,7 @@ class Return extends Error {
 
 const depthMax = 32;
 const rangeMax = 1000;
+const partsMax = 20_000;
 
 export class Interpreter {
   readonly #context: Context;
@@ -64,6 +68,17 @@ export class Interpreter {
 
   /** Evaluates an expression along the current path. Throws a `Refusal` if it has no translation. */
   evaluate(node: Node, scope: Scope = scopeIn(undefined)): Value {
+    const value = this.#expression(node, scope);
+    if (printedSize(value) <= partsMax) return value;
+    refuse(
+      node,
+      `a value with more than ${partsMax} parts`,
+      'each use of a variable repeats the expression that defines it',
+      'name the stream of an intermediate result, which stores it in a relation',
+    );
+  }
+
+  #expression(node: Node, scope: Scope): Value {
     const all = (): readonly Value[] => operands(node).map((each) => this.evaluate(each, scope));
     switch (node.type) {
       case 'identifier':
@@ -92,7 +107,7 @@ export class Interpreter {
       case 'binary_expression':
         return this.#binary(node, scope);
       case 'type_cast_expression':
-        return cast(this.evaluate(child(node, 'value'), scope), child(node, 'type'));
+        return cast(this.#context, this.evaluate(child(node, 'value'), scope), child(node, 'type'));
       case 'index_expression': {
         const [owner = UNIT, index = UNIT] = all();
         const found = elementAt(this.#context, owner, index, node);
@@ -167,8 +182,10 @@ export class Interpreter {
 
   #block(node: Node, outer: Scope): Value {
     let [result, scope] = [UNIT, outer];
+    if (node.children.some(isDeclaration)) this.#context.crate.add(node);
     for (const statement of operands(node)) {
       result = UNIT;
+      this.#assumeEnabled(statement);
       if (statement.type === 'let_declaration') {
         const value = optional(statement, 'value');
         const place = value ? this.#argument(value, scope) : placeFor({ kind: 'default' });
@@ -181,11 +198,23 @@ export class Interpreter {
       } else if (statement.type === 'expression_statement') {
         const value = this.evaluate(operand(statement), scope);
         if (!statement.text.endsWith(';')) result = value;
-      } else if (!/_item$|^use_declaration$|^empty_statement$/.test(statement.type)) {
+      } else if (!isDeclaration(statement) && statement.type !== 'empty_statement') {
         result = this.evaluate(statement, scope);
       }
     }
     return result;
+  }
+
+  #assumeEnabled({ attributes }: Node): void {
+    for (const each of attributes.filter(({ text }) => isEnabled(text) === undefined)) {
+      const help = 'remove the code if your build leaves it out';
+      this.#context.warn(assumption(each, `\`${each.text}\` is taken to hold`, help));
+    }
+  }
+
+  #hasEffect(node: Node, scope: Scope): boolean {
+    const { crate, declares } = this.#context;
+    return hasEffect(crate, node, (name) => !!lookUp(scope, name) || declares(name, node));
   }
 
   /** Decides a condition. The names that its `let` binds go to `scope`. */
@@ -201,6 +230,7 @@ export class Interpreter {
     const place = this.#argument(child(node, 'value'), scope);
     for (const arm of operands(child(node, 'body'))) {
       const [pattern, inner] = [child(arm, 'pattern'), scopeIn(scope)];
+      this.#assumeEnabled(arm);
       const guard = optional(pattern, 'condition');
       const matches = matchPattern(this.#matcher(inner), operand(pattern), place);
       if (this.#context.path.holds(matches) && (guard === undefined || this.#holds(guard, inner))) {
@@ -228,9 +258,14 @@ export class Interpreter {
     const second = (): Term => truth(this.evaluate(right, scope), right);
     // A right side that branches or assigns must run only if the left side does not decide.
     const mayAssign = descendants(right).some(({ type }) => /block|try|return|mutable/.test(type));
-    if (first.kind !== 'constant' && !mayAssign) {
-      const [only, another] = this.#context.path.explore(second);
-      if (only?.literals.length === 0 && another === undefined) {
+    if (first.kind !== 'constant' && !mayAssign && !this.#hasEffect(right, scope)) {
+      const { path } = this.#context;
+      const undecided = conjuncts(op === '&&' ? first : not(first)).map(test);
+      const [only, another] = path.explore(() => {
+        path.body.push(...undecided);
+        return second();
+      });
+      if (only?.literals.length === undecided.length && another === undefined) {
         return scalar(connected(op, [first, only.result]), BOOL);
       }
     }
@@ -298,8 +333,7 @@ export class Interpreter {
     if (isScalar(value, 'hole')) {
       const { crate } = this.#context;
       const [struct, another] = crate.ownersOf(name, 'struct_item');
-      if (struct !== undefined && another === undefined)
-        unify(value.type, crate.typeNamed(struct, [], node));
+      if (struct !== undefined && another === undefined) unify(value.type, crate.typeNamed(struct));
       const why = 'the type of its owner is not stated';
       refuse(node, `the field \`${name}\``, why, 'annotate the parameter of the closure');
     }
@@ -310,8 +344,11 @@ export class Interpreter {
   #path(node: Node, scope: Scope): Value {
     const { crate } = this.#context;
     const path = segments(node);
-    const [name = '', ownerName] = path.toReversed();
-    refuseVarying(path.join('::'), node);
+    const { items, rest } = crate.resolve(path, node);
+    // An alias of a library's function stands for its full path.
+    const full = items.length === 0 && rest.length > 0 ? rest : path;
+    const [name = '', ownerName] = full.toReversed();
+    if (items.length === 0) refuseVarying(full.join('::'), node);
     const type = crate.constructorAt(path, scope.generics, node)?.type;
     if (type !== undefined) {
       const call = (args: readonly Place[]): Value =>
@@ -321,18 +358,18 @@ export class Interpreter {
     const ownerNode = optional(optional(node, 'function') ?? node, 'path');
     const isType = ownerNode !== undefined && /^[A-Z]|^[ui]\d|^.size/.test(ownerName ?? '');
     const owner = isType && ownerName !== 'Default' ? crate.typeAt(ownerNode, scope.generics) : ANY;
-    const members = crate.membersNamed(nameOf(owner), name);
-    const item = members[0]?.node ?? (isType ? undefined : crate.item(name, node));
+    const members = crate.membersNamed(nameOf(owner), name, node);
+    const item = members[0]?.node ?? (isType ? undefined : crate.item(path, node));
     if (item !== undefined && item.type !== 'function_item') return this.#constant(item);
     const call = (args: readonly Place[]): Value => {
       const member = overload(members, args[0]?.get());
       if (member !== undefined) return this.#member(member, args);
       if (item !== undefined && members.length === 0)
         return this.#enter(checked(item), args, scopeIn(undefined));
-      return this.#library(owner, node, args);
+      return this.#library(owner, full, node, args);
     };
-    if (/^[a-z_]/.test(name)) return { kind: 'function', call };
-    return libraryConstant(path.slice(-2)) ?? undefinedType(node);
+    if (item !== undefined || /^[a-z_]/.test(name)) return { kind: 'function', call };
+    return libraryConstant(full.slice(-2)) ?? undefinedType(node);
   }
 
   #constant(item: Node): Value {
@@ -342,8 +379,8 @@ export class Interpreter {
     return conform(value, this.#context.crate.typeAt(optional(item, 'type')), item);
   }
 
-  #library(owner: Type, node: Node, args: readonly Place[]): Value {
-    const [name = '', ownerName = ''] = segments(node).toReversed();
+  #library(owner: Type, path: readonly string[], node: Node, args: readonly Place[]): Value {
+    const [name = '', ownerName = ''] = path.toReversed();
     const values = args.map((arg) => arg.get());
     const [first, ...others] = args;
     const isSingleton = ownerName.includes('Singleton') && name !== 'default';
@@ -355,8 +392,8 @@ export class Interpreter {
     if (result !== undefined) return result;
     if (/^(new|from|default)/.test(name)) unsupported(node, `\`${node.text}\``);
     // `Result::unwrap` and `cmp::max` are methods of their first argument.
-    if (first === undefined || (ownerName === '' && name !== 'max' && name !== 'min'))
-      undefinedType(node);
+    const isMethod = /^[A-Z]|^([ui](\d+|size)|str|bool|cmp)$/.test(ownerName);
+    if (first === undefined || !(isMethod || /^(max|min)$/.test(path.join()))) undefinedType(node);
     return this.#method(name, first, others, ANY, node);
   }
 
@@ -399,9 +436,9 @@ export class Interpreter {
     const own = (member: Member): boolean => optional(member.node, 'name')?.text === name;
     if (isScalar(self, 'hole') && name !== 'merge') {
       const [only, another] = crate.members.filter((member) => own(member) && !member.trait);
-      if (only && !another) unify(self.type, crate.typeNamed(only.owner, [], at));
+      if (only && !another) unify(self.type, crate.typeNamed(only.owner));
     }
-    const [member] = self.kind === 'product' ? crate.membersNamed(self.name, name) : [];
+    const [member] = self.kind === 'product' ? crate.membersNamed(self.name, name, at) : [];
     if (member !== undefined) return this.#member(member, [place, ...args]);
     if (name === 'into') {
       const fits = crate.members.filter((each) => each.trait && converts(each.trait, self));
@@ -429,12 +466,12 @@ export class Interpreter {
 
   /** Returns the `Default` of a type, which may be written by hand. */
   defaultFor(type: Type, at: Node): Value {
-    const [member] = this.#context.crate.membersNamed(nameOf(type), 'default');
+    const [member] = this.#context.crate.membersNamed(nameOf(type), 'default', at);
     return member === undefined ? defaultOf(type, at) : this.#member(member, []);
   }
 
   #member({ node, owner }: Member, args: readonly Place[]): Value {
-    const self = this.#context.crate.typeNamed(owner, [], node);
+    const self = this.#context.crate.typeNamed(owner);
     return this.#enter(checked(node), args, scopeIn(undefined, new Map([['Self', self]])));
   }
 
@@ -476,6 +513,33 @@ export class Interpreter {
     }
   }
 
+  /** Runs the arguments of a printing macro that have effects. The others may be any Rust. */
+  #printArguments(macro: Node, list: () => Node, scope: Scope): void {
+    const refuseEffect = (at: Node): never => {
+      const why = 'whether it runs depends on the level of the log';
+      refuse(at, 'a side effect in a log message', why, 'move it into a `let` before the macro');
+    };
+    let args: readonly Node[] = [];
+    try {
+      args = operands(list());
+    } catch (thrown) {
+      // The fields of `tracing`, such as `%key`, are not expressions.
+      if (!(thrown instanceof Refusal)) throw thrown;
+      if (tokensHaveEffect(operand(macro, 1))) refuseEffect(macro);
+    }
+    for (const arg of args) {
+      const value = arg.type === 'assignment_expression' ? child(arg, 'right') : arg;
+      if (this.#hasEffect(value, scope)) {
+        if (!lastName(child(macro, 'macro')).includes('print')) refuseEffect(value);
+        this.evaluate(value, scope);
+      } else if (mayPanic(value)) {
+        const message = 'an item is kept even if printing this would panic';
+        const help = 'to discard the item, compute the value in a `let` before the macro';
+        this.#context.warn(difference(value, message, help));
+      }
+    }
+  }
+
   #macro(node: Node, scope: Scope): Value {
     const context = this.#context;
     const [name, tokens] = [lastName(child(node, 'macro')), operand(node, 1)];
@@ -493,6 +557,7 @@ export class Interpreter {
     const list = (): Node => parsed(tokens.span.start + 1, '[', ']');
     const argument = (index: number): Value => this.evaluate(operand(list(), index), scope);
     if (/^(e?print(ln)?|trace|debug|info|warn|error)$/.test(name)) {
+      this.#printArguments(node, list, scope);
       context.path.effects.push({ target: PRINTED, value: UNIT, at: child(node, 'macro') });
       return UNIT;
     }

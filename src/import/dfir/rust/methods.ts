@@ -38,7 +38,16 @@ import {
   type Value,
 } from '../values.ts';
 import { type Context, isScalar, panic } from './context.ts';
-import { compare, extreme, itemOf, merged, operate, primitive, truth } from './operations.ts';
+import {
+  checkDivisor,
+  compare,
+  extreme,
+  itemOf,
+  merged,
+  operate,
+  primitive,
+  truth,
+} from './operations.ts';
 import type { Node } from './syntax.ts';
 
 export interface MethodCall {
@@ -182,7 +191,10 @@ function primitiveMethods({ context, place, a, b, at }: MethodCall, self: Scalar
     saturating_add: arithmetic('+'),
     saturating_sub: () =>
       isNatural ? scalar(binary('max', distance(), constant(0)), NATURAL) : undefined,
-    rem_euclid: () => scalar(binary('%', int(self), apply('abs', int(a))), NATURAL),
+    rem_euclid: () => {
+      checkDivisor(context, int(a), at);
+      return scalar(binary('%', int(self), apply('abs', int(a))), NATURAL);
+    },
     then: () => when(() => invoke(a, [], at)),
     then_some: () => when(() => a),
   };
@@ -243,7 +255,7 @@ function collectionMethods(call: MethodCall, self: Scalar): Methods {
   if (type.kind === 'set') {
     return {
       ...common,
-      insert: () => update('union', collection('set', [a], at)),
+      insert: () => update('union', collection('set', [a], at)) && condition(not(has())),
       extend: () => update('union', conform(a, type, at)),
       union: () => merged(self, a, at),
       // A set that is collected into a `Vec` stays a set until it gets an order.
@@ -273,7 +285,14 @@ function collectionMethods(call: MethodCall, self: Scalar): Methods {
     values: half(1),
     into_values: half(1),
     insert: () => {
-      if (argumentsOf(term, '{:}')?.length !== 0) return undefined;
+      if (argumentsOf(term, '{:}')?.length !== 0) {
+        refuse(
+          at,
+          '`insert` into a map that may have entries',
+          'it replaces the value of a key, and our maps can only merge values',
+          'stream `(key, value)` pairs into `fold_keyed` or `reduce_keyed`',
+        );
+      }
       place.set(collection('map', [tuple([a, b])], at), at);
       return UNIT;
     },

@@ -1,6 +1,6 @@
 /** Rust's operators, casts, iteration and lattice merges, on symbolic values. */
 
-import { refuse, unsupported } from '../messages.ts';
+import { difference, NO_OVERFLOW, refuse, unsupported } from '../messages.ts';
 import {
   apply,
   argumentsOf,
@@ -13,6 +13,7 @@ import {
   packed,
   type Term,
   variable,
+  variablesOf,
 } from '../terms.ts';
 import {
   ANY,
@@ -32,6 +33,7 @@ import {
   equal,
   fresh,
   isOptional,
+  LARGEST,
   leaves,
   pack,
   pairOf,
@@ -41,7 +43,7 @@ import {
   unpack,
   type Value,
 } from '../values.ts';
-import { type Context, isScalar } from './context.ts';
+import { type Context, isScalar, panic } from './context.ts';
 import type { Node } from './syntax.ts';
 
 /** Returns a value that must be of a primitive type. */
@@ -68,9 +70,32 @@ export function operate(context: Context, op: string, a: Value, b: Value, at: No
   if (!'+-*/%'.includes(op)) unsupported(at, `the operator \`${op}\``);
   const [left, right] = [primitive(a, INT, at), primitive(b, INT, at)];
   const natural = [left, right].every(({ type }) => type.kind === 'int' && type.natural);
+  if (op === '/' || op === '%') checkDivisor(context, right.term, at);
   // Rust rounds a quotient towards zero, and we round it down.
   const exact = natural ? op : ({ '/': 'quotient', '%': 'remainder' }[op] ?? op);
-  return scalar(binary(exact, left.term, right.term), natural && op !== '-' ? NATURAL : INT);
+  const result = binary(exact, left.term, right.term);
+  const isNarrow = [left, right].some(({ type }) => type.kind === 'int' && type.isNarrow);
+  if (isNarrow && (op === '+' || op === '*' || (op === '-' && !natural))) {
+    const help = 'Rust panics or wraps around; check that the results fit their types';
+    context.warn(difference(at, NO_OVERFLOW, help));
+  }
+  if (op !== '-' || !natural) return scalar(result, natural ? NATURAL : INT);
+  if (context.path.showsAtLeast(left.term, right.term)) return scalar(result, NATURAL);
+  if (result.kind !== 'constant') {
+    const help =
+      'Rust panics or wraps around; compare the operands first, or use `saturating_sub` or `checked_sub`';
+    context.warn(difference(at, 'an unsigned subtraction that underflows is negative', help));
+  }
+  return scalar(result, INT);
+}
+
+/** Ends the path on which a divisor is zero, even if nothing uses the result. */
+export function checkDivisor(context: Context, divisor: Term, at: Node): void {
+  const { path } = context;
+  // Parameters and the sizes of roles are the same for all items, so they select no item.
+  const isFixed = divisor.kind !== 'constant' && variablesOf(divisor).length === 0;
+  if (isFixed || path.showsAtLeast(divisor, constant(1))) return;
+  if (!path.holds(binary('!=', divisor, constant(0)))) panic(context, at);
 }
 
 export function compare(context: Context, op: string, a: Value, b: Value, at: Node): Term {
@@ -127,14 +152,23 @@ export function merged(a: Value, b: Value, at: Node): Value {
   return scalar(apply(type.kind === 'set' ? 'union' : MERGE, a.term, b.term), type);
 }
 
-export function cast(value: Value, target: Node): Value {
+export function cast(context: Context, value: Value, target: Node): Value {
   const [, sign, width] = /^([ui])(\d+|size)$/.exec(target.text) ?? [];
   if (sign === undefined) unsupported(target, `a cast to \`${target.text}\``);
   const type = sign === 'u' ? NATURAL : INT;
   if (isScalar(value, 'bool'))
     return scalar(apply('if', value.term, constant(1), constant(0)), type);
-  const { term } = primitive(value, INT, target);
-  if (!(Number(width) < 64)) return scalar(term, type);
+  const { term, type: from } = primitive(value, INT, target);
+  if (!(Number(width) < 64)) {
+    const isNatural =
+      (from.kind === 'int' && from.natural) || context.path.showsAtLeast(term, constant(0));
+    if (sign === 'u' ? !isNatural : constantOf(term) === LARGEST) {
+      const message = `a cast to \`${target.text}\` keeps the value and its sign`;
+      const help = 'Rust wraps a value that does not fit around; check its range first';
+      context.warn(difference(target, message, help));
+    }
+    return scalar(term, type);
+  }
   const offset = constant(sign === 'u' ? 0 : 2 ** (Number(width) - 1));
   const wrapped = binary('%', binary('+', term, offset), constant(2 ** Number(width)));
   return scalar(sign === 'u' ? wrapped : binary('-', wrapped, offset), type);

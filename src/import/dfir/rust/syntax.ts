@@ -6,6 +6,7 @@ import { defined } from '../../../base/assert.ts';
 import type { Source, Span } from '../../../base/source.ts';
 import type { Origin } from '../../importer.ts';
 import { malformed } from '../messages.ts';
+import { isEnabled } from './attributes.ts';
 
 export interface Node extends Origin {
   /** The name of the rule in tree-sitter's Rust grammar, or the text of a token. */
@@ -18,6 +19,8 @@ export interface Node extends Origin {
   readonly children: readonly Node[];
   /** The lines of the comments that belong to this node. */
   readonly comments: readonly string[];
+  /** The attributes before this node. Code that a `cfg` attribute disables is not in the tree. */
+  readonly attributes: readonly Node[];
 }
 
 /** Parses `text` as a Rust file. Offset `i` of the text is offset `i + shift` of `source`. */
@@ -46,11 +49,15 @@ async function createParser(): Promise<Parse> {
   };
 }
 
+/** The grammar puts the attributes of these nodes inside them. */
+const holdsAttributes = /^match_arm$|field_initializer$/;
+
 type Copied = Node & { comments: string[] };
 
 function copy(node: TreeSitter.Node, field: string | null, source: Source, shift: number): Copied {
   const children: Copied[] = [];
   let comments: string[] = [];
+  let attributes: Node[] = [];
   let row = -1;
   for (const [index, each] of node.children.entries()) {
     if (each === null) continue;
@@ -58,11 +65,19 @@ function copy(node: TreeSitter.Node, field: string | null, source: Source, shift
       // A comment at the end of a line belongs to the code on that line.
       const owner = each.startPosition.row === row ? children.findLast(isWord) : undefined;
       (owner?.comments ?? comments).push(...commentLines(each.text));
-    } else if (each.type !== 'attribute_item' || each.text === '#[cfg(test)]') {
-      children.push({ ...copy(each, node.fieldNameForChild(index), source, shift), comments });
-      comments = [];
-      row = each.endPosition.row;
+      continue;
     }
+    const copied = copy(each, node.fieldNameForChild(index), source, shift);
+    if (each.type === 'attribute_item') attributes.push(copied);
+    else if (each.type === 'visibility_modifier' || holdsAttributes.test(node.type)) {
+      children.push({ ...copied, comments });
+    } else {
+      attributes.push(...copied.attributes);
+      if (attributes.every(({ text }) => isEnabled(text) !== false))
+        children.push({ ...copied, comments, attributes });
+      attributes = [];
+    }
+    if (each.type !== 'attribute_item') [comments, row] = [[], each.endPosition.row];
   }
   const span = { start: node.startIndex + shift, end: node.endIndex + shift };
   const type = node.isMissing ? 'ERROR' : node.type;
@@ -73,6 +88,7 @@ function copy(node: TreeSitter.Node, field: string | null, source: Source, shift
     named: node.isNamed,
     children,
     comments: [],
+    attributes: holdsAttributes.test(node.type) ? attributes : [],
     source,
     span,
   };
@@ -98,7 +114,7 @@ export function child(node: Node, field: string): Node {
   return optional(node, field) ?? syntaxError(node);
 }
 
-const modifiers = new Set(['mutable_specifier', 'visibility_modifier', 'attribute_item']);
+const modifiers = new Set(['mutable_specifier', 'visibility_modifier']);
 
 /** Returns the children that are not punctuation, keywords or modifiers. `_` counts as a child. */
 export function operands(node: Node | undefined): readonly Node[] {
