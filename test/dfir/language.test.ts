@@ -71,9 +71,12 @@ test(
       { ...caseOf('values.ir'), functions, externs: read('values.rs') },
       caseOf('recursions.ir'),
       manyClauses(),
+      caseOf('tables.ir'),
     ];
     for (const its of examples) addRandomRuns(its, 10, prng);
     for (const its of own) addRandomRuns(its, 100, prng);
+    for (const its of [...own, ...examples])
+      addRandomRuns(its, 3, prng, { integers: 12, batch: 80 });
     expect(examples.length).toBeGreaterThan(15);
     expect(await expectSameEffects([...own, ...examples])).toBeGreaterThan(50_000);
   },

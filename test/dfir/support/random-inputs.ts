@@ -16,10 +16,10 @@ import { type Case, type Disk, Script } from './scripts.ts';
 const texts = ['', 'a', 'ab', 'a string of more than 23 bytes', 'é', '\u{ff5e}', '😀'];
 
 /** Draws from few values, so that joins find partners. */
-function randomValue(type: Type, program: Program, prng: Prng): Value {
-  const of = (inner: Type): Value => randomValue(inner, program, prng);
+function randomValue(type: Type, program: Program, prng: Prng, integers: number): Value {
+  const of = (inner: Type): Value => randomValue(inner, program, prng, integers);
   const several = <T>(item: () => T): T[] => Array.from({ length: prng.below(3) }, item);
-  if (type.kind === 'int') return prng.below(5) - 1;
+  if (type.kind === 'int') return prng.below(integers) - 1;
   if (type.kind === 'bool') return prng.chance(0.5);
   if (type.kind === 'string') return at(texts, prng.below(texts.length));
   if (type.kind === 'id') return prng.below(memberCount(program, type.role, 2));
@@ -38,8 +38,19 @@ function randomValue(type: Type, program: Program, prng: Prng): Value {
   return makeMap(several(() => [of(lattice.key), of(latticeType(lattice.value))] as const));
 }
 
+/** The number of distinct integers, and a bound on the inputs of one tick. */
+interface Size {
+  readonly integers: number;
+  readonly batch: number;
+}
+
 /** Adds `runs` scripts of 30 ticks for each role. Faults are skipped, and some runs recover a disk. */
-export function addRandomRuns(its: Case, runs: number, prng: Prng): void {
+export function addRandomRuns(
+  its: Case,
+  runs: number,
+  prng: Prng,
+  size: Size = { integers: 5, batch: 4 },
+): void {
   const { program, functions = {} } = its;
   for (const { name } of program.roles.filter(({ external }) => !external)) {
     // Some inputs make a recursion diverge, such as a cycle of negative length.
@@ -51,7 +62,7 @@ export function addRandomRuns(its: Case, runs: number, prng: Prng): void {
           return {
             kind: 'message',
             channel,
-            fact: columns.map(({ type }) => randomValue(type, program, prng)),
+            fact: columns.map(({ type }) => randomValue(type, program, prng, size.integers)),
           };
         },
     );
@@ -69,7 +80,7 @@ export function addRandomRuns(its: Case, runs: number, prng: Prng): void {
         disk: prng.chance(0.5) ? disk : null,
       });
       for (let tick = 0; tick < 30; tick++) {
-        const count = sources.length === 0 ? 0 : prng.below(4);
+        const count = sources.length === 0 ? 0 : prng.below(size.batch);
         const inputs = Array.from({ length: count }, () =>
           at(sources, prng.below(sources.length))(),
         );
