@@ -63,7 +63,9 @@ async function measure(file: string): Promise<void> {
     ({ cpuMsPerCommand }) => `${(1000 * cpuMsPerCommand).toFixed(0)} µs`,
   );
   const interval = ratio.interval?.map((each) => each.toFixed(2)).join(' to ') ?? 'no interval';
-  console.log(tableLine([file, ...busiest, `${ratio.capacity.toFixed(2)}x (${interval})`, ...totals]));
+  console.log(
+    tableLine([file, ...busiest, `${ratio.capacity.toFixed(2)}x (${interval})`, ...totals]),
+  );
   for (const text of obstacles) {
     console.error(`Noise: ${text.replace('the original', 'Node').replace('the plan', 'DFIR')}`);
   }
