@@ -1,6 +1,6 @@
 /** The meanings that a wiring file can give to an `.input`. */
 
-import { type Expression, variable } from '../../ir/expression.ts';
+import { type Expression, int, substitute, variable } from '../../ir/expression.ts';
 import { report } from './messages.ts';
 import { type Entry, type RoleWiring, type Rows, readExpression, UNKNOWN } from './wiring.ts';
 
@@ -47,7 +47,19 @@ export function readInput(written: RoleWiring['inputs'][string], scope: Entry): 
   const [, each = '', index, bound = ''] = /^(.*) for (\w+) *<(.*)$/.exec(written) ?? [];
   if (index === undefined) return readRows('always', written, scope);
   const [value, limit] = [readExpression(each, scope, [index]), readExpression(bound, scope)];
-  return value && limit && { kind: 'range', value, index: variable(index), limit };
+  return value && limit && rangeOf(value, index, limit);
+}
+
+/** The longest range that is written out as rows. */
+const rowsMax = 256;
+
+/** Lists a range of a fixed length, because a recursion would keep its role from being partitioned. */
+function rangeOf(value: Expression, index: string, limit: Expression): Input {
+  if (limit.kind !== 'int' || limit.value < 1 || limit.value > rowsMax) {
+    return { kind: 'range', value, index: variable(index), limit };
+  }
+  const row = (at: number): Row => [substitute(value, new Map([[index, int(at)]]))];
+  return { kind: 'always', rows: Array.from({ length: limit.value }, (_, at) => row(at)) };
 }
 
 function readRows(kind: 'always' | 'initially', written: Rows, scope: Entry): Input | undefined {
