@@ -4,21 +4,11 @@
  *
  *     npx tsx bench/dfir.ts PROGRAM|PLAN... [--rounds 8] [--seconds 2] [--warmup 20]
  */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { loadBounded } from '../src/api/load.ts';
-import { defined } from '../src/base/assert.ts';
-import { ok } from '../src/base/result.ts';
 import { engineCache } from '../src/cli/input/dfir-engine.ts';
-import { readPlanOrProgram } from '../src/cli/input/read-plan.ts';
-import { localHost } from '../src/cli/terminal/measurement-host.ts';
 import { buildEngine } from '../src/dfir/build.ts';
-import { type CapacitySettings, measureCapacity } from '../src/measure/capacity.ts';
-import { compare } from '../src/measure/comparison.ts';
-import { defaultDeploymentOptions } from '../src/runtime/supervisor/deployment-options.ts';
 import { headerLines, tableLine } from './markdown-table.ts';
+import { compareSides, programIn } from './side-by-side.ts';
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -30,32 +20,11 @@ const { values, positionals } = parseArgs({
 });
 
 async function measure(file: string): Promise<void> {
-  const read = await readPlanOrProgram(file);
-  if (read.kind === 'err') throw new Error(`${file} cannot be read`);
-  const loaded =
-    read.value.kind === 'plan' ? ok(read.value.plan) : loadBounded(read.value.source, {});
-  if (loaded.kind === 'err') throw new Error(`${file} has errors`);
-  const { program } = loaded.value;
+  const program = await programIn(file);
   const built = await buildEngine(program, { cache: engineCache() });
   if (built.kind === 'err') throw new Error(JSON.stringify(built.error.diagnostic));
-  const folder = mkdtempSync(join(tmpdir(), 'compart-dfir-'));
-  const settings: CapacitySettings = {
-    share: null,
-    clients: null,
-    warmupMs: 1000 * Number(values.warmup),
-    windowMs: 1000 * Number(values.seconds),
-    rounds: Number(values.rounds),
-    budgetMs: 220_000,
-    measuresLatency: false,
-    deployment: { ...defaultDeploymentOptions, folder },
-    overrides: (name) => (name === 'dfir' ? { binaryOf: () => built.value.binary } : {}),
-  };
-  const host = localHost(new AbortController().signal, () => undefined);
-  const programs = new Map(['node', 'dfir'].map((name) => [name, program]));
-  const run = await measureCapacity(programs, settings, host);
-  rmSync(folder, { recursive: true });
-
-  const { ratio, sides, obstacles } = defined(compare(run, host.cores), 'a round is complete');
+  const engines = { node: {}, dfir: { binaryOf: () => built.value.binary } };
+  const { ratio, sides, obstacles } = await compareSides(program, engines, values);
   const busiest = [sides.original, sides.optimized].map(
     ({ capacity, bottleneck }) => `${(1e6 / capacity).toFixed(1)} µs (${bottleneck})`,
   );

@@ -1,0 +1,55 @@
+/** Measures two deployments of one program, which take turns under load (docs/bench.md). */
+
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { loadBounded } from '../src/api/load.ts';
+import { defined } from '../src/base/assert.ts';
+import { ok } from '../src/base/result.ts';
+import { readPlanOrProgram } from '../src/cli/input/read-plan.ts';
+import { localHost } from '../src/cli/terminal/measurement-host.ts';
+import type { Program } from '../src/ir/program.ts';
+import { type CapacitySettings, measureCapacity } from '../src/measure/capacity.ts';
+import { compare } from '../src/measure/comparison.ts';
+import {
+  type DeploymentOptions,
+  defaultDeploymentOptions,
+} from '../src/runtime/supervisor/deployment-options.ts';
+
+/** Reads a program, or the rewritten program of a plan. Throws if that fails. */
+export async function programIn(file: string): Promise<Program> {
+  const read = await readPlanOrProgram(file);
+  if (read.kind === 'err') throw new Error(`${file} cannot be read`);
+  const loaded =
+    read.value.kind === 'plan' ? ok(read.value.plan) : loadBounded(read.value.source, {});
+  if (loaded.kind === 'err') throw new Error(`${file} has errors`);
+  return loaded.value.program;
+}
+
+/**
+ * `sides` has the options of the two deployments, by name. The result calls the first `original`
+ * and the second `optimized`. The flags `seconds` and `warmup` are in seconds.
+ */
+export async function compareSides(
+  program: Program,
+  sides: Readonly<Record<string, Partial<DeploymentOptions>>>,
+  flags: Readonly<Record<'rounds' | 'seconds' | 'warmup', string>>,
+): Promise<NonNullable<ReturnType<typeof compare>>> {
+  const folder = mkdtempSync(join(tmpdir(), 'compart-sides-'));
+  const settings: CapacitySettings = {
+    share: null,
+    clients: null,
+    warmupMs: 1000 * Number(flags.warmup),
+    windowMs: 1000 * Number(flags.seconds),
+    rounds: Number(flags.rounds),
+    budgetMs: 220_000,
+    measuresLatency: false,
+    deployment: { ...defaultDeploymentOptions, folder },
+    overrides: (name) => defined(sides[name], 'a side'),
+  };
+  const host = localHost(new AbortController().signal, () => undefined);
+  const programs = new Map(Object.keys(sides).map((name) => [name, program]));
+  const run = await measureCapacity(programs, settings, host);
+  rmSync(folder, { recursive: true });
+  return defined(compare(run, host.cores), 'a round is complete');
+}
