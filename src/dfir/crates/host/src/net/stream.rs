@@ -25,7 +25,7 @@ pub struct Stream {
     bell: Arc<Bell>,
     waker: Waker,
     is_paused: bool,
-    /// A write has failed. The stream is then read to its end, even if it is paused.
+    /// A write has failed. Reading then continues until end of file, even if it is paused.
     is_broken: bool,
 }
 
