@@ -38,6 +38,7 @@ import { partitionDependencies } from './partition/dependencies/rule.ts';
 import { partitionPartial } from './partition/partial/rule.ts';
 import { partitionSealing } from './partition/sealing/rule.ts';
 import { relay } from './relay/rule.ts';
+import { replicateLattice } from './replicate/lattice/rule.ts';
 
 /** All rules. Passes and refinements are tried in this order. */
 export const rules: readonly Rule[] = [
@@ -61,6 +62,7 @@ export const rules: readonly Rule[] = [
   shareProxies,
   askQuorum,
   quorumFirst,
+  replicateLattice,
 
   // Equations, which expose places to cut a clause or a role.
   joinRigidLast,

@@ -33,8 +33,10 @@ import { functionKeys, instrument } from './extract/instrument.ts';
 import { factsOf, rateOf } from './extract/measured-facts.ts';
 import { stepsOf } from './extract/place.ts';
 import { checkedPrediction } from './extract/predict.ts';
+import { bestReplicaCount } from './extract/replica-count.ts';
 import type { Program } from './ir/program.ts';
 import { machinesOf } from './ir/size.ts';
+import { staleStores } from './ir/stale.ts';
 import { planProblems } from './plan/check.ts';
 import type { FrontierPoint, Objective, PlanDocument, UncheckedPlan } from './plan/document.ts';
 import { checkLaws } from './prove/lattice-laws.ts';
@@ -260,15 +262,26 @@ function adviceFor(
     const loaded = loadProgram({ ...request.source, text }, { set: request.set ?? {} });
     return loaded.kind === 'ok' ? loaded.value : null;
   };
-  const planOf = async (edited: Checked): Promise<UncheckedPlan | null> => {
+  const planOf = async (edited: Checked, routes = routeClients): Promise<UncheckedPlan | null> => {
     report(request, 'advise', 'the gain of an edit');
-    const silent = { ...request, source: edited.source, onProgress: () => undefined };
+    const silent = {
+      ...request,
+      source: edited.source,
+      routeClients: routes,
+      onProgress: () => undefined,
+    };
     const input = await measuredInput(edited, silent);
     if (input.kind === 'err') return null;
     const found = await candidateFinder(input.value, silent, solver)(Exclusions.withoutDoubted());
     return found.kind === 'ok' ? found.value.document : null;
   };
-  const options = { seed, functions, signal, routeClients };
+  const options = {
+    seed,
+    functions,
+    signal,
+    routeClients,
+    replicates: request.rules.some(replicates),
+  };
   return advise({ ...best, ...options, checked, profile, solver, load, planOf });
 }
 
@@ -280,17 +293,39 @@ function candidateFinder(
 ): (exclusions: Exclusions) => Promise<Result<Candidate, readonly Diagnostic[]>> {
   const searches = new Map<string, Result<Extractor, readonly Diagnostic[]>>();
   const best = async (exclusions: Exclusions, routeClients: boolean) => {
-    const bestWith = async (rules: readonly Rule[]) => {
-      const key = [routeClients, ...rules.map(({ name }) => name)].join();
+    const bestWith = async (rules: readonly Rule[], replicas: number) => {
+      const key = [
+        routeClients,
+        rules.some(replicates) && replicas,
+        ...rules.map(({ name }) => name),
+      ].join();
       const searched =
-        searches.get(key) ?? (await search(input, { ...request, rules, routeClients }, solver));
+        searches.get(key) ??
+        (await search(input, { ...request, rules, routeClients }, replicas, solver));
       searches.set(key, searched);
       return searched.kind === 'err' ? searched : ok(await searched.value(exclusions));
     };
+    const withBestPasses = async (rules: readonly Rule[], replicas: number) => {
+      const found = await bestWith(rules, replicas);
+      if (found.kind === 'err') return found;
+      return ok(
+        await onlyIfCheaper(found.value, { ...request, rules }, (fewer) =>
+          bestWith(fewer, replicas),
+        ),
+      );
+    };
     const rules = exclusions.rulesLeft(request.rules);
-    const found = await bestWith(rules);
-    if (found.kind === 'err') return found;
-    return ok(await onlyIfCheaper(found.value, { ...request, rules }, bestWith));
+    const twice = staleStores(input.program).length > 0 ? await bestWith(rules, 2) : null;
+    const steps = twice?.kind === 'ok' ? twice.value.saturated.normalized.steps : [];
+    if (!steps.some(({ rule }) => replicates(rule))) return withBestPasses(rules, 2);
+    const single = await withBestPasses(
+      rules.filter((rule) => !replicates(rule)),
+      1,
+    );
+    if (single.kind === 'err') return single;
+    return ok(
+      await bestReplicaCount(single.value, (count) => withBestPasses(rules, count), request.signal),
+    );
   };
   return async (exclusions) => {
     if (request.routeClients !== true) return best(exclusions, false);
@@ -303,6 +338,10 @@ function candidateFinder(
     const needsRoutes = routed.value.document.cost.routeClients === true;
     return needsRoutes || isBetter(fixed.value, routed.value, request) ? fixed : routed;
   };
+}
+
+function replicates(rule: Rule): boolean {
+  return rule.kind === 'program' && rule.replicates === true;
 }
 
 /**
@@ -327,6 +366,7 @@ function assumedBy(
 async function search(
   input: Input,
   request: OptimizeRequest,
+  replicas: number,
   solver: Solver,
 ): Promise<Result<Extractor, readonly Diagnostic[]>> {
   const { program: base, profile: original } = input;
@@ -357,6 +397,7 @@ async function search(
       certify: certifyStep,
       fits: (after) => machinesOf(after) <= (request.machinesMax ?? Number.POSITIVE_INFINITY),
       optimizesLatency: request.objective === 'latency',
+      replicas,
     },
     ...(request.signal === undefined ? {} : { signal: request.signal }),
     onProgress: (progress) => request.onProgress?.({ kind: 'progress', progress }),

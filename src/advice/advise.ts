@@ -25,6 +25,7 @@ import type { Solver } from '../smt/solver.ts';
 import type { Cause } from './cause.ts';
 import { type Diagnosis, diagnose } from './diagnose.ts';
 import { alternativesOf, type Headroom, headroomOf, isPartitionable } from './headroom.ts';
+import { adviseReplication } from './replication.ts';
 import { type Suspect, type Trial, type TrialContext, tryEdits } from './trials.ts';
 
 export interface AdviceInput extends TrialContext {
@@ -35,10 +36,12 @@ export interface AdviceInput extends TrialContext {
   readonly routeClients: boolean;
   /** Predicts the best plan if clients routed their own messages, or null if that gains little. */
   readonly ifClientsRouted: () => Promise<FrontierPoint | null>;
+  /** True if the rules of the request include replication. */
+  readonly replicates: boolean;
   readonly solver: Solver;
 }
 
-type Advice = Pick<PlanDocument, 'blocked' | 'diagnoses'>;
+type Advice = Pick<PlanDocument, 'blocked' | 'diagnoses' | 'replication'>;
 type Diagnoser = (leaf: Leaf) => Diagnosis | null;
 
 /** Returns the advice for an extracted plan. An interrupted job gets none. */
@@ -56,12 +59,24 @@ export async function advise(input: AdviceInput): Promise<Advice> {
     if (signal?.aborted === true) return none;
     diagnoses.push(roleDiagnosis(input, at(roles, index), leaf, diagnosisOf));
   }
+  const { notes, unblocked } = input.replicates
+    ? await adviseReplication(input)
+    : { notes: [], unblocked: null };
+  // A bound is only a fallback for a role without a remedy.
   const blocked = [
     ...(await blockedByClients(input, diagnosisOf)),
     ...(await blockedByProgram(input, diagnosisOf)),
-  ];
+  ].filter(({ basis, role }) => basis !== 'bound' || role !== unblocked?.role);
+  if (unblocked !== null) {
+    const { role, cause, ...remedy } = unblocked;
+    blocked.push({ ...(await entryOf(input, { role, cause }, 'prediction', remedy)), ...remedy });
+  }
   if (signal?.aborted === true) return none;
-  return { blocked: sortedBy(blocked, ({ gainIfUnblocked }) => -gainIfUnblocked), diagnoses };
+  return {
+    blocked: sortedBy(blocked, ({ gainIfUnblocked }) => -gainIfUnblocked),
+    diagnoses,
+    ...(notes.length === 0 ? {} : { replication: notes }),
+  };
 }
 
 function roleDiagnosis(

@@ -10,6 +10,7 @@ import type { LoadProfile } from '../plan/load-profile.ts';
 import { RATE_MIN } from '../rewrite/rule.ts';
 import type { Obligation } from '../smt/obligation.ts';
 import type { Checked } from '../syntax/load.ts';
+import { flagNames } from '../syntax/parse/parser.ts';
 import type { Edit } from './edits.ts';
 
 /** The rules whose conditions the advice explains in terms of the source. */
@@ -69,7 +70,7 @@ export function quoted({ checked, component }: Subject, name: string): string {
 
 const wordsOf = memoized(
   ({ text }: { readonly text: string }): ReadonlySet<string> =>
-    new Set([...(text.match(/\w+/g) ?? []), 'reliable', 'lossy', 'duplicating', 'ordered', 'bag']),
+    new Set([...(text.match(/\w+/g) ?? []), ...flagNames]),
 );
 
 /** Checks that a message has no clause id, and quotes no name that a rewrite generated. */

@@ -47,7 +47,7 @@ export function flagWord(
   );
   if (flag === 'ordered' || flag === 'bag') return words.find(({ name }) => name === flag);
   if (words.some(({ name }) => name === flag)) return undefined;
-  return words.find(({ name }) => name !== 'ordered' && name !== 'bag');
+  return words.find(({ name }) => ['reliable', 'lossy', 'duplicating'].includes(name));
 }
 
 /** Gives up one guarantee of a channel, and keeps the others. */
@@ -164,4 +164,18 @@ function removal({ source: { text } }: Checked, { start, end }: Span): Replaceme
 
 function lastFirst(replacements: readonly Replacement[]): readonly Replacement[] {
   return sortedBy(replacements, ({ start }) => -start);
+}
+
+/** Returns the span of a channel's whole declaration. */
+export function channelSpan(checked: Checked, channel: string): Span {
+  const item = astOf(checked).items.find(
+    (each) => each.kind === 'channel' && each.name.text === channel,
+  );
+  return defined(item, 'every channel is declared').span;
+}
+
+/** Declares channels as `stale`. */
+export function staleFlags(checked: Checked, channels: readonly string[]): readonly Replacement[] {
+  const ends = channels.map((name) => channelSpan(checked, name).end);
+  return lastFirst(ends.map((end) => ({ start: end, end, text: ' stale' })));
 }

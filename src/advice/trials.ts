@@ -28,7 +28,7 @@ export interface TrialContext {
   /** Loads an edited text with the options of the original. Returns null if it has errors. */
   readonly load: (text: string) => Checked | null;
   /** Returns the best plan of an edited program for the same request, or null if that fails. */
-  readonly planOf: (edited: Checked) => Promise<UncheckedPlan | null>;
+  readonly planOf: (edited: Checked, routeClients?: boolean) => Promise<UncheckedPlan | null>;
 }
 
 /** A cause of a role's limit. */

@@ -9,7 +9,7 @@
  */
 
 import { at } from '../base/assert.ts';
-import type { ClauseKind } from '../ir/clause.ts';
+import { type ClauseKind, namesReadBy } from '../ir/clause.ts';
 import { constantIn } from '../ir/constant.ts';
 import { printClause } from '../ir/print/clause.ts';
 import { type Column, printType } from '../ir/type.ts';
@@ -19,7 +19,7 @@ import { intSort, type Sort } from '../smt/sort.ts';
 import { type Aggregation, messageSorts } from './clause.ts';
 import { all, type Fact, type FactSet, mentions, some } from './logic.ts';
 import { type Claim, covered, demand, type Premise, type Proof } from './proof.ts';
-import { type Derivation, namesReadBy, relationNamed, type Tick, union } from './tick.ts';
+import { type Derivation, relationNamed, type Tick, union } from './tick.ts';
 
 /** A value for each partition of a role. An unpartitioned role ignores the argument. */
 export type PerPartition<T> = (partition: Term) => T;

@@ -5,6 +5,7 @@
  */
 
 import { at } from '../base/assert.ts';
+import { namesReadBy } from '../ir/clause.ts';
 import type { Channel, Role } from '../ir/program.ts';
 import { and, equal, equalAll, falsity, iff, implies, not, or } from '../smt/build.ts';
 import type { Formula } from '../smt/formula.ts';
@@ -27,7 +28,6 @@ import {
   clausesOf,
   type Derivation,
   hasLattice,
-  namesReadBy,
   sentBy,
   Tick,
   union,

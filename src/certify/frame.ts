@@ -4,6 +4,7 @@
  */
 
 import { canonicalJson } from '../base/digest.ts';
+import { namesReadBy } from '../ir/clause.ts';
 import { printExpression } from '../ir/print/expression.ts';
 import type { Channel, Program, Role } from '../ir/program.ts';
 import { baseRole, channelNamed, relationsIn, roleNamed } from '../ir/schema.ts';
@@ -12,7 +13,7 @@ import { sameTypes } from './compare.ts';
 import { equivalent } from './product.ts';
 import { covered, demand } from './proof.ts';
 import { type Accounted, imagesOf, type Step } from './rewrite.ts';
-import { namesReadBy, sentBy } from './tick.ts';
+import { sentBy } from './tick.ts';
 
 /** Checks the declarations and the roles that the argument has not accounted for. */
 export function checkFrame(step: Step, accounted: Accounted): void {
@@ -155,7 +156,7 @@ function checkChannel(step: Step, name: string, accounted: Accounted): void {
 }
 
 function flagsOf({ flags }: Channel): string {
-  return [flags.lossy, flags.duplicating, flags.ordered, flags.bag].join();
+  return [flags.lossy, flags.duplicating, flags.ordered, flags.bag, flags.stale].join();
 }
 
 function routeOf(program: Program, { route, columns, to }: Channel): string {

@@ -5,7 +5,7 @@
  */
 
 import { volatile } from '../ir/build.ts';
-import type { Clause } from '../ir/clause.ts';
+import { type Clause, namesReadBy } from '../ir/clause.ts';
 import { eventRelations, isEventClause } from '../ir/events.ts';
 import type { Channel, Program, Role } from '../ir/program.ts';
 import { channelNamed, inboundChannels, roleNamed, visibleIn } from '../ir/schema.ts';
@@ -13,7 +13,7 @@ import { partitionsOf } from '../ir/size.ts';
 import { product } from './product.ts';
 import { covered, demand } from './proof.ts';
 import { type Accounted, oldChannel, onlyImageOf, type Step } from './rewrite.ts';
-import { clausesOf, namesReadBy, sentBy } from './tick.ts';
+import { clausesOf, sentBy } from './tick.ts';
 
 /** The argument for fusing two roles. The channels that the step removes become relations. */
 export function fusion(step: Step, firstName: string, secondName: string): Accounted {

@@ -7,7 +7,7 @@
 import { at, defined } from '../base/assert.ts';
 import { memoized } from '../base/memoized.ts';
 import { now } from '../ir/build.ts';
-import type { Clause } from '../ir/clause.ts';
+import { type Clause, namesReadBy } from '../ir/clause.ts';
 import { constantIn } from '../ir/constant.ts';
 import { keyColumn, keyExpression } from '../ir/partition-key.ts';
 import { printExpression } from '../ir/print/expression.ts';
@@ -26,7 +26,6 @@ import {
   determines,
   hasLattice,
   isRead,
-  namesReadBy,
   relationNamed,
   type Tick,
   union,

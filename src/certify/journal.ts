@@ -7,7 +7,7 @@
 
 import { at } from '../base/assert.ts';
 import { reachable } from '../base/graph.ts';
-import { mayAddressSelf } from '../ir/clause.ts';
+import { mayAddressSelf, namesReadBy } from '../ir/clause.ts';
 import type { Role } from '../ir/program.ts';
 import { baseRole, inboundChannels } from '../ir/schema.ts';
 import { printType } from '../ir/type.ts';
@@ -23,7 +23,7 @@ import { all, arbitrary, type FactSet, some } from './logic.ts';
 import { relatedTicks, sameState } from './product.ts';
 import { covered, demand, type Premise } from './proof.ts';
 import { type Accounted, addedChannels, cutOf, oldChannel, type Step } from './rewrite.ts';
-import { clausesOf, namesReadBy, relationNamed, sentBy, type Tick, usesRelation } from './tick.ts';
+import { clausesOf, relationNamed, sentBy, type Tick, usesRelation } from './tick.ts';
 import type { JournalNames } from './witness.ts';
 
 const { and, iff, implies, not, or } = smt;

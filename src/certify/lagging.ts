@@ -9,7 +9,7 @@
 
 import { reachable } from '../base/graph.ts';
 import { plain } from '../ir/build.ts';
-import type { Clause } from '../ir/clause.ts';
+import { type Clause, isPersist, namesReadBy } from '../ir/clause.ts';
 import { type Expression, substitute } from '../ir/expression.ts';
 import { printClause } from '../ir/print/clause.ts';
 import type { Channel, Program, Role } from '../ir/program.ts';
@@ -28,7 +28,6 @@ import {
   clausesOf,
   hasLattice,
   isRead,
-  namesReadBy,
   relationNamed,
   type Tick,
   union,
@@ -226,15 +225,6 @@ function patternOf(clause: Clause): readonly string[] | null {
   if (only?.kind !== 'atom' || others.length > 0 || isAggregating(clause)) return null;
   const names = only.atom.args.flatMap((arg) => (arg.kind === 'variable' ? arg.name : []));
   return new Set(names).size === only.atom.args.length ? names : null;
-}
-
-function isPersist(clause: Clause): boolean {
-  const names = valuesOf(clause).map((value) => (value.kind === 'variable' ? value.name : ''));
-  return (
-    clause.kind === 'next' &&
-    namesReadBy(clause)[0] === clause.head.relation &&
-    patternOf(clause)?.join() === names.join()
-  );
 }
 
 function persists(role: Role, name: string): boolean {

@@ -4,6 +4,7 @@
  */
 
 import { at } from '../base/assert.ts';
+import { namesReadBy } from '../ir/clause.ts';
 import { variablesOf } from '../ir/expression.ts';
 import type { Channel, Role } from '../ir/program.ts';
 import { baseRole, roleNamed } from '../ir/schema.ts';
@@ -15,7 +16,7 @@ import { all, arbitrary, type FactSet, some, sortsOf } from './logic.ts';
 import { covered, demand } from './proof.ts';
 import { type Accounted, demandedMessages, oldChannel, onlyImageOf, type Step } from './rewrite.ts';
 import { type Absorbed, dominatedBy, plainFacts, Thinning } from './thinning.ts';
-import { clausesOf, type Derivation, hasLattice, namesReadBy, Tick, union } from './tick.ts';
+import { clausesOf, type Derivation, hasLattice, Tick, union } from './tick.ts';
 import type { DerivedOnce, Orders, SentIfBest, SentOnce } from './witness.ts';
 
 /** The argument for a role that does not derive the facts of its record again. */

@@ -4,12 +4,13 @@
  */
 
 import { reachable } from '../base/graph.ts';
+import { namesReadBy } from '../ir/clause.ts';
 import { roleNamed } from '../ir/schema.ts';
 import { everything, sameRelation } from './compare.ts';
 import { relatedTicks, sameOutputs, sameState } from './product.ts';
 import { covered, demand } from './proof.ts';
 import { type Accounted, onlyImageOf, type Step } from './rewrite.ts';
-import { clausesOf, namesReadBy, relationNamed, Tick, usesRelation } from './tick.ts';
+import { clausesOf, relationNamed, Tick, usesRelation } from './tick.ts';
 import type { Sharing } from './witness.ts';
 
 /** Shows that the plan's `kept` holds the facts of both `kept` and `removed` of the original. */

@@ -6,7 +6,7 @@
 
 import { at } from '../base/assert.ts';
 import { canonicalJson } from '../base/digest.ts';
-import { atomOf, type Clause } from '../ir/clause.ts';
+import { atomOf, type Clause, namesReadBy } from '../ir/clause.ts';
 import { printClause } from '../ir/print/clause.ts';
 import type { Program, Role } from '../ir/program.ts';
 import { renameRelations } from '../ir/rename.ts';
@@ -21,7 +21,7 @@ import { covered, demand } from './proof.ts';
 import { internalRole } from './redundancy.ts';
 import { type Accounted, addedChannels, oldChannel, onlyImageOf, type Step } from './rewrite.ts';
 import { dominatedBy } from './thinning.ts';
-import { clausesOf, hasLattice, namesReadBy, relationNamed, Tick, union } from './tick.ts';
+import { clausesOf, hasLattice, relationNamed, Tick, union } from './tick.ts';
 import type { SlowPath } from './witness.ts';
 
 export function slowPath(step: Step, witness: SlowPath): Accounted {

@@ -24,6 +24,7 @@ import { partition, split } from './product.ts';
 import { Mismatch, NotCovered, Proof, type StepCertificate } from './proof.ts';
 import { protocol } from './protocol/argument.ts';
 import { derivedOnce, sentIfBest, sentOnce } from './redundancy.ts';
+import { replicated } from './replication.ts';
 import type { Accounted, Step } from './rewrite.ts';
 import { sharing } from './sharing.ts';
 import { slowPath } from './slow-path.ts';
@@ -102,5 +103,6 @@ function argue(step: Step): Accounted {
     .with({ kind: 'sharing' }, (names) => sharing(step, names))
     .with({ kind: 'fusion' }, ({ first, second }) => fusion(step, first, second))
     .with({ kind: 'tree' }, (names) => tree(step, names))
+    .with({ kind: 'replicated' }, (names) => replicated(step, names))
     .exhaustive();
 }

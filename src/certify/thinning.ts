@@ -9,7 +9,7 @@
 
 import { at } from '../base/assert.ts';
 import { reachable } from '../base/graph.ts';
-import type { Clause, ClauseKind } from '../ir/clause.ts';
+import { type Clause, type ClauseKind, namesReadBy } from '../ir/clause.ts';
 import type { Program, Role } from '../ir/program.ts';
 import { relationsIn } from '../ir/schema.ts';
 import { type Column, printType, type Type } from '../ir/type.ts';
@@ -34,7 +34,6 @@ import {
   clausesOf,
   type Derivation,
   hasLattice,
-  namesReadBy,
   relationNamed,
   sentBy,
   Tick,

@@ -7,7 +7,7 @@ import { defined } from '../base/assert.ts';
 import { sha256 } from '../base/digest.ts';
 import { reachable } from '../base/graph.ts';
 import { memoized } from '../base/memoized.ts';
-import { atomsOf, type Clause, type ClauseKind } from '../ir/clause.ts';
+import { type Clause, type ClauseKind, namesReadBy } from '../ir/clause.ts';
 import { eventRelations, isEventClause } from '../ir/events.ts';
 import { printClause } from '../ir/print/clause.ts';
 import type { Dependency, Program, Relation, Role } from '../ir/program.ts';
@@ -254,14 +254,6 @@ export function hasDelays({ clauses }: Role): boolean {
 
 export function hasLattice(columns: readonly Column[]): boolean {
   return columns.some(({ type }) => type.kind === 'lattice');
-}
-
-/** Returns the names in a clause's body and in the defaults of its aggregates. */
-export function namesReadBy(clause: Clause): readonly string[] {
-  const groups = clause.head.args.flatMap((arg) =>
-    arg.kind === 'aggregate' && arg.fallback !== null ? [arg.fallback.over] : [],
-  );
-  return [...atomsOf(clause), ...groups].map(({ relation }) => relation);
 }
 
 export function isRead(role: Role, name: string): boolean {

@@ -7,6 +7,7 @@
 import { at } from '../base/assert.ts';
 import { reachable } from '../base/graph.ts';
 import { binary, call } from '../ir/build.ts';
+import { namesReadBy } from '../ir/clause.ts';
 import { int, variable } from '../ir/expression.ts';
 import type { Channel, Role } from '../ir/program.ts';
 import { baseRole, roleNamed, visibleIn } from '../ir/schema.ts';
@@ -32,7 +33,6 @@ import {
   clausesOf,
   type Derivation,
   hasLattice,
-  namesReadBy,
   relationNamed,
   sentBy,
   Tick,

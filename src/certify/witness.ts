@@ -183,6 +183,12 @@ const argument: z.ZodType<Argument> = z.discriminatedUnion('kind', [
     pause: name,
   }),
   journal,
+  names('role', 'table').extend({
+    kind: z.literal('replicated'),
+    replicas: z.int().positive(),
+    inputs: list(names('of', 'assigned')),
+    state: list(names('of', 'delta', 'dirty', 'due', 'gossip')),
+  }),
   z.object({ kind: z.literal('partition'), keys }),
   z.object({
     kind: z.literal('protocol'),
@@ -216,6 +222,7 @@ export type Argument =
   | BroadcastTree
   | ProtocolWitness
   | JournalNames
+  | Replicated
   | { readonly kind: 'partition'; readonly keys: Keys };
 
 /** The role loses clauses that never fire, or whose results nothing observes. */
@@ -431,6 +438,18 @@ export interface JournalNames extends Names<'writes' | 'written' | 'applied' | '
   readonly header: JournalPart;
   /** What an entry holds: the facts of `of` at the sender, which become `taken` at the receiver. */
   readonly crossings: readonly (JournalPart & Names<'of' | 'size' | 'receivedCount' | 'taken'>)[];
+}
+
+/** The writes to `of` wait in `delta`. Their key is `dirty` until it is `due` to be sent on `gossip`. */
+export type GossipNames = Names<'of' | 'delta' | 'dirty' | 'due' | 'gossip'>;
+
+/** The generated names of a replicated store. The static relation `table` lists the replicas. */
+export interface Replicated extends Names<'role' | 'table'> {
+  readonly kind: 'replicated';
+  readonly replicas: number;
+  /** `assigned` holds each message of the channel `of`, with the replica that takes it. */
+  readonly inputs: readonly Names<'of' | 'assigned'>[];
+  readonly state: readonly GossipNames[];
 }
 
 /** A column of every fact of a role's relation, or of every message that the role receives. */

@@ -1,5 +1,7 @@
 /** Compiles one role of a checked program to the `NodeCode` that its processes run (ADR 6). */
+
 import { defined, invariant } from '../base/assert.ts';
+import { isPersist } from '../ir/clause.ts';
 import { constantIn } from '../ir/constant.ts';
 import type { Expression } from '../ir/expression.ts';
 import type { Program, Role } from '../ir/program.ts';
@@ -7,7 +9,6 @@ import { roleNamed } from '../ir/schema.ts';
 import { compileExpression, type ExpressionScope, type Frame } from './closures/expression.ts';
 import { type VariableTable, variableTable } from './closures/join.ts';
 import { compileKernel, moduleOf, type RoleSource } from './codegen/compile-kernel.ts';
-import { isPersist } from './codegen/plan/role-plan.ts';
 import { EMPTY, FactSet, type Merging } from './fact-set.ts';
 import { type ExternalFunctions, functionTable, scopeOf } from './functions.ts';
 import { withoutLatchGuards } from './latches.ts';

@@ -6,9 +6,8 @@
  * their first round (ADR 9). Such a guard is always true afterwards, but it keeps the code generator
  * from inlining views, and with that from generating fast paths.
  */
-import type { Clause, Literal } from '../ir/clause.ts';
+import { type Clause, isPersist, type Literal } from '../ir/clause.ts';
 import type { Role } from '../ir/program.ts';
-import { isPersist } from './codegen/plan/role-plan.ts';
 
 export interface Specialization {
   /** The relations that must all be carried before `role` may replace the original. */

@@ -134,6 +134,14 @@ export function readsOf(clause: Clause): readonly string[] {
   return atomsOf(clause).map((atom) => atom.relation);
 }
 
+/** Returns the names in a clause's body and in the defaults of its aggregates. */
+export function namesReadBy(clause: Clause): readonly string[] {
+  const groups = clause.head.args.flatMap((arg) =>
+    arg.kind === 'aggregate' && arg.fallback !== null ? [arg.fallback.over] : [],
+  );
+  return [...atomsOf(clause), ...groups].map(({ relation }) => relation);
+}
+
 /** Returns true for `min` and `max`, which compare their expressions lexicographically. */
 export function isMinOrMax(argument: HeadArgument): boolean {
   return argument.kind === 'aggregate' && ['min', 'max'].includes(argument.aggregate);
@@ -156,4 +164,18 @@ export function mayAddressSelf({ head: { destination }, body }: Clause): boolean
     if (test?.kind !== 'binary' || test.operator !== '!=') return false;
     return isOther(test.left, test.right) || isOther(test.right, test.left);
   });
+}
+
+/** Checks whether a clause is `r(x, ..) :+ r(x, ..)`, which keeps every fact. */
+export function isPersist({ kind, head, body: [only, ...others] }: Clause): boolean {
+  if (kind !== 'next' || only?.kind !== 'atom' || others.length > 0) return false;
+  const names = only.atom.args.map((arg) => (arg.kind === 'variable' ? arg.name : null));
+  return (
+    only.atom.relation === head.relation &&
+    new Set(names).size === names.length &&
+    head.args.every(
+      (arg, index) =>
+        arg.kind === 'plain' && arg.value.kind === 'variable' && arg.value.name === names[index],
+    )
+  );
 }

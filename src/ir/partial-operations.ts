@@ -26,7 +26,8 @@ export function undefinedCase(
     if (operator === '/' || operator === '%') {
       return isNonZero(program, right) ? null : `\`${operator}\` divides by zero`;
     }
-    return ['+', '-', '*'].includes(operator) ? `\`${operator}\` overflows` : null;
+    const isSmall = magnitudeMax(of) <= Number.MAX_SAFE_INTEGER;
+    return ['+', '-', '*'].includes(operator) && !isSmall ? `\`${operator}\` overflows` : null;
   }
   const called = program.functions.find(({ name }) => of.kind === 'call' && name === of.function);
   // All other built-in functions are total.
@@ -45,4 +46,13 @@ export function isPartialLiteral(program: Program, literal: Literal): boolean {
 function isNonZero({ parameters }: Program, of: Expression): boolean {
   if (of.kind === 'int') return of.value !== 0;
   return of.kind === 'parameter' && parameters.some((p) => p.name === of.name && p.value !== 0);
+}
+
+/** Bounds the magnitude of arithmetic on constants and remainders. Anything else is unbounded. */
+function magnitudeMax(of: Expression): number {
+  if (of.kind === 'int') return Math.abs(of.value);
+  if (of.kind !== 'binary') return Number.POSITIVE_INFINITY;
+  const [left, right] = [magnitudeMax(of.left), magnitudeMax(of.right)];
+  if (of.operator === '%') return right;
+  return of.operator === '*' ? left * right : left + right;
 }

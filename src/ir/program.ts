@@ -112,6 +112,8 @@ export interface ChannelFlags {
   readonly ordered: boolean;
   /** Repeated facts count when histories are compared. Otherwise only the first arrival counts. */
   readonly bag: boolean;
+  /** An output to clients may be computed from state that misses recent writes (ADR 41). */
+  readonly stale?: true;
 }
 
 export interface Channel {

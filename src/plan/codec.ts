@@ -175,6 +175,7 @@ const schema: z.ZodType<PlanDocument> = z.object({
   // Earlier versions wrote plans without advice.
   blocked: z.array(blocked).default([]),
   diagnoses: z.array(diagnosis).default([]),
+  replication: z.array(z.string()).exactOptional(),
   certificate,
 });
 

@@ -4,8 +4,9 @@ import type { Expression } from '../ir/expression.ts';
 import { printClause } from '../ir/print/clause.ts';
 import { printExpression } from '../ir/print/expression.ts';
 import type { Channel, Program } from '../ir/program.ts';
-import { channelNamed, inboundChannels } from '../ir/schema.ts';
+import { channelNamed, inboundChannels, roleNamed } from '../ir/schema.ts';
 import { membersOf, partitionsOf } from '../ir/size.ts';
+import { typeOf } from '../ir/typing.ts';
 import type {
   BrokenDependencyText,
   Deployment,
@@ -52,7 +53,7 @@ export function commandKey(
 ): readonly string[] {
   const received = channels.filter(({ to, introduced }) => to === name && !introduced);
   const routed = partitionKey.filter((key) =>
-    received.some(({ route }) => route.split(/\W+/).includes(key)),
+    received.some(({ route }) => route.split(/\W+/).includes(key) || route.includes(`(${key})`)),
   );
   return routed.length > 0 ? routed : partitionKey;
 }
@@ -82,13 +83,15 @@ function routeText(program: Program, channel: Channel): string {
   const [only] = channel.route;
   const text = channel.route.map(printExpression).join(', ');
   const isSingleInteger =
-    channel.route.length === 1 && only !== undefined && isInteger(channel, only);
-  return `member, ${isSingleInteger ? text : `hash(${text})`} mod ${partitions}`;
+    channel.route.length === 1 && only !== undefined && isInteger(program, channel, only);
+  const integer = only?.kind === 'binary' ? `(${text})` : text;
+  return `member, ${isSingleInteger ? integer : `hash(${text})`} mod ${partitions}`;
 }
 
-function isInteger(channel: Channel, key: Expression): boolean {
-  const column = channel.columns.find((each) => key.kind === 'variable' && each.name === key.name);
-  return column?.type.kind === 'int';
+function isInteger(program: Program, { columns, to }: Channel, key: Expression): boolean {
+  const role = roleNamed(program, to);
+  const types = new Map(columns.map(({ name, type }) => [name, type]));
+  return role !== undefined && typeOf(key, { program, role, types })?.kind === 'int';
 }
 
 /** Says where the two facts that break a declared dependency occurred. */

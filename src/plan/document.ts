@@ -51,6 +51,8 @@ export interface PlanDocument {
   readonly blocked: readonly BlockedRewrite[];
   /** For each role of the plan, why it is not divided further. Empty after an interrupt. */
   readonly diagnoses: readonly RoleDiagnosis[];
+  /** Sentences on how lattice state is replicated, or why it is not. Absent if there is none. */
+  readonly replication?: readonly string[];
 }
 
 /** A part of the original program that prevents a rewrite. */

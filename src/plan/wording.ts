@@ -29,12 +29,14 @@ export function proofText({ trace }: PlanDocument): string {
 /** Names a blocked rewrite and its gain. */
 export function blockedHeading({ cost }: PlanDocument, blocked: BlockedRewrite): string {
   const { rule, role, basis, gainIfUnblocked, machines, option, togetherWith = [] } = blocked;
-  const what = `${rule.startsWith('partition/') ? 'Partitioning' : 'Splitting'} ${role}`;
+  const dividing = rule.startsWith('partition/') ? 'Partitioning' : 'Splitting';
+  const what = `${rule.startsWith('replicate/') ? 'Replicating' : dividing} ${role}`;
   const gain = `${gainIfUnblocked.toFixed(2)}x`;
   const isOver = machines > (cost.machinesMax ?? machines);
   const size = `on ${counted(machines, 'machine')}${isOver ? ' (over the limit)' : ''}`;
   if (basis === 'prediction') {
-    return `${what}, with ${option ?? 'the edit below'}: ${gain} predicted ${size}`;
+    const both = option !== undefined && blocked.edits !== undefined ? ' and the edit below' : '';
+    return `${what}, with ${option ?? 'the edit below'}${both}: ${gain} predicted ${size}`;
   }
   const names = togetherWith.map((other) => (other === role ? `the rest of ${role}` : other));
   const others = names.length === 0 ? '' : ` along with ${names.join(' and ')}`;

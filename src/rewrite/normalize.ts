@@ -151,7 +151,7 @@ function* candidatesIn(
   { rules, facts = NO_FACTS }: NormalizeOptions,
 ): Iterable<Candidate> {
   for (const rule of rules) {
-    for (const { at, change, after, summary } of rule.choose(before)) {
+    for (const { at, change, after, summary } of rule.choose(before, facts)) {
       const key = JSON.stringify([rule.name, summary]);
       // Lemmas describe the original relations, which a pass may move or remove.
       const match = { before, after: { ...after, lemmas: [] }, change, facts };

@@ -35,6 +35,8 @@ export interface ProgramFacts {
   readonly fits: (after: Program) => boolean;
   /** Whether the objective is latency. */
   readonly optimizesLatency: boolean;
+  /** The number of replicas that this search gives to state with stale reads. */
+  readonly replicas: number;
 }
 
 /** No measurements and no machine limit. */
@@ -47,4 +49,5 @@ export const NO_FACTS: ProgramFacts = {
   certify: null,
   fits: () => true,
   optimizesLatency: false,
+  replicas: 2,
 };

@@ -236,12 +236,14 @@ export interface PassDefinition<Change> {
    *   its plans have too many states to model-check, or the cost model cannot predict its benefit.
    */
   readonly taken: 'if-cheaper' | 'if-needed' | 'on-request';
+  /** True if the result depends on `facts.replicas`. The search then runs for several numbers. */
+  readonly replicates?: true;
   readonly theorem: string;
   /**
    * Proposes candidates. It must be pure and yield finitely many, in a deterministic order.
    * Applying the pass repeatedly must reach a program for which it proposes nothing.
    */
-  readonly choose: (program: Program) => Iterable<PassProposal<Change>>;
+  readonly choose: (program: Program, facts?: ProgramFacts) => Iterable<PassProposal<Change>>;
   readonly where: readonly PassCondition<Change>[];
   /** Tells the certificate checker why the match is a refinement. The checker does not trust it. */
   readonly witness: (match: PassMatch<Change>) => Argument;

@@ -106,7 +106,7 @@ export interface RoleItem {
   readonly span: Span;
 }
 
-export type FlagName = 'reliable' | 'lossy' | 'duplicating' | 'ordered' | 'bag';
+export type FlagName = 'reliable' | 'lossy' | 'duplicating' | 'ordered' | 'bag' | 'stale';
 
 export interface ChannelItem {
   readonly kind: 'channel';

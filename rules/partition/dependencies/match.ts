@@ -4,6 +4,13 @@ import {
   type FunctionSearch,
   functionPolicies,
 } from '../../../src/analysis/partitioning/key-functions.ts';
+import { at } from '../../../src/base/assert.ts';
+import { canonicalJson } from '../../../src/base/digest.ts';
+import { binary, call } from '../../../src/ir/build.ts';
+import { type Expression, int } from '../../../src/ir/expression.ts';
+import { keyColumn } from '../../../src/ir/partition-key.ts';
+import { visibleIn } from '../../../src/ir/schema.ts';
+import { typeOf } from '../../../src/ir/typing.ts';
 import type { ComponentView } from '../../../src/rewrite/component-view.ts';
 import type { Policy } from '../../../src/rewrite/language.ts';
 import type { Proposal, Site } from '../../../src/rewrite/rule.ts';
@@ -21,7 +28,7 @@ export function* functionPartitionings(site: Site): Iterable<Proposal> {
   const component = asComponent(view);
   const found = functionPolicies(component, undefined, limits);
   const proposed = found.policies.length > 0 ? found.policies : plausibleFunctions(view, found);
-  for (const policy of proposed) {
+  for (const policy of proposed.map((each) => asGrid(view, each) ?? each)) {
     const text = printPolicy(view, policy);
     yield { kind: 'partition', policy, summary: `partitions its facts by ${text}` };
   }
@@ -36,4 +43,47 @@ function plausibleFunctions(
   );
   if (functions.length === 0) return [];
   return [{ ...plausiblePolicy(view), ...Object.fromEntries(functions) }];
+}
+
+/** The number of rows of a grid. It is a prime, so that keys with a stride use all rows. */
+const ROWS = 65_521;
+
+/**
+ * Rewrites a key `(e % n, k)` as the integer `k * n + e % n`, or returns null for any other key. The
+ * n shares of one `k`, such as its replicas, then go to consecutive partitions. A hash of the pair
+ * would put some of them on the same one.
+ */
+function asGrid({ program, role }: ComponentView, policy: Policy): Policy | null {
+  const keys = Object.values(policy);
+  if (keys.some((key) => key.length !== 2)) return null;
+  const [remainder] = keys.flatMap((key) =>
+    key.flatMap((term, position) =>
+      typeof term !== 'number' &&
+      term.kind === 'binary' &&
+      term.operator === '%' &&
+      term.right.kind === 'int'
+        ? [{ position, width: term.right }]
+        : [],
+    ),
+  );
+  if (remainder === undefined) return null;
+  const { position, width } = remainder;
+  const entries = Object.entries(policy).map(([name, key]) => {
+    const terms = key.map((term) => (typeof term === 'number' ? keyColumn(term) : term));
+    const columns = visibleIn(program, role).get(name)?.columns ?? [];
+    const types = new Map(columns.map(({ type }, index) => [`#${index}`, type]));
+    const below = (term: Expression, bound: Expression): Expression => {
+      if (
+        term.kind === 'binary' &&
+        term.operator === '%' &&
+        canonicalJson(term.right) === canonicalJson(bound)
+      )
+        return term;
+      const isInteger = typeOf(term, { program, role, types })?.kind === 'int';
+      return binary(isInteger ? term : call('hash', term), '%', bound);
+    };
+    const row = binary(below(at(terms, 1 - position), int(ROWS)), '*', width);
+    return [name, [binary(row, '+', below(at(terms, position), width))]];
+  });
+  return Object.fromEntries(entries);
 }

@@ -7,7 +7,7 @@
  * - The generated clauses give them the right inputs at the right time (`induction.ts`).
  */
 
-import type { Clause } from '../../ir/clause.ts';
+import { type Clause, namesReadBy } from '../../ir/clause.ts';
 import { partitionsOf } from '../../ir/size.ts';
 import * as smt from '../../smt/build.ts';
 import { intSort } from '../../smt/sort.ts';
@@ -25,15 +25,7 @@ import { all } from '../logic.ts';
 import { mayDerive, senderExists } from '../product.ts';
 import { covered, demand } from '../proof.ts';
 import { type Accounted, addedChannels, oldChannel, type Step } from '../rewrite.ts';
-import {
-  hasDelays,
-  hasLattice,
-  isRead,
-  namesReadBy,
-  relationNamed,
-  sentBy,
-  usesRelation,
-} from '../tick.ts';
+import { hasDelays, hasLattice, isRead, relationNamed, sentBy, usesRelation } from '../tick.ts';
 import type { ProtocolWitness } from '../witness.ts';
 import { barrierSpecification } from './barrier.ts';
 import { barrierHints } from './barrier-invariants.ts';

@@ -4,6 +4,7 @@
  */
 
 import { at } from '../../base/assert.ts';
+import { namesReadBy } from '../../ir/clause.ts';
 import { eventRelations } from '../../ir/events.ts';
 import { channelNamed } from '../../ir/schema.ts';
 import { and, equal, iff, implies, not, or, truth } from '../../smt/build.ts';
@@ -14,7 +15,7 @@ import { everything, PARTITION, sameRelation } from '../compare.ts';
 import { all, type Fact, type FactSet, some } from '../logic.ts';
 import { partitionOf } from '../product.ts';
 import { covered, demand } from '../proof.ts';
-import { type Derivation, namesReadBy, sentBy, type Tick, union } from '../tick.ts';
+import { type Derivation, sentBy, type Tick, union } from '../tick.ts';
 import type { StreamNames } from '../witness.ts';
 import type { Layout, Ticks } from './layout.ts';
 import { isSilentInRounds } from './recovery.ts';

@@ -5,7 +5,7 @@
  */
 
 import { at } from '../../base/assert.ts';
-import type { Clause, ClauseKind } from '../../ir/clause.ts';
+import { type Clause, type ClauseKind, namesReadBy } from '../../ir/clause.ts';
 import { baseRole } from '../../ir/schema.ts';
 import { and, boolean, iff, implies, not, or } from '../../smt/build.ts';
 import type { Formula } from '../../smt/formula.ts';
@@ -15,7 +15,7 @@ import { countLemmas, Execution, nothing } from '../execution.ts';
 import { all, arbitrary, type FactSet, some } from '../logic.ts';
 import { mayDerive } from '../product.ts';
 import { oldChannel } from '../rewrite.ts';
-import { clausesOf, namesReadBy, relationNamed, sentBy } from '../tick.ts';
+import { clausesOf, relationNamed, sentBy } from '../tick.ts';
 import type { BarrierNames } from '../witness.ts';
 import type { Layout } from './layout.ts';
 

@@ -1,5 +1,6 @@
 /** The replicated state of partitions behind a barrier, and their idle time before the first round. */
 
+import { namesReadBy } from '../../ir/clause.ts';
 import { and, implies, not, or } from '../../smt/build.ts';
 import type { Formula } from '../../smt/formula.ts';
 import { headSorts } from '../clause.ts';
@@ -8,7 +9,7 @@ import { nothing } from '../execution.ts';
 import { all, arbitrary, type FactSet } from '../logic.ts';
 import { mayDerive } from '../product.ts';
 import { covered, demand } from '../proof.ts';
-import { clausesOf, type Derivation, namesReadBy, relationNamed, Tick, union } from '../tick.ts';
+import { clausesOf, type Derivation, relationNamed, Tick, union } from '../tick.ts';
 import type { BarrierNames } from '../witness.ts';
 import type { Layout, Ticks } from './layout.ts';
 import type { Member } from './member.ts';

@@ -4,7 +4,7 @@
  */
 
 import { at } from '../../base/assert.ts';
-import type { Clause } from '../../ir/clause.ts';
+import { type Clause, namesReadBy } from '../../ir/clause.ts';
 import * as smt from '../../smt/build.ts';
 import type { Formula, Term } from '../../smt/formula.ts';
 import { intSort } from '../../smt/sort.ts';
@@ -14,7 +14,7 @@ import { Execution, nothing, operatorOf } from '../execution.ts';
 import { all, arbitrary, type FactSet, some } from '../logic.ts';
 import { NO_PARTITION } from '../product.ts';
 import { covered, demand } from '../proof.ts';
-import { clausesOf, namesReadBy, relationNamed, sentBy, Tick, union } from '../tick.ts';
+import { clausesOf, relationNamed, sentBy, Tick, union } from '../tick.ts';
 import type { BarrierNames, CounterNames } from '../witness.ts';
 import type { Layout, Ticks } from './layout.ts';
 import { behavesAs } from './registers.ts';

@@ -71,6 +71,7 @@ export function optimizeReport(
     ].map((line) => `  ${line}`),
     [
       ...limit(unsafeLines(document, stream), 4),
+      ...limit(field('Replicas', document.replication ?? [], columns), 4),
       ...field('Rewrites', [rewritesText(document, verbose)], columns),
       ...certificateLines(document, columns, verbose),
       ...field('Faults', ['the plan assumes crash faults, not Byzantine ones'], columns),

@@ -6,7 +6,6 @@ import type { ClausePlan } from '../../exec/codegen/plan/clause-plan.ts';
 import { isPartial } from '../../exec/codegen/plan/partial.ts';
 import {
   canStartDeltaJoin,
-  isPersist,
   planRole,
   type RolePlan,
   toleratesDuplicates,
@@ -15,7 +14,7 @@ import { solutionsDiffer } from '../../exec/codegen/plan/solutions.ts';
 import { virtualCountOf } from '../../exec/codegen/plan/virtual-counts.ts';
 import type { MatchGoal } from '../../exec/goal.ts';
 import { layoutOf } from '../../exec/layout.ts';
-import type { Clause } from '../../ir/clause.ts';
+import { type Clause, isPersist } from '../../ir/clause.ts';
 import { constantIn } from '../../ir/constant.ts';
 import type { Expression } from '../../ir/expression.ts';
 import { printClause } from '../../ir/print/clause.ts';

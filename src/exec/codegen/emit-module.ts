@@ -7,6 +7,7 @@
  */
 
 import { defined } from '../../base/assert.ts';
+import { isPersist } from '../../ir/clause.ts';
 import { countsOnDemand } from './aggregate/emit-count.ts';
 import { emitGroupClass } from './aggregate/emit-groups.ts';
 import { groupKind, hasGroupRecords, isIncrementalAggregate } from './aggregate/group-kind.ts';
@@ -19,7 +20,7 @@ import { emitFastPaths } from './fast-path/emit-fast-paths.ts';
 import { block, comment, factOf, indent, type Lines, literal, range } from './js-source.ts';
 import { environmentNames } from './kernel.ts';
 import type { ModuleContext } from './module-context.ts';
-import { isPersist, type Stratum } from './plan/role-plan.ts';
+import type { Stratum } from './plan/role-plan.ts';
 import { emitDirtyWords, guardByDirtyBits, wordCount } from './storage/dirty-bits.ts';
 import { emitDiskFunctions } from './storage/emit-disk.ts';
 import { emitTable, emitTableClass } from './storage/emit-table.ts';

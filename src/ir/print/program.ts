@@ -135,7 +135,7 @@ function flagTexts(flags: ChannelFlags): readonly string[] {
   const { lossy, duplicating } = flags;
   const faults =
     lossy === duplicating ? (lossy ? [] : ['reliable']) : [lossy ? 'lossy' : 'duplicating'];
-  return [...faults, ...(flags.ordered ? ['ordered'] : []), ...(flags.bag ? ['bag'] : [])];
+  return [...faults, ...(['ordered', 'bag', 'stale'] as const).filter((flag) => flags[flag])];
 }
 
 /** Returns the pieces of an invariant or a lemma: `invariant name: body => conclusion`. */

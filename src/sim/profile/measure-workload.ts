@@ -5,6 +5,7 @@ import { err, ok, type Result } from '../../base/result.ts';
 import { runTimeSliced } from '../../base/time-slice.ts';
 import type { ExternalFunctions } from '../../exec/functions.ts';
 import type { Program } from '../../ir/program.ts';
+import { isStale } from '../../ir/stale.ts';
 import { planMessages } from '../../plan/messages.ts';
 import { nominalLoad } from './nominal-load.ts';
 import {
@@ -34,6 +35,12 @@ const measuredClausesMax = 40_000;
  */
 const sampledCommands = 600;
 
+/**
+ * The run of a program with stale outputs. Its plans may spread clients over replicas that gossip
+ * after 10 ms, so it needs many clients, and lasts 10 + 40 ms at the nominal rate.
+ */
+const gossipingRun = { warmup: 500, commands: 2_000, clientsMax: 256 };
+
 /** The most clauses in one role. Compiling a role cannot be interrupted. */
 export const measuredRoleClausesMax = 5_000;
 
@@ -52,7 +59,13 @@ export async function measureWorkload(
   const isTooLong = clauses > measuredClausesMax || Math.max(...sizes) > measuredRoleClausesMax;
   const isUneven = workload.zipf !== undefined || workload.commands.some(({ toAny }) => toAny);
   const commands = isUneven ? sampledCommands : defaultLoadOptions.commands;
-  const options = { ...defaultLoadOptions, commands, seed, functions, probesFastPath };
+  const options = {
+    ...defaultLoadOptions,
+    ...(program.channels.some(isStale) ? gossipingRun : { commands }),
+    seed,
+    functions,
+    probesFastPath,
+  };
   if (isTooLong) return ok(nominalLoad(program, options.commands));
   const profile = await runTimeSliced(measureLoadTimeSliced(program, options), signal);
   if (profile.kind === 'err') {

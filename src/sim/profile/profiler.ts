@@ -37,6 +37,8 @@ export interface LoadOptions {
   readonly commands: number;
   /** The number of uncounted commands between the first answer and the count. */
   readonly warmup: number;
+  /** The most clients of the workload that take part. */
+  readonly clientsMax: number;
   readonly seed: number;
   readonly functions: ExternalFunctions;
   /** Commands per second of simulated time, which determines the timers' share of the work. */
@@ -71,6 +73,7 @@ export interface MeasuredLoad extends LoadProfile {
 export const defaultLoadOptions: LoadOptions = {
   commands: 60,
   warmup: 10,
+  clientsMax: 16,
   seed: 0,
   functions: {},
   // The rate of the systems that the cost model is fitted to.
@@ -98,7 +101,7 @@ export function* measureLoadTimeSliced(
   program: Program,
   options: LoadOptions,
 ): TimeSliced<Result<MeasuredLoad, RuntimeFault>> {
-  const clients = Math.max(1, Math.min(program.workload?.clients ?? 1, 16));
+  const clients = Math.max(1, Math.min(program.workload?.clients ?? 1, options.clientsMax));
   const { functions } = options;
   const deployed = (measure: boolean): TimeSliced<Deployment> =>
     deployTimeSliced(program, { clients, functions, measure, limits: defaultExecLimits });

@@ -132,6 +132,9 @@ export function checkChannel(channel: Channel, context: Context): void {
   if (to?.external === true && role(channel.from)?.external === true) {
     diagnostics.push(syntaxMessages.report('IR0513', span, { name: channel.name }));
   }
+  if (channel.flags.stale && to?.external === false) {
+    diagnostics.push(syntaxMessages.report('IR0514', span, { name: channel.name, to: to.name }));
+  }
   checkRoute(channel, to, context);
 }
 

@@ -198,6 +198,7 @@ function lowerChannel(item: ChannelItem, lowering: Lowering): Channel {
       duplicating: isDefault || has('duplicating'),
       ordered: has('ordered'),
       bag: has('bag'),
+      ...(has('stale') ? { stale: true } : {}),
     },
     route: resolveAll(item.route, shadowing(own, lowering.names)),
   };

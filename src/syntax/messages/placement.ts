@@ -31,6 +31,7 @@ export type PlacementTable = {
     problem: 'external' | 'sized-part' | 'part-of-part' | 'part-of-external';
   };
   IR0513: { name: string };
+  IR0514: { name: string; to: string };
 };
 
 export const placementMessages: MessageTable<PlacementTable> = {
@@ -156,6 +157,13 @@ export const placementMessages: MessageTable<PlacementTable> = {
     render: ({ name }) => ({
       message: `both ends of \`${name}\` are external roles, so no clause can use it`,
       help: ['remove the channel, or connect one end to a role with clauses'],
+    }),
+  },
+  IR0514: {
+    title: '`stale` on a channel that is not an output',
+    render: ({ name, to }) => ({
+      message: `\`${name}\` goes to \`${to}\`, but only an output to clients can be \`stale\``,
+      help: ['move `stale` to the channel that carries the answer to the client'],
     }),
   },
 };

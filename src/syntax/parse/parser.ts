@@ -261,6 +261,7 @@ export const flagNames: readonly FlagName[] = [
   'duplicating',
   'ordered',
   'bag',
+  'stale',
 ];
 
 function parseChannelOptions(c: Cursor): ChannelOptions | null {

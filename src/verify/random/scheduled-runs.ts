@@ -5,6 +5,7 @@
  *
  * The runs of a round share their caches, and a round depends only on its seed.
  */
+
 import { Prng } from '../../base/prng.ts';
 import type { Program } from '../../ir/program.ts';
 import { type Counterexample, counterexampleOf, invariantClaim } from '../counterexample.ts';
@@ -16,6 +17,7 @@ import { faultAssignments } from '../model/faults.ts';
 import { type Scope, scopeOfPlan } from '../model/scope.ts';
 import { System } from '../model/system.ts';
 import { trailOf } from '../model/trail.ts';
+import { withStaleReads } from '../refinement/stale-reads.ts';
 import type { Systems } from '../search/configuration.ts';
 import { InvariantChecker } from '../search/invariant-checker.ts';
 import { HistoryCheck } from './history-check.ts';
@@ -84,6 +86,9 @@ const scriptWork = 10;
 /** Extreme values are dropped after this many runtime errors, because each error ends its run. */
 const originalFailsMax = 8;
 
+/** A stale read may see any subset of the writes, so only short histories can be matched. */
+const staleCommandsMax = 3;
+
 /** The number of runs spent on shrinking. */
 const shrinkRunsMax = 120;
 
@@ -121,6 +126,11 @@ class Round {
   readonly #prng: Prng;
   readonly #values: BoundaryValues;
   readonly #systems: Systems;
+  /**
+   * The original with every stale read that it allows, or null if it allows none. Sequential runs
+   * do not use it: they wait until the plan is quiescent, and then no read may be stale (ADR 41).
+   */
+  readonly #stale: System | null;
   readonly #restarts: readonly CrashTarget[];
   readonly #invariants: InvariantChecker | null;
   #hasInvestigated = false;
@@ -143,6 +153,8 @@ class Round {
       plan: system,
       original: original === plan ? system : systemOf(original, scope),
     };
+    const relaxed = original === plan ? original : withStaleReads(original);
+    this.#stale = relaxed === original ? null : systemOf(relaxed, scope);
     this.#restarts = faultAssignments(system, faults).flatMap(({ crash }) =>
       crash?.target.how === 'restart' ? [crash.target] : [],
     );
@@ -151,7 +163,7 @@ class Round {
 
   get #work(): number {
     const { original, plan } = this.#systems;
-    return plan.work + (original === plan ? 0 : original.work);
+    return plan.work + (original === plan ? 0 : original.work) + (this.#stale?.work ?? 0);
   }
 
   /** Runs scripts of one kind until its budget is spent, and returns the first finding. */
@@ -170,7 +182,11 @@ class Round {
     const { counts } = this;
     const allowsExtremes = kind === 'mixed' && counts.originalFails < originalFailsMax;
     const request = { kind, commands: Math.max(length, 1), allowsExtremes };
-    const drawn = drawScript(this.#subject.original, this.#values, request, this.#prng);
+    const whole = drawScript(this.#subject.original, this.#values, request, this.#prng);
+    const isShortened = this.#stale !== null && !whole.policy.isSequential;
+    const drawn = isShortened
+      ? { ...whole, commands: whole.commands.slice(0, staleCommandsMax) }
+      : whole;
     const run = this.#schedule(drawn, budgets[kind]);
     this.#systems.plan.work += scriptWork;
     counts.scheduled++;
@@ -183,7 +199,11 @@ class Round {
 
   #schedule(script: Script, work = Number.POSITIVE_INFINITY): ScheduledRun {
     const { plan } = this.#systems;
-    return schedule(plan, script, { restarts: this.#restarts, workMax: plan.work + work });
+    return schedule(plan, script, {
+      restarts: this.#restarts,
+      workMax: plan.work + work,
+      awaitsDelays: this.#stale !== null,
+    });
   }
 
   #defectOf(
@@ -219,7 +239,8 @@ class Round {
       counts.originalFaults = [...new Set([...counts.originalFaults, fault])];
     }
     if (original === plan || !(compares || fails)) return null;
-    const check = new HistoryCheck(this.#systems, run, this.#subject.scope);
+    const specification = script.policy.isSequential ? original : (this.#stale ?? original);
+    const check = new HistoryCheck({ plan, original: specification }, run, this.#subject.scope);
     const replayed = check.replay().kind;
     const isMatched = replayed === 'yes' || replayed === 'fails';
     const answer = isMatched ? replayed : check.decide(quickSearchWork);

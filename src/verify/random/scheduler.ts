@@ -39,6 +39,8 @@ export interface SchedulerOptions {
   readonly restarts: readonly CrashTarget[];
   /** Once `System.work` exceeds this, only the first `commandsMin` commands are still sent. */
   readonly workMax: number;
+  /** If true, a sequential client lets a few rounds of timers fire before each command. */
+  readonly awaitsDelays?: boolean;
 }
 
 /** Executes the script until nothing is left to do, or until a runtime error. */
@@ -143,6 +145,8 @@ class Scheduler {
       null,
     );
     if (command === null && first < 0) return this.#wait();
+    const isPatient = this.#options.awaitsDelays === true && this.#script.policy.isSequential;
+    if (command !== null && isPatient && this.#fireInRounds()) return true;
     this.#now = Math.max(this.#now, command?.due ?? due);
     const sends: number[] = [];
     const input = command === null ? first : this.#send(command, sends);
@@ -254,18 +258,7 @@ class Scheduler {
    */
   #wait(): boolean {
     if (this.#open.length === 0) return false;
-    const timers = this.#timers();
-    this.#round = this.#round.filter((timer) => timers.includes(timer));
-    if (this.#round.length === 0 && this.#idleRounds++ < patienceRounds) {
-      // A fixed order lets sequential runs share the cached steps of their start-up.
-      const { isSequential } = this.#script.policy;
-      this.#round = isSequential ? timers.toReversed() : [...this.#prng.shuffle(timers)];
-    }
-    const timer = this.#round.pop();
-    if (timer !== undefined) {
-      this.#take(this.#system.input(timer).process, [timer], []);
-      return true;
-    }
+    if (this.#fireInRounds()) return true;
     const retries = (this.#system.engine.program.workload?.retryMs ?? null) !== null;
     const isAwaited = ({ command }: OpenCommand): boolean => command.isAnswer !== null;
     const again = this.#open.filter(
@@ -278,6 +271,23 @@ class Scheduler {
     this.#open = again;
     for (const open of again) open.due = this.#commandPriority();
     return true;
+  }
+
+  /** Fires the next timer. Returns false once `patienceRounds` rounds have passed since a command. */
+  #fireInRounds(): boolean {
+    const timers = this.#timers();
+    this.#round = this.#round.filter((timer) => timers.includes(timer));
+    if (this.#round.length === 0 && this.#idleRounds++ < patienceRounds) {
+      // A fixed order lets sequential runs share the cached steps of their start-up.
+      const { isSequential } = this.#script.policy;
+      this.#round = isSequential ? timers.toReversed() : [...this.#prng.shuffle(timers)];
+    }
+    const timer = this.#round.pop();
+    if (timer !== undefined) {
+      this.#take(this.#system.input(timer).process, [timer], []);
+      return true;
+    }
+    return false;
   }
 
   /** Consumes a batch, with a duplicate or a restart if one is due. */

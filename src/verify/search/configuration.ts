@@ -36,6 +36,7 @@ import {
   type SpecificationLimits,
   type SpecificationOptions,
 } from '../refinement/specification.ts';
+import { withStaleReads } from '../refinement/stale-reads.ts';
 import { type ExploreOptions, explore } from './explicit-state.ts';
 import type { Exploration } from './exploration.ts';
 import { InvariantChecker, type InvariantContext } from './invariant-checker.ts';
@@ -54,7 +55,8 @@ export function systemsOf(
   const clients = new ClientInterface(scaleDown(original, scope));
   const options = { scope, functions, clients };
   const planOptions = original === plan ? options : { ...options, scope: scopeOfPlan(scope) };
-  return { original: systemOf(original, options), plan: systemOf(plan, planOptions) };
+  const specification = original === plan ? original : withStaleReads(original);
+  return { original: systemOf(specification, options), plan: systemOf(plan, planOptions) };
 }
 
 export interface SystemOptions {

@@ -5,7 +5,7 @@
 
 import { defined } from '../../../base/assert.ts';
 import { stronglyConnected } from '../../../base/graph.ts';
-import { atomOf, type Clause } from '../../../ir/clause.ts';
+import { atomOf, type Clause, isPersist } from '../../../ir/clause.ts';
 import { eventRelations, isEventClause } from '../../../ir/events.ts';
 import { type Expression, variablesOf } from '../../../ir/expression.ts';
 import type { Program, Role } from '../../../ir/program.ts';
@@ -173,18 +173,6 @@ function transientsOf(
 /**
  * Whether the clause is `r(x, ..) :+ r(x, ..)` with distinct variables, and so carries every fact.
  */
-export function isPersist(clause: Clause): boolean {
-  const [literal] = clause.body;
-  if (clause.kind !== 'next' || clause.body.length !== 1 || literal?.kind !== 'atom') return false;
-  if (literal.atom.relation !== clause.head.relation) return false;
-  const names = literal.atom.args.map((arg) => (arg.kind === 'variable' ? arg.name : null));
-  if (names.includes(null) || new Set(names).size !== names.length) return false;
-  return clause.head.args.every(
-    (arg, at) =>
-      arg.kind === 'plain' && arg.value.kind === 'variable' && arg.value.name === names[at],
-  );
-}
-
 interface ClauseSite {
   readonly layout: Layout;
   readonly events: ReadonlySet<string>;
