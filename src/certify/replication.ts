@@ -151,9 +151,13 @@ function checkDeclarations(step: Step, store: Store, image: Role, names: Replica
       `\`${gossip}\` does not carry the facts of \`${of}\` without loss`,
     );
   }
-  const rows = image.statics.find(({ name }) => name === names.table)?.facts ?? [];
+  const { facts: rows = [], columns = [] } =
+    image.statics.find(({ name }) => name === names.table) ?? {};
   demand(
-    rows.length === names.replicas &&
+    isNew(names.table) &&
+      !fresh.includes(names.table) &&
+      sameTypes(columns, withReplica([])) &&
+      rows.length === names.replicas &&
       rows.every((row, index) => canonicalJson(row) === canonicalJson([int(index)])),
     `\`${names.table}\` does not list ${names.replicas} replicas`,
   );

@@ -69,6 +69,7 @@ const summaries: Readonly<Record<string, readonly string[]>> = {
   'normalize/push-total': [
     'server.3 computes the `sum<x, part>` of `line` before sending, instead of store.1',
   ],
+  'replicate/lattice': ['keeps 2 replicas of `best`, which gossip deltas after 10 ms'],
   'normalize/send-once': ['sends each `copy` of server.4 once'],
   'normalize/slow-path': Array(3).fill(
     'handles `put` at once unless it changes `terms`, and otherwise raises that first',
@@ -155,6 +156,13 @@ const reasons: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'plain-columns': '`copy` merges its facts in a lattice column',
     'repeats-harmless':
       '`copy` is read together with facts that may change before a duplicate arrives',
+  },
+  'replicate/lattice': {
+    'merge-of-writes': 'a write to `best` reads `best`, so writes need not commute',
+    'stale-reads': '`done` reads the same state, and is not `stale`',
+    'groups-by-replica':
+      '`value` would aggregate the facts of all replicas; aggregate into a relation, and send that',
+    unwatched: 'the invariant `read` refers to `best`',
   },
   'normalize/slow-path': {
     certificate: 'a `put` message that waits on disk may be handled twice after a crash',

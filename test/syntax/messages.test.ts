@@ -131,6 +131,8 @@ const rows: readonly Row[] = [
   ['IR0510', 'c', 'channel c(x: int): a -> a by (x)\n~ c@me(x) :~ r(x)'],
   ['IR0511', 'b', 'role b[3] of a {\n}\n~ r(x) :+ r(x)'],
   ['IR0513', 'c', 'role b external\nchannel c(x: int): b -> b\n~ r(x) :+ r(x)'],
+  ['IR0514', 'c', 'channel c(x: int): a -> a stale\n~ c@me(x) :~ r(x)'],
+
   // Invariants, history and workload.
   ['IR0601', '!r(x)', 'invariant i: s(x), !r(x) => false\n~ r(x) :+ r(x)'],
   ['IR0602', 'p', '~ r(x) :+ r@p(x)'],

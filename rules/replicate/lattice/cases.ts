@@ -32,6 +32,6 @@ export const examples: Examples = {
       ...store({ also: 'value@c(count<x>) :~ get(_), best(x), client(c)' }),
       condition: 'groups-by-replica',
     },
-    { ...store({ tail: 'invariant read: value(-1) => get(_)' }), condition: 'unwatched' },
+    { ...store({ tail: 'invariant read: best(x) => put(_, x)' }), condition: 'unwatched' },
   ],
 };

@@ -57,6 +57,20 @@ const broken: Readonly<Record<string, readonly BrokenPlan[]>> = {
       'violated',
     ],
   ],
+  'replicate/lattice': [
+    [
+      'gossip changes the value',
+      [['(peer, x)', '(peer, x + 1)']],
+      ['put(0, 1)', 'get(1)'],
+      'violated',
+    ],
+    [
+      'an empty replica does not answer',
+      [['!best(replica, _)', '!best(_, _)']],
+      ['put(0, 1)', 'get(1)'],
+      'stalls',
+    ],
+  ],
   'normalize/slow-path': [
     [
       'a waiting message is forgotten',

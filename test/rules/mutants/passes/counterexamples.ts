@@ -39,6 +39,10 @@ const cases: Readonly<Record<string, readonly Case[]>> = {
     ['may-be-lost', ['put(1)', 'put(2)'], 'stalls', { crashes: 1, crashing: 'feed 0' }],
     ['said-in-one-place', ['put(2)'], 'violated'],
   ],
+  // The certificate checker rejects what these conditions let through.
+  'replicate/lattice': ['merge-of-writes', 'stale-reads', 'groups-by-replica', 'unwatched'].map(
+    (without) => [without, [], 'as it was'],
+  ),
   'normalize/share-proxies': [
     ['unwatched', ['put(1001)'], 'violated'],
     ['keeps-order', ['put(1000)'], 'violated', { firings: 0, levels: 2 }],
