@@ -35,11 +35,20 @@ export async function bestReplicaCount<Found extends Outcome>(
   // One process fewer leaves room for a relay, or for the rest of the role.
   const counts = [2, 4, 8, 16, most >> 1, most - 1, most].filter((n) => n >= 2 && n <= most);
   const found = [single];
-  for (const replicas of sorted(new Set(counts), compareNumbers)) {
-    const isEnough = request.target !== null && found.length > 1 && found.at(-1)?.reached;
-    if (isEnough || signal?.aborted === true) break;
-    const next = await search(replicas);
-    if (next.kind === 'ok') found.push(next.value);
+  let pending = [...sorted(new Set(counts), compareNumbers)];
+  let [tooFew, enough] = [1, Number.POSITIVE_INFINITY];
+  for (
+    let count = pending.shift();
+    count !== undefined && !signal?.aborted;
+    count = pending.shift()
+  ) {
+    const next = await search(count);
+    if (next.kind === 'err') continue;
+    found.push(next.value);
+    if (request.target !== null && next.value.reached) enough = count;
+    else tooFew = count;
+    // Once a target is reached, bisection finds the fewest replicas that reach it.
+    if (Number.isFinite(enough)) pending = enough - tooFew > 1 ? [(tooFew + enough) >> 1] : [];
   }
   const throughputOf = ({ document }: Found): number => document.plan.predicted.throughput;
   const wantsThroughput = request.objective === 'throughput' && request.target === null;

@@ -141,3 +141,9 @@ test.each<readonly [Change, string]>([
 ])('after the change %j, no read may be stale', (change, reason) => {
   expect(at(storesOf(load(applyChanges(register, [change]))), 0).obstacle).toContain(reason);
 });
+
+test('a target gets no more replicas than it needs', soak, async () => {
+  const text = textOf('protocols/calm/kvs-lww-hot.ir');
+  const { plan } = await planOf(text, { routeClients: true, target: 2_600_000 });
+  expect(plan.machines).toBe(5);
+});
