@@ -28,8 +28,9 @@ import { observedOperations } from '../verify/random/observed-history.ts';
  * - `unanswered`: commands are pending after injected faults, which is not a violation.
  * - `unfinished`: a tick limit ended the run, or a signal did while commands were pending.
  * - `unknown`: every command was answered, but the search for a linearization reached its limit.
+ *   Or the run did not become quiescent, so an eventual property is not checked.
  * - `stalls`: commands are pending although no fault was injected, a liveness violation.
- * - `violated`: an invariant, a declared dependency or linearizability does not hold.
+ * - `violated`: a declared property, a declared dependency or linearizability does not hold.
  * - `failed`: evaluating the program raised an error.
  */
 export type SimulationVerdict =
@@ -93,6 +94,8 @@ export interface SimulationDocument
   readonly schema: 'compart/simulation@1';
   readonly faults: readonly string[];
   readonly brokenDependencies: readonly BrokenDependencyText[];
+  /** Present if the program declares eventual properties. */
+  readonly eventually?: Simulation['eventually'];
   readonly linearizable?: LinearizabilityVerdict['kind'];
   /** Present with `--events`. */
   readonly events?: Simulation['lastEvents'];
@@ -114,6 +117,7 @@ export function simulationDocument(
     stop,
     figures,
     invariants,
+    ...(result.eventually.length > 0 && { eventually: result.eventually }),
     brokenDependencies: result.brokenDependencies.map(describeBrokenDependency),
     ...(linearizable && { linearizable: isUnchecked ? 'unknown' : linearizable.kind }),
     unanswered,
@@ -130,7 +134,7 @@ function verdictOf(
   linearizable: LinearizabilityVerdict | null,
 ): SimulationVerdict {
   if (result.fault !== null) return 'failed';
-  const breaksInvariant = result.invariants.some((each) => each.verdict === 'violated');
+  const breaksInvariant = result.violations.length > 0;
   const breaksDependency = result.brokenDependencies.length > 0;
   if (breaksInvariant || breaksDependency || linearizable?.kind === 'violated') return 'violated';
   // A process that is still busy at the limit has not finished, even if every command is answered.
@@ -138,8 +142,10 @@ function verdictOf(
   // A run that was cut off shows nothing about the commands still pending or not yet issued.
   const { answered, commands } = result.figures;
   if (result.stop === 'interrupted' && answered < commands) return 'unfinished';
-  if (result.unanswered.length === 0) return linearizable?.kind === 'unknown' ? 'unknown' : 'ok';
-  return faults.length === 0 ? 'stalls' : 'unanswered';
+  if (result.unanswered.length > 0 && faults.length === 0) return 'stalls';
+  if (result.eventually.some(({ verdict }) => verdict === 'unchecked')) return 'unknown';
+  if (result.unanswered.length > 0) return 'unanswered';
+  return linearizable?.kind === 'unknown' ? 'unknown' : 'ok';
 }
 
 function linearizability(

@@ -443,7 +443,8 @@ function defineVerificationCommands(
     .description(
       `Checks that a plan refines its original, without relying on the optimizer. Tests random
 runs with faults and generated commands, then model-checks all runs within small bounds.
-Given a program, it checks the program's own invariants and declarations.
+Given a program, it checks the program's own invariants and declarations. Its
+\`eventually\` properties are checked only under the kinds of fault that --faults names.
 
   optimize verify plan.json
   optimize verify plan.json --exhaustive

@@ -56,10 +56,11 @@ export class SettlingWatch {
   }
 }
 
+/** The parts of a running process's state that determine its future without a crash. */
+export const stateParts = ['carried', 'disk', 'held', 'armed', 'expired'] as const;
+
 function isSameState(a: NodeState, b: NodeState): boolean {
   const isSame = (facts: FactSet, others: FactSet | undefined): boolean =>
     facts.size === others?.size && facts.values().every((fact) => others.has(fact));
-  return (['carried', 'disk', 'held', 'armed', 'expired'] as const).every((part) =>
-    a[part].every((facts, at) => isSame(facts, b[part][at])),
-  );
+  return stateParts.every((part) => a[part].every((facts, at) => isSame(facts, b[part][at])));
 }

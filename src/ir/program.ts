@@ -19,6 +19,7 @@ export interface Program {
   readonly lattices: readonly LatticeDeclaration[];
   readonly roles: readonly Role[];
   readonly channels: readonly Channel[];
+  /** The invariants and the eventual properties. Rewrites keep what either kind reads. */
   readonly invariants: readonly Invariant[];
   /**
    * Auxiliary invariants that proofs of the invariants use. They apply to this program only, not to
@@ -159,10 +160,13 @@ export interface LatticeDeclaration {
 /**
  * `invariant n: body => conclusion`. With scope `ever`, atoms range over all facts that any node
  * ever held or sent. With scope `now`, they range over the facts of one node in one tick.
+ *
+ * `eventually n: body => conclusion` has the scope `eventually`. It is about quiescent states only,
+ * so no proof may assume it (ADR 40).
  */
 export interface Invariant {
   readonly name: string;
-  readonly scope: 'ever' | 'now';
+  readonly scope: 'ever' | 'now' | 'eventually';
   readonly body: readonly Literal[];
   /** A conjunction of conditions and atoms. An atom holds if some fact matches it. */
   readonly conclusion: readonly Literal[];

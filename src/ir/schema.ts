@@ -136,3 +136,18 @@ export function isStatic(kind: Visible['kind']): boolean {
 export function relationsIn({ body, conclusion }: Invariant): readonly string[] {
   return [...body, ...conclusion].flatMap((literal) => atomOf(literal)?.relation ?? []);
 }
+
+/** Returns the declared invariants, which must hold at every moment of a run. */
+export function safetyProperties({ invariants }: Program): readonly Invariant[] {
+  return invariants.filter(({ scope }) => scope !== 'eventually');
+}
+
+/** Returns the `eventually` properties, which must hold in quiescent states. */
+export function eventualProperties({ invariants }: Program): readonly Invariant[] {
+  return invariants.filter(({ scope }) => scope === 'eventually');
+}
+
+export function withoutEventualProperties(program: Program): Program {
+  const invariants = safetyProperties(program);
+  return invariants.length === program.invariants.length ? program : { ...program, invariants };
+}

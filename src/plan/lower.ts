@@ -248,7 +248,7 @@ function routeUnread(channel: Channel, componentsOf: Indexed['components']): Cha
  * A `now` invariant is about one process, so it survives only if one role has all its relations.
  */
 function isStillLocal(invariant: Invariant, roles: readonly Role[]): boolean {
-  if (invariant.scope === 'ever') return true;
+  if (invariant.scope !== 'now') return true;
   const names = relationsIn(invariant);
   return roles.some((role) =>
     names.every((name) => role.relations.some((relation) => relation.name === name)),

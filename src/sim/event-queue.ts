@@ -65,6 +65,7 @@ export class EventQueue {
   readonly #queue: TinyQueue<ScheduledEvent>;
   #nextSequence = 0;
   #now = 0;
+  #cancelled: readonly SimulationEvent['kind'][] = [];
 
   constructor() {
     this.#queue = new TinyQueue<ScheduledEvent>(
@@ -83,7 +84,15 @@ export class EventQueue {
   }
 
   at(time: number, event: SimulationEvent): void {
+    if (this.#cancelled.includes(event.kind)) return;
     this.#queue.push({ at: time, sequence: this.#nextSequence++, event });
+  }
+
+  /** Drops all present and future events of these kinds. */
+  cancel(kinds: readonly SimulationEvent['kind'][]): void {
+    this.#cancelled = kinds;
+    const scheduled = Array.from({ length: this.#queue.length }, () => this.#queue.pop() ?? []);
+    for (const { at, event } of scheduled.flat()) this.at(at, event);
   }
 
   /** Returns the next event without advancing the clock, or null if the queue is empty. */

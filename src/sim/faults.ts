@@ -92,7 +92,7 @@ export const harshFaultRates: FaultRates = {
  * the random draws for a suppressed fault, so that the other faults move as little as possible.
  */
 export class FaultFilter {
-  readonly #names: ReadonlySet<FaultName>;
+  readonly #names: Set<FaultName>;
   /** Numbers of the faults to admit, or null to admit all. */
   readonly #kept: ReadonlySet<number> | null;
   #count = 0;
@@ -112,6 +112,10 @@ export class FaultFilter {
 
   isEnabled(name: FaultName): boolean {
     return this.#names.has(name);
+  }
+
+  disableAll(): void {
+    this.#names.clear();
   }
 
   /** Numbers the next fault. Returns false if it is suppressed. */

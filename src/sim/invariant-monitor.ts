@@ -27,8 +27,17 @@ import type { NodeCode } from '../exec/node-code.ts';
 import { type Fact, keyOfFact, printValue, type Value } from '../exec/value.ts';
 import { atomOf, type Literal } from '../ir/clause.ts';
 import { constantIn } from '../ir/constant.ts';
-import { ME, variable, variablesOf, WILDCARD } from '../ir/expression.ts';
-import type { Invariant } from '../ir/program.ts';
+import {
+  type Expression,
+  ME,
+  substitute,
+  variable,
+  variablesOf,
+  WILDCARD,
+} from '../ir/expression.ts';
+import { printLiteral } from '../ir/print/clause.ts';
+import { printExpression } from '../ir/print/expression.ts';
+import type { Invariant, Program } from '../ir/program.ts';
 import type { Deployment, Process } from './deployment.ts';
 
 export interface Violation {
@@ -37,6 +46,8 @@ export interface Violation {
   readonly binding: Readonly<Record<string, Value>>;
   /** The facts that matched the body. */
   readonly facts: readonly BodyFact[];
+  /** For an eventual property, the body and the conclusion with the values filled in. */
+  readonly atQuiescence?: string;
 }
 
 /** The verdict on a declared invariant over all runs so far. */
@@ -200,24 +211,90 @@ export class InvariantMonitor {
 
   #report(check: Check, row: Fact): Violation {
     this.#broken.add(check.invariant.name);
-    const binding = Object.fromEntries(
-      check.variables.map((name, at): [string, Value] => [name, row[at] as Value]),
-    );
-    const facts = check.invariant.body.flatMap((literal): readonly BodyFact[] => {
-      const atom = literal.kind === 'atom' ? literal.atom : null;
-      if (atom === null) return [];
-      const bound = (name: string): Value | null => binding[name] ?? null;
-      const args = atom.args.map((arg) => {
-        if (arg.kind === 'variable') return bound(arg.name);
-        return arg.kind === 'int' || arg.kind === 'bool' || arg.kind === 'string'
-          ? arg.value
-          : null;
-      });
-      const at = atom.at?.kind === 'variable' ? bound(atom.at.name) : null;
-      return [{ relation: atom.relation, at, args }];
-    });
-    return { invariant: check.invariant.name, binding, facts };
+    return violationOf(check, row);
   }
+
+  /** Returns whether the conclusion of a violated `ever` invariant has become true since. */
+  isMetLate({ invariant, binding }: Violation): boolean {
+    const check = this.#ever.find((each) => each.invariant.name === invariant);
+    const row = check?.variables.map((name) => binding[name] as Value) ?? [];
+    return check?.concludes(row, this.#facts, 0) === true;
+  }
+}
+
+function violationOf({ invariant, variables }: Check, row: Fact): Violation {
+  const binding = Object.fromEntries(
+    variables.map((name, at): [string, Value] => [name, row[at] as Value]),
+  );
+  const known = (arg: Expression | null): Value | null => {
+    if (arg?.kind === 'variable') return binding[arg.name] ?? null;
+    return arg?.kind === 'int' || arg?.kind === 'bool' || arg?.kind === 'string' ? arg.value : null;
+  };
+  const facts = invariant.body.flatMap((literal): readonly BodyFact[] => {
+    if (literal.kind !== 'atom') return [];
+    const { relation, at, args } = literal.atom;
+    return [{ relation, at: known(at), args: args.map(known) }];
+  });
+  const violation = { invariant: invariant.name, binding, facts };
+  if (invariant.scope !== 'eventually') return violation;
+  // A variable is printed as its name, so each one is renamed to the text of its value.
+  const values = new Map(
+    Object.entries(binding).map(([name, value]) => [name, variable(printValue(value))]),
+  );
+  const filled = (expression: Expression): Expression => substitute(expression, values);
+  const print = (literal: Literal): string => {
+    if (literal.kind === 'bind') return printLiteral(literal);
+    if (literal.kind === 'condition') return printExpression(filled(literal.expression));
+    const { relation, at, args } = literal.atom;
+    return printLiteral({
+      ...literal,
+      atom: { relation, at: at && filled(at), args: args.map(filled) },
+    });
+  };
+  const body = invariant.body
+    .filter((each) => atomOf(each) !== null)
+    .map(print)
+    .join(', ');
+  const unmet = isDenial(invariant)
+    ? []
+    : [`\`${invariant.conclusion.map(print).join(', ')}\` is false`];
+  return { ...violation, atQuiescence: [...(body === '' ? [] : [body]), ...unmet].join(', but ') };
+}
+
+/** Returns whether the conclusion is `false`. */
+export function isDenial({ conclusion }: Invariant): boolean {
+  return conclusion.some(
+    (each) =>
+      each.kind === 'condition' && each.expression.kind === 'bool' && !each.expression.value,
+  );
+}
+
+/** A property that is evaluated on one global state. */
+export interface StateCheck {
+  readonly name: string;
+  readonly reads: readonly string[];
+  /** Takes the facts of each name in `reads`, with their location as the first column. */
+  readonly run: (facts: readonly FactSet[]) => Violation | 'held' | 'vacuous';
+}
+
+export function compileStateCheck(
+  program: Program,
+  property: Invariant,
+  functions: ExternalFunctions,
+): StateCheck {
+  const call = functionTable(program, functions);
+  const tracked = new Map<string, number>();
+  const check = compileEver(property, tracker(program, tracked), (table) =>
+    scopeOf(program, table.at, call),
+  );
+  const whole = check.join(null);
+  const run: StateCheck['run'] = (slots) => {
+    const matched = new Set<string>();
+    const row = firstFailure(check, whole, { slots, me: 0, delta: EMPTY }, matched);
+    if (row !== null) return violationOf(check, row);
+    return matched.size > 0 || isDenial(property) ? 'held' : 'vacuous';
+  };
+  return { name: property.name, reads: [...tracked.keys()], run };
 }
 
 interface Check {
@@ -229,6 +306,8 @@ interface Check {
 }
 
 interface EverCheck extends Check {
+  /** Compiles the body, with the index of the goal that reads the delta. */
+  readonly join: (delta: number | null) => RunClause;
   readonly variants: readonly { readonly slot: number; readonly run: RunClause }[];
 }
 
@@ -279,19 +358,9 @@ function compileInvariants(
   const { program, processes } = deployment;
   const call = functionTable(program, functions);
   const scope = (table: VariableTable): ExpressionScope => scopeOf(program, table.at, call);
-  const nameOf = (literal: Literal): string => {
-    const relation = atomOf(literal)?.relation ?? '';
-    if (literal.kind === 'stable') return `stable ${relation}`;
-    if (literal.kind !== 'expired') return relation;
-    return `after ${constantIn(program, literal.delayMs)} since ${relation}`;
-  };
+  const nameOf = (literal: Literal): string => slotName(program, literal);
   const tracked = new Map<string, number>();
-  const track = (literal: Literal): number => {
-    const name = nameOf(literal);
-    const at = tracked.get(name) ?? tracked.size;
-    tracked.set(name, at);
-    return at;
-  };
+  const track = tracker(program, tracked);
   const ever = program.invariants
     .filter((invariant) => invariant.scope === 'ever')
     .map((invariant) => compileEver(invariant, track, scope));
@@ -314,6 +383,23 @@ function compileInvariants(
   return { tracked, ever, now };
 }
 
+function slotName(program: Program, literal: Literal): string {
+  const relation = atomOf(literal)?.relation ?? '';
+  if (literal.kind === 'stable') return `stable ${relation}`;
+  if (literal.kind !== 'expired') return relation;
+  return `after ${constantIn(program, literal.delayMs)} since ${relation}`;
+}
+
+/** Returns a function that numbers the names that literals read, and records them in `tracked`. */
+function tracker(program: Program, tracked: Map<string, number>): (literal: Literal) => number {
+  return (literal) => {
+    const name = slotName(program, literal);
+    const at = tracked.get(name) ?? tracked.size;
+    tracked.set(name, at);
+    return at;
+  };
+}
+
 type MakeScope = (table: VariableTable) => ExpressionScope;
 
 function compileEver(
@@ -332,11 +418,12 @@ function compileEver(
   const body = evaluable(written);
   const context = { scope, isSmall: () => false, joinStepsMax: Number.POSITIVE_INFINITY };
   const row = variables.map(variable);
+  const join = (delta: number | null): RunClause => compileRows(row, body, delta, context);
   const variants = body.flatMap((goal, at) =>
-    goal.kind === 'match' ? [{ slot: goal.slot, run: compileRows(row, body, at, context) }] : [],
+    goal.kind === 'match' ? [{ slot: goal.slot, run: join(at) }] : [],
   );
   const concludes = compileConclusion(invariant.conclusion.map(locatedGoal), variables, scope);
-  return { invariant, variables, variants, concludes };
+  return { invariant, variables, join, variants, concludes };
 }
 
 function compileNow(

@@ -9,11 +9,19 @@ import type { ExternalFunctions } from '../exec/functions.ts';
 import type { Machine } from '../exec/machine.ts';
 import { defaultExecLimits, type ExecLimits } from '../exec/node-code.ts';
 import type { Program } from '../ir/program.ts';
+import { eventualProperties, safetyProperties } from '../ir/schema.ts';
 import { type BrokenDependency, DependencyMonitor } from './dependency-monitor.ts';
 import { deploy, type Process } from './deployment.ts';
+import { type ClientFact, EventualMonitor, type EventualOutcome } from './eventual-monitor.ts';
 import { defaultFaultRates, type FaultName, type FaultRates } from './faults.ts';
+import { healAndCheck } from './heal.ts';
 import type { History } from './history.ts';
-import { InvariantMonitor, type InvariantOutcome, type Violation } from './invariant-monitor.ts';
+import {
+  InvariantMonitor,
+  type InvariantOutcome,
+  isDenial,
+  type Violation,
+} from './invariant-monitor.ts';
 import { SimulationRecorder } from './record-simulation.ts';
 import type { RunRecord } from './run-record.ts';
 import type { SimulatorCounters } from './simulator.ts';
@@ -119,6 +127,10 @@ export interface SimulationResult {
   readonly history: History;
   /** One verdict per declared invariant, in program order. */
   readonly invariants: readonly InvariantVerdict[];
+  /** One outcome per eventual property, in program order. */
+  readonly eventually: readonly EventualOutcome[];
+  /** The violated invariants whose conclusion became true later in the run. */
+  readonly metLate: readonly string[];
   /**
    * Declared keys and dependencies that the run broke. Proofs about the program assume that they
    * hold.
@@ -136,7 +148,7 @@ export interface SimulationResult {
   };
   /** Ids of commands that were sent and never answered. */
   readonly unanswered: readonly number[];
-  /** The first violation of each violated invariant. */
+  /** The first violation of each violated invariant or eventual property. */
   readonly violations: readonly Violation[];
   /** The runtime fault of the program that ended the run, if any. */
   readonly fault: RuntimeFault | null;
@@ -181,6 +193,8 @@ export function* simulateTimeSliced(
     limits: limits.exec,
   });
   const monitor = new InvariantMonitor(deployment, functions);
+  const eventual = new EventualMonitor(deployment, functions);
+  const clientFacts: ClientFact[] = [];
   const violations: { readonly violation: Violation; readonly at: number }[] = [];
   let trace: readonly TraceEvent[] | null = null;
   let shownAfter: number | null = null;
@@ -215,7 +229,19 @@ export function* simulateTimeSliced(
         if (brokenDependencies.length > 0) markFailure();
         options.onTick?.(process, machine);
       },
+      onBatch: ({ member }, inputs) => {
+        for (const input of inputs) {
+          if (input.kind !== 'message' || !eventual.reads.has(input.channel)) continue;
+          clientFacts.push({ ...input, receiver: member });
+        }
+      },
       onSend: (channel, destination, fact) => {
+        if (
+          eventual.reads.has(channel) &&
+          deployment.resolve(channel, destination, fact).kind === 'client'
+        ) {
+          clientFacts.push({ channel, receiver: destination, fact });
+        }
         recordViolations(monitor.afterSend(channel, destination, fact));
         dependencies.afterSend(channel, fact);
         if (brokenDependencies.length > 0) markFailure();
@@ -228,20 +254,30 @@ export function* simulateTimeSliced(
     : null;
   if (recorder !== null) simulator.trace.listener = (event) => recorder.add(event);
   simulator.start();
-  const stop = yield* run(simulator, limits);
+  const ended = yield* run(simulator, limits);
+  const heals = eventualProperties(program).length > 0 && ['done', 'stuck', 'idle'].includes(ended);
+  const final = heals ? yield* healAndCheck(simulator, eventual, clientFacts) : eventual.unchecked;
+  // An eventual property fails only at the end, so a replay must not be cut off.
+  if (final.violations.length > 0) shownAfter ??= limits.ticksMax;
+  recordViolations(final.violations);
+  const stop = (heals ? faultStop(simulator, limits) : null) ?? ended;
   const fault = stop === 'ticks' ? null : simulator.fault;
   if (fault !== null) markFailure();
   return {
     seed: options.seed,
     stop,
     history: simulator.clients.history,
-    invariants: program.invariants.map((each) => {
+    invariants: safetyProperties(program).map((each) => {
       // The body of `=> false` never matches in a correct run, so any command tests it.
       const isTested = isDenial(each)
         ? simulator.clients.issued > 0
         : monitor.matched.has(each.name);
       return verdictOf(each.name, isTested, violations);
     }),
+    eventually: final.outcomes,
+    metLate: violations.flatMap(({ violation }) =>
+      monitor.isMetLate(violation) ? [violation.invariant] : [],
+    ),
     violations: violations.map(({ violation }) => violation),
     brokenDependencies,
     figures: {
@@ -273,8 +309,8 @@ function* run(simulator: Simulator, limits: SimulationLimits): TimeSliced<Simula
       sliceEnd = simulator.ticks + ticksPerSlice;
       if (yield) return 'interrupted';
     }
-    if (simulator.fault?.kind === 'tick-limit' && !limits.mustSettle) return 'ticks';
-    if (simulator.fault !== null) return 'fault';
+    const failed = faultStop(simulator, limits);
+    if (failed !== null) return failed;
     if (simulator.ticks - simulator.chainTicks >= limits.ticksMax) return 'ticks';
     if (simulator.idleChainTicks > chainsMax * limits.exec.settleTicksMax) return 'ticks';
     if (simulator.clients.isDone && (simulator.isQuiescent || simulator.idleUs > limits.drainUsMax))
@@ -285,11 +321,9 @@ function* run(simulator: Simulator, limits: SimulationLimits): TimeSliced<Simula
   }
 }
 
-function isDenial({ conclusion }: Program['invariants'][number]): boolean {
-  return conclusion.some(
-    (each) =>
-      each.kind === 'condition' && each.expression.kind === 'bool' && !each.expression.value,
-  );
+function faultStop({ fault }: Simulator, { mustSettle }: SimulationLimits): SimulationStop | null {
+  if (fault === null) return null;
+  return fault.kind === 'tick-limit' && !mustSettle ? 'ticks' : 'fault';
 }
 
 function verdictOf(

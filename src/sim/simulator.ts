@@ -43,6 +43,8 @@ export interface SimulatorObserver {
   /** Called while the machine is in the state that the tick produced. */
   readonly onTick: (process: Process, machine: Machine) => void;
   readonly onSend: (channel: string, destination: number, fact: Fact) => void;
+  /** Called before a process ticks with a batch. */
+  readonly onBatch?: (process: Process, inputs: readonly NodeInput[]) => void;
 }
 
 /**
@@ -65,6 +67,9 @@ export interface SimulatorCounters {
   readonly faults: number;
 }
 
+/** The firing of a periodic or per-fact timer. */
+export type TimerEvent = Extract<SimulationEvent, { kind: 'timer' | 'expiry' }>;
+
 const shortChainTicks = 100;
 
 /** One simulated run. Call `start` once, then `advance` for each event. */
@@ -77,6 +82,7 @@ export class Simulator {
   readonly #events = new EventQueue();
   readonly #prng: Prng;
   readonly #network: Network;
+  readonly #faults: FaultFilter;
   readonly #injector: FaultInjector;
   readonly #statuses: readonly ProcessStatus[];
   readonly #counters = { ticks: 0, sent: 0, delivered: 0, lost: 0, duplicated: 0, timers: 0 };
@@ -90,6 +96,7 @@ export class Simulator {
   constructor(deployment: Deployment, options: SimulatorOptions, observer: SimulatorObserver) {
     const prng = Prng.fromSeed(options.seed);
     const faults = new FaultFilter(options);
+    this.#faults = faults;
     this.#options = options;
     this.#observer = observer;
     this.#prng = prng.split();
@@ -160,6 +167,41 @@ export class Simulator {
     return true;
   }
 
+  /**
+   * Stops the clients, the timers and new faults of members. Restarts and network partitions still
+   * end. From now on, only `fire` fires a timer.
+   */
+  windDown(): void {
+    this.#events.cancel(['issue', 'retry', 'inject', 'timer', 'expiry']);
+  }
+
+  /** Makes the network deliver every further message once and in order. */
+  endFaults(): void {
+    this.#faults.disableAll();
+  }
+
+  /** Returns the timers that can fire. */
+  timers(): readonly TimerEvent[] {
+    return this.#statuses.flatMap(({ up, epoch }, process): readonly TimerEvent[] => {
+      if (!up) return [];
+      const machine = this.cluster.machine(process);
+      const periodic = [...machine.code.timers.keys()];
+      return [
+        ...periodic.map((timer) => ({ kind: 'timer', process, epoch, timer }) as const),
+        ...machine.armed().map((armed) => ({ kind: 'expiry', process, epoch, ...armed }) as const),
+      ];
+    });
+  }
+
+  fire(timer: TimerEvent): void {
+    this.#dispatch(timer);
+  }
+
+  /** Returns the state of each process, or null if it is down. */
+  states(): readonly (NodeState | null)[] {
+    return this.#statuses.map(({ up }, index) => (up ? this.cluster.machine(index).save() : null));
+  }
+
   #dispatch(event: SimulationEvent): void {
     const { now } = this.#events;
     switch (event.kind) {
@@ -226,6 +268,7 @@ export class Simulator {
   #react(index: number, inputs: readonly NodeInput[], ticksMax: number | null): Reaction {
     const process = this.cluster.process(index);
     const machine = this.cluster.machine(index);
+    this.#observer.onBatch?.(process, inputs);
     return this.cluster.react(index, inputs, {
       ticksMax,
       onTick: ({ sent }) => {

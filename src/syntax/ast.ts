@@ -124,7 +124,7 @@ export interface ChannelItem {
 export interface InvariantItem {
   readonly kind: 'invariant' | 'lemma';
   readonly name: Name;
-  readonly scope: 'ever' | 'now';
+  readonly scope: 'ever' | 'now' | 'eventually';
   readonly body: readonly Literal[];
   readonly conclusion: readonly Literal[];
   /** The `where n = count<a>: ..` part of a lemma. */

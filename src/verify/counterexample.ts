@@ -22,6 +22,8 @@ export interface Counterexample {
   readonly kind: 'violated' | 'stalls' | 'unknown';
   /** What is wrong, in one sentence. */
   readonly claim: string;
+  /** What the author may have meant to declare instead. */
+  readonly hint?: string;
   readonly culprit: Culprit;
   /** The events that clients observed, in order. */
   readonly history: readonly string[];
@@ -57,9 +59,17 @@ const claims = {
   unknown: 'The original does not produce this history within its bounds.',
 } as const;
 
-/** States the violation of an invariant, with the facts that show it. */
-export function invariantClaim({ invariant, facts }: Violation): string {
+/** States the violation of an invariant or eventual property, with the facts that show it. */
+export function invariantClaim({ invariant, facts, atQuiescence }: Violation): string {
+  if (atQuiescence !== undefined) {
+    return `The eventual property ${invariant} is violated in a quiescent state: ${atQuiescence}.`;
+  }
   return `The invariant ${invariant} is violated: ${facts.map(printBodyFact).join(', ')}.`;
+}
+
+/** The advice for a violated invariant whose conclusion became true later in the run. */
+export function eventuallyHint(name: string): string {
+  return `the conclusion became true later in this run; if it need only hold in the end, write \`eventually ${name}: ..\``;
 }
 
 interface Circumstances {

@@ -71,7 +71,9 @@ export function blameModelCheck(
 ): ModelCheckResult {
   const { counterexample: shown, report } = result;
   if (shown === null || shown.kind === 'unknown') return result;
-  const broken = report.invariants.find(({ verdict }) => verdict === 'violated');
+  const broken = [...report.invariants, ...(report.eventual?.outcomes ?? [])].find(
+    ({ verdict }) => verdict === 'violated',
+  );
   if (broken === undefined) return { ...result, counterexample: blameHistory(subject, shown) };
   const what = `invariant ${broken.name}`;
   const { original, functions, scope } = originalAlone(subject, what);

@@ -21,6 +21,7 @@
  */
 import type { ExternalFunctions } from '../exec/functions.ts';
 import type { Program } from '../ir/program.ts';
+import { type EventualOutcome, mergeEventual, uncheckedOutcomes } from '../sim/eventual-monitor.ts';
 import type { InvariantOutcome } from '../sim/invariant-monitor.ts';
 import type { Counterexample, Culprit } from './counterexample.ts';
 import { blameModelCheck } from './culprit.ts';
@@ -45,7 +46,7 @@ export type Verdict =
   | 'no-violation-found'
   /**
    * The plan has a history that the original lacks within its bounds, but may have beyond them. Or
-   * nothing has been checked.
+   * nothing has been checked, or no run became quiescent for some eventual property.
    */
   | 'unknown';
 
@@ -62,6 +63,8 @@ export interface VerificationResult {
   readonly random: RandomReport | null;
   /** The declared invariants, with their verdicts over both model checking and random testing. */
   readonly invariants: readonly InvariantOutcome[];
+  /** The same for eventual properties. Absent if there are none. */
+  readonly eventually?: readonly EventualOutcome[];
   readonly counterexample: Counterexample | null;
 }
 
@@ -134,9 +137,14 @@ export function combineResults(
   const counterexample = isShorter ? searched : (shown ?? searched);
   const covered = [...(exhaustive?.report.channels ?? []), ...(random?.report.channels ?? [])];
   const isViolation = counterexample !== null && counterexample.kind !== 'unknown';
+  const eventually = mergeEventual([
+    ...uncheckedOutcomes(original, 0),
+    ...(exhaustive?.report.eventual?.outcomes ?? []),
+    ...(random?.report.eventually ?? []),
+  ]);
   return {
     schema: VERDICT_SCHEMA,
-    verdict: counterexample?.kind ?? cleanVerdict(exhaustive, random?.report ?? null),
+    verdict: counterexample?.kind ?? cleanVerdict(exhaustive, random?.report ?? null, eventually),
     ...(isViolation ? { culprit: counterexample.culprit } : {}),
     notCovered: clientChannels(original).flatMap(({ name }) =>
       covered.includes(name) ? [] : [name],
@@ -144,6 +152,7 @@ export function combineResults(
     exhaustive: exhaustive?.report ?? null,
     random: random?.report ?? null,
     invariants: invariantsOf(exhaustive?.report.invariants ?? [], random?.report ?? null),
+    ...(eventually.length > 0 && { eventually }),
     counterexample,
   };
 }
@@ -163,7 +172,13 @@ function invariantsOf(
 }
 
 /** Returns the verdict if there is no counterexample. */
-function cleanVerdict(exhaustive: ModelCheckResult | null, random: RandomReport | null): Verdict {
+function cleanVerdict(
+  exhaustive: ModelCheckResult | null,
+  random: RandomReport | null,
+  eventually: readonly EventualOutcome[],
+): Verdict {
+  if (eventually.some(({ checked }) => checked === 0)) return 'unknown';
+  if (eventually.some(({ unchecked }) => unchecked > 0)) return 'no-violation-found';
   if (exhaustive?.verdict === 'refines' && (random?.comparedUnknown ?? 0) === 0) return 'refines';
   const { states = 0, near = null, channels = [] } = exhaustive?.report ?? {};
   const checked = states + (near?.states ?? 0) + channels.length + (random?.seeds ?? 0);

@@ -61,8 +61,8 @@ export function unwatchedAtoms<Change extends ChannelChange>(
         return atom !== null && isAffected(change, atom, isPremise && literal.kind === 'atom');
       };
       const watching = before.invariants.find(
-        ({ body, conclusion }) =>
-          body.some((each) => affects(each, true)) ||
+        ({ scope, body, conclusion }) =>
+          body.some((each) => affects(each, scope !== 'eventually')) ||
           conclusion.some((each) => affects(each, false)),
       );
       if (watching === undefined) return yes();

@@ -1,6 +1,7 @@
 /** Side conditions shared by the passes that send a broadcast to only some of its receivers. */
 
 import { defined } from '../../../src/base/assert.ts';
+import { eventualProperties } from '../../../src/ir/schema.ts';
 import { no, yes } from '../../../src/prove/condition-result.ts';
 import type { PassCondition } from '../../../src/rewrite/rule.ts';
 import { type ChannelChange, changedChannel } from '../channel/channel-use.ts';
@@ -13,11 +14,19 @@ const SHARE_MAX = 0.5;
  * The channel may lose and duplicate messages. To a member outside the quorum, the message appears
  * lost; on a reliable channel, `held(x) :- copy(x)` would eventually hold at every member. During
  * the fallback a message may also arrive twice.
+ *
+ * An eventual property may rely on losses coming to an end, which these do not.
  */
 export const maybeLost: PassCondition<ChannelChange> = {
   name: 'may-be-lost',
   holds: (match) => {
     const { channel } = changedChannel(match);
+    const [property] = eventualProperties(match.before);
+    if (property !== undefined) {
+      return no(
+        `the eventual property \`${property.name}\` may need every \`${channel.name}\` to arrive`,
+      );
+    }
     if (channel.flags.lossy && channel.flags.duplicating) {
       return yes();
     }

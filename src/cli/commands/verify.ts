@@ -194,14 +194,16 @@ function withStates(scope: Scope, states: number): Scope {
 }
 
 function statusOf(
-  { verdict, exhaustive }: VerificationResult,
+  { verdict, exhaustive, eventually = [] }: VerificationResult,
   requiresComplete: boolean,
 ): ExitStatus {
+  const isComplete =
+    exhaustive?.complete === true && eventually.every((each) => each.unchecked === 0);
   switch (verdict) {
     case 'refines':
       return EXIT.yes;
     case 'no-violation-found':
-      return requiresComplete && exhaustive?.complete !== true ? EXIT.unknown : EXIT.yes;
+      return requiresComplete && !isComplete ? EXIT.unknown : EXIT.yes;
     case 'unknown':
       return EXIT.unknown;
     case 'stalls':

@@ -6,10 +6,11 @@
  * `--verbose` prints them in full.
  */
 
-import { counted } from '../../base/counted.ts';
+import { counted, grouped } from '../../base/counted.ts';
 import type { StopReason } from '../../base/search-record.ts';
 import { describeConflict } from '../../plan/describe.ts';
 import type { BrokenDependencyText } from '../../plan/document.ts';
+import type { EventualOutcome } from '../../sim/eventual-monitor.ts';
 import { labelled, wrap } from '../terminal/layout.ts';
 import type { Stream } from '../terminal/terminal.ts';
 
@@ -100,5 +101,21 @@ export function invariantTexts(
     ...share(violated, 'violated'),
     ...share(held, 'held'),
     ...share(named('vacuous'), 'not tested, because the body never matched'),
+  ];
+}
+
+/** Summarizes the eventual properties, naming at most `namesMax` of each outcome. */
+export function eventualTexts(
+  outcomes: readonly EventualOutcome[],
+  namesMax: number,
+): readonly string[] {
+  const open = outcomes.filter(({ verdict }) => verdict === 'unchecked').slice(0, namesMax);
+  return [
+    ...invariantTexts(outcomes, namesMax),
+    ...open.map(({ name, checked, unchecked }) =>
+      checked === 0
+        ? `${name} is not checked, because no run became quiescent`
+        : `${name} is not checked in ${grouped(unchecked)} of ${counted(checked + unchecked, 'run')}, which did not become quiescent`,
+    ),
   ];
 }

@@ -5,9 +5,11 @@ import { counted, grouped } from '../../base/counted.ts';
 import type { Program } from '../../ir/program.ts';
 import { describeBrokenDependency } from '../../sim/dependency-monitor.ts';
 import { printBodyFact, type Violation } from '../../sim/invariant-monitor.ts';
+import { eventuallyHint } from '../../verify/counterexample.ts';
 import type { LinearizabilityVerdict } from '../../verify/history/linearizability.ts';
 import type { Stream } from '../terminal/terminal.ts';
 import {
+  eventualTexts,
   field,
   invariantTexts,
   reportStream,
@@ -64,7 +66,9 @@ export function simulationReport(view: SimulationView, output: Stream): string {
       ].join(', '),
     ),
     ...row('Invariants', ...invariantTexts(invariants, invariants.length)),
+    ...row('Eventually', ...eventualTexts(result.eventually, result.eventually.length)),
     ...row('Violated by', ...result.violations.map(violationText)),
+    ...row('Hint', ...result.metLate.slice(0, 1).map(eventuallyHint)),
     ...(linearizable === null ? [] : row('Registers', registersText(linearizable))),
     ...row('Declared', ...dependencies.map(violatedDependencyText)),
     ...(fault === null ? [] : row('Error', fault.message)),
@@ -85,6 +89,12 @@ function conclusion({ file, result }: SimulationView): [tone: Tone, sentence: st
           ]
         : ['good', `${file} answered every command, and nothing was violated in this run.`];
     case 'unknown':
+      if (result.eventually.some(({ verdict }) => verdict === 'unchecked')) {
+        return [
+          'undecided',
+          `The run of ${file} did not become quiescent: its timers or messages keep changing the state.`,
+        ];
+      }
       return ['undecided', `${file} answered every command, but linearizability is not decided.`];
     case 'unanswered':
       return [
@@ -104,14 +114,15 @@ function conclusion({ file, result }: SimulationView): [tone: Tone, sentence: st
 
 function whatWasViolated({ violations, brokenDependencies }: Simulation): string {
   const [violation] = violations;
-  if (violation !== undefined) return `violated the invariant ${violation.invariant}`;
+  if (violation !== undefined)
+    return `violated the ${violation.atQuiescence === undefined ? 'invariant' : 'eventual property'} ${violation.invariant}`;
   return brokenDependencies.length > 0
     ? 'violated a declared key or dependency'
     : 'produced a history that is not linearizable';
 }
 
-function violationText({ invariant, facts }: Violation): string {
-  return `${invariant}: ${facts.map(printBodyFact).join(', ')}`;
+function violationText({ invariant, facts, atQuiescence }: Violation): string {
+  return `${invariant}: ${atQuiescence ?? facts.map(printBodyFact).join(', ')}`;
 }
 
 const stopTexts: Readonly<Record<Simulation['stop'], string>> = {

@@ -10,6 +10,7 @@ import type { VerificationResult } from '../../verify/verify.ts';
 import { labelled, truncate, wrap } from '../terminal/layout.ts';
 import type { Stream } from '../terminal/terminal.ts';
 import {
+  eventualTexts,
   field,
   invariantTexts,
   labelWidth,
@@ -39,6 +40,7 @@ export function verifyReport(result: VerificationResult, view: VerifyView, outpu
   const stream = reportStream(output);
   const { columns } = stream;
   const { exhaustive, random, invariants, counterexample, verdict, notCovered } = result;
+  const { eventually = [] } = result;
   const { verbose } = view;
   const isStopped = !verbose && counterexample !== null && counterexample.replay.seed === undefined;
   const declared = field(
@@ -74,6 +76,8 @@ export function verifyReport(result: VerificationResult, view: VerifyView, outpu
       columns,
     ),
     ...field('Invariants', invariantTexts(invariants, verbose ? invariants.length : 6), columns),
+    ...field('Eventually', eventualTexts(eventually, verbose ? eventually.length : 6), columns),
+    ...field('Hint', counterexample?.hint === undefined ? [] : [counterexample.hint], columns),
     ...(verbose ? declared : limitLines(declared, 3)),
   ];
   if (counterexample === null) return textOf(summary);
@@ -86,9 +90,14 @@ export function verifyReport(result: VerificationResult, view: VerifyView, outpu
 }
 
 function conclusion(
-  { verdict, exhaustive, counterexample }: VerificationResult,
+  { verdict, exhaustive, counterexample, eventually = [] }: VerificationResult,
   { original, isProgram }: VerifyView,
 ): [tag: string, tone: Tone, sentence: string] {
+  const open = eventually.find(({ unchecked }) => unchecked > 0);
+  if (open !== undefined && counterexample === null) {
+    const sentence = `No violation was found, but ${open.name} is not checked in runs whose timers or messages keep changing the state.`;
+    return [verdict === 'unknown' ? verdict : 'incomplete', 'undecided', sentence];
+  }
   switch (verdict) {
     case 'refines':
       return [
@@ -157,7 +166,7 @@ function boundsText({ nodes, commands, scope }: ModelCheck): string {
 /** Also states what was inferred instead of explored, because the verdict depends on it. */
 function modelCheckTexts(report: ModelCheck, verbose: boolean): readonly string[] {
   const { states, histories, complete, searches, searchesPlanned, composed } = report;
-  const { quietCompletions, openCompletions, scope, near } = report;
+  const { quietCompletions, openCompletions, scope, near, eventual } = report;
   const delays = complete ? null : (near?.delays ?? null);
   const explain = (text: string): string => (verbose ? ` (${text})` : '');
   const configurations = `${complete ? '' : `${grouped(searches)} of `}${counted(searchesPlanned, 'configuration')}`;
@@ -165,6 +174,9 @@ function modelCheckTexts(report: ModelCheck, verbose: boolean): readonly string[
   return [
     `${complete ? 'complete' : 'incomplete'}: ${counted(states, 'state')}, ${counted(histories, 'client history', 'client histories')}`,
     `${configurations}${composed === 0 ? '' : derived}`,
+    eventual === undefined
+      ? null
+      : `eventual properties checked from ${eventual.complete ? 'all' : 'the first'} ${counted(eventual.states, 'state')}`,
     delays === null
       ? null
       : `invariants checked in all runs with up to ${counted(delays, 'delay')}${explain('a delay makes an input arrive late, early or in one tick with another')}`,

@@ -95,6 +95,10 @@ function summaryOf(document: TitledRun['document']): string {
   return [
     `Seed ${seed}: ${figures.answered} of ${counted(figures.commands, 'command')} answered, ${counted(figures.faults, 'fault')}.`,
     ...violated.map(({ name }) => `The invariant \`${name}\` is violated.`),
+    ...(document.eventually ?? []).map(
+      ({ name, verdict }) =>
+        `The eventual property \`${name}\` ${verdict === 'held' ? verdict : `is ${verdict}`}.`,
+    ),
     ...brokenDependencies.map(
       (each) => `The declared \`${each.dependency}\` of \`${each.relation}\` is violated.`,
     ),

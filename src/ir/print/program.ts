@@ -144,7 +144,7 @@ export function implicationPieces(
   { name, scope, body, conclusion, counted }: Invariant,
 ): Pieces {
   const [first, ...rest] = bodyPieces(conclusion);
-  const start = `${kind} ${name}${scope === 'now' ? ' now' : ''}:`;
+  const start = `${scope === 'eventually' ? scope : kind} ${name}${scope === 'now' ? ' now' : ''}:`;
   const where = counted === undefined ? [] : countedPieces(counted);
   return [start, ...bodyPieces(body), `=> ${first ?? ''}`, ...rest, ...where];
 }

@@ -9,6 +9,7 @@
 
 import { defined } from '../../base/assert.ts';
 import type { Invariant, Program } from '../../ir/program.ts';
+import { withoutEventualProperties } from '../../ir/schema.ts';
 import type { Obligation } from '../../smt/obligation.ts';
 import type { ObligationResult } from '../../smt/query-file.ts';
 import type { Solver } from '../../smt/solver.ts';
@@ -46,10 +47,12 @@ const claimsMax = 60;
  * invariants with fewer premises first, because later proofs can use them.
  */
 export async function proveInvariants(
-  program: Program,
+  declared: Program,
   solver: Solver,
   signal?: AbortSignal,
 ): Promise<readonly InvariantProof[]> {
+  // An eventual property is false at some moments, so it is neither a goal nor a hypothesis.
+  const program = withoutEventualProperties(declared);
   const history = historyOf(program);
   const outcomes = new Map<Invariant, ProvedInvariant | UnprovedInvariant>();
   for (const [invariant, found] of await proveByTicks(program, solver, signal)) {

@@ -7,7 +7,7 @@ import { type Expression, variablesOf } from '../../ir/expression.ts';
 import { boundBy, computedIn } from '../../ir/pattern.ts';
 import { printExpression } from '../../ir/print/expression.ts';
 import type { Invariant } from '../../ir/program.ts';
-import { type Visible, visibleIn } from '../../ir/schema.ts';
+import { baseRole, channelNamed, roleNamed, type Visible, visibleIn } from '../../ir/schema.ts';
 import { printType } from '../../ir/type.ts';
 import { syntaxMessages } from '../messages.ts';
 import { checkArguments, declaredAt, nameSpan } from './atom.ts';
@@ -73,6 +73,9 @@ export function checkInvariant(
     me: me === null ? null : idTerm(context.program, me),
   };
   for (const literal of literals) checkForm(literal, invariant, context);
+  if (invariant.scope === 'eventually') {
+    for (const literal of literals) rejectEvent(literal, names, context);
+  }
   if (counted !== undefined) unify(variableTerm(counted.variable, environment), INT_TERM);
   checkLiterals(
     literals,
@@ -92,7 +95,7 @@ export function checkInvariant(
 }
 
 function checkRangeRestriction(
-  { body, conclusion }: Invariant,
+  { scope, body, conclusion }: Invariant,
   bound: Set<string>,
   context: Context,
 ): void {
@@ -106,7 +109,8 @@ function checkRangeRestriction(
   for (const literal of conclusion) {
     if (literal.kind === 'condition')
       requireBound(literal.expression, bound, 'conclusion', context);
-    if (literal.kind === 'atom' || literal.kind === 'stable') {
+    const isAbsence = literal.kind === 'negated' && scope === 'eventually';
+    if (literal.kind === 'atom' || literal.kind === 'stable' || isAbsence) {
       requireLiteral(literal, bound, context);
     }
   }
@@ -147,14 +151,34 @@ function checkForm(literal: Literal, invariant: Invariant, context: Context): vo
       syntaxMessages.report('IR0601', spanOf(context, literal), { problem }),
     );
   };
+  const isNegated = literal.kind === 'negated' && invariant.scope !== 'eventually';
   const isLemma = context.program.lemmas.includes(invariant);
   if (atomOf(literal)?.ever === true && !(isLemma && invariant.scope === 'now')) report('ever');
   else if (literal.kind === 'expired') report('time');
-  else if (isConclusion && (literal.kind === 'negated' || literal.kind === 'bind')) {
+  else if (isConclusion && (isNegated || literal.kind === 'bind')) {
     report('conclusion');
   } else if (literal.kind === 'negated' && invariant.scope === 'ever' && !isLemma) {
     report('negated-ever');
   }
+}
+
+/** Rejects timers and messages between processes, of which a quiescent state has none. */
+function rejectEvent(
+  literal: Literal,
+  names: ReadonlyMap<string, readonly Referent[]>,
+  context: Context,
+): void {
+  const { program } = context;
+  const name = atomOf(literal)?.relation ?? '';
+  const channel = channelNamed(program, name);
+  const isEvent =
+    channel === undefined
+      ? names.get(name)?.some(({ visible }) => visible.kind === 'timer')
+      : [channel.from, channel.to].every((role) => roleNamed(program, role)?.external === false);
+  if (isEvent !== true) return;
+  context.diagnostics.push(
+    syntaxMessages.report('IR0601', spanOf(context, literal), { problem: 'event' }),
+  );
 }
 
 function checkAtom(
@@ -225,7 +249,9 @@ function checkHolder(
   environment: Environment,
 ): void {
   const { context } = environment;
-  const holders = new Set(referents.map((referent) => referent.holder));
+  const holders = new Set(
+    referents.map(({ holder }) => holder && baseRole(context.program, holder)),
+  );
   const [holder] = holders;
   if (holders.size !== 1 || holder === undefined || holder === null) {
     context.diagnostics.push(

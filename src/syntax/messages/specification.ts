@@ -9,7 +9,7 @@ import type { Span } from '../../base/source.ts';
 import { declaredHere } from './type.ts';
 
 export type SpecificationTable = {
-  IR0601: { problem: 'time' | 'negated-ever' | 'conclusion' | 'ever' };
+  IR0601: { problem: 'time' | 'negated-ever' | 'conclusion' | 'ever' | 'event' };
   IR0602: { name: string };
   IR0603: { name: string; nearest: string | null; declared: Span | null };
   IR0604: { name: string; first: Span | null; other: Span | null };
@@ -48,6 +48,10 @@ export const specificationMessages: MessageTable<SpecificationTable> = {
           help: [
             'in an invariant or lemma without `now`, every atom already ranges over all ticks',
           ],
+        }))
+        .with('event', () => ({
+          message: 'an `eventually` property cannot read a timer or a channel between processes',
+          help: ['a quiescent state has no events; keep the event in a relation, and read that'],
         }))
         .with('conclusion', () => ({
           message: 'a conclusion can contain only positive atoms and conditions',

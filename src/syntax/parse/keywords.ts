@@ -11,6 +11,7 @@ export const itemWords = [
   'role',
   'channel',
   'invariant',
+  'eventually',
   'lemma',
   'history',
   'workload',
@@ -45,8 +46,8 @@ export const expressionWords: ReadonlySet<string> = new Set([
  * start of the next clause or declaration ambiguous.
  */
 export const reservedWords: ReadonlySet<string> = new Set([
-  // The tokens after these two tell a declaration from a name.
-  ...itemWords.filter((word) => word !== 'import' && word !== 'enum'),
+  // The tokens after these three tell a declaration from a name.
+  ...itemWords.filter((word) => !['import', 'enum', 'eventually'].includes(word)),
   ...statementWords,
   ...expressionWords,
   'key',

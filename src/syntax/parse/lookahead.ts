@@ -20,6 +20,7 @@ export function isItemStart(tokens: Lookahead): boolean {
   if (tokens.kind() !== 'name' || !itemWordSet.has(tokens.word())) return false;
   if (tokens.word() === 'import') return tokens.kind(1) === 'string';
   if (tokens.word() === 'enum') return tokens.kind(1) === 'name' && tokens.kind(2) === '{';
+  if (tokens.word() === 'eventually') return tokens.kind(1) === 'name' && tokens.kind(2) === ':';
   return tokens.word() === 'workload' ? tokens.kind(1) === '{' : tokens.kind(1) === 'name';
 }
 

@@ -86,6 +86,7 @@ function parseItem(c: Cursor): Item | null {
     case 'channel':
       return parseChannel(c);
     case 'invariant':
+    case 'eventually':
     case 'lemma':
       return parseInvariant(c);
     case 'history':
@@ -109,6 +110,9 @@ function strayItem(c: Cursor): null {
     c.advance();
     if (found === 'import') return c.unexpected('a path in quotes', 'write `import "common.ir"`');
     if (found === 'enum') return c.unexpected('a name and `{`', 'write `enum Name { A, B }`');
+    if (found === 'eventually') {
+      return c.unexpected('a name and `:`', 'write `eventually name: body => conclusion`');
+    }
     return found === 'workload' ? c.unexpected('`{`') : c.unexpected(`the name of a ${found}`);
   }
   const nearest = nearestName(found, itemWords) ?? null;

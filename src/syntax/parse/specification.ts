@@ -1,4 +1,4 @@
-/** Parses invariants, lemmas, the history and the workload. */
+/** Parses invariants, eventual properties, lemmas, the history and the workload. */
 
 import { nearestName } from '../../base/suggest.ts';
 import type { Counted } from '../../ir/program.ts';
@@ -17,10 +17,13 @@ import { isItemStart } from './lookahead.ts';
 export function parseInvariant(c: Cursor): InvariantItem | null {
   const start = c.start();
   const kind = c.isWord('lemma') ? 'lemma' : 'invariant';
+  const isEventual = c.isWord('eventually');
   c.advance();
-  const name = c.declaredName(kind === 'lemma' ? 'a lemma' : 'an invariant');
+  const name = c.declaredName(
+    kind === 'lemma' ? 'a lemma' : isEventual ? 'a property' : 'an invariant',
+  );
   if (name === null) return null;
-  const scope = c.acceptWord('now') ? 'now' : 'ever';
+  const scope = isEventual ? 'eventually' : c.acceptWord('now') ? 'now' : 'ever';
   if (!c.expect(':', '`:` or `now`')) return null;
   const body = parseBody(c, kind);
   if (body === null || !c.expect('=>', '`,` or `=>`')) return null;

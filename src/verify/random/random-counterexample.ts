@@ -6,7 +6,7 @@ import type { ExternalFunctions } from '../../exec/functions.ts';
 import type { Program } from '../../ir/program.ts';
 import type { SimulationResult } from '../../sim/simulate.ts';
 import { printTraceEvent, type TraceEvent } from '../../sim/trace.ts';
-import type { Counterexample } from '../counterexample.ts';
+import { type Counterexample, eventuallyHint } from '../counterexample.ts';
 import { ClientInterface } from '../model/client-interface.ts';
 import { type DiagramEvent, drawSpaceTime } from '../space-time.ts';
 import { hotKeys, type RandomFinding, type RandomRun, simulateRun } from './random-run.ts';
@@ -27,9 +27,11 @@ export function randomCounterexample(programs: Programs, finding: RandomFinding)
   const clients = new ClientInterface(program);
   const trace = traceOf(result);
   const events = trace.map((event) => printTraceEvent(event, columns));
+  const late = result.metLate.find((name) => finding.what === `invariant ${name}`);
   return {
     kind: finding.kind,
     claim: finding.claim,
+    ...(late !== undefined && { hint: eventuallyHint(late) }),
     culprit: finding.culprit,
     history: result.history.map(
       ({ kind, client, channel, fact, to }) =>

@@ -5,9 +5,11 @@
 
 import type { ExternalFunctions } from '../../exec/functions.ts';
 import type { Program } from '../../ir/program.ts';
+import { withoutEventualProperties } from '../../ir/schema.ts';
 import { describeConflict } from '../../plan/describe.ts';
 import type { BrokenDependencyText } from '../../plan/document.ts';
 import { describeBrokenDependency } from '../../sim/dependency-monitor.ts';
+import type { EventualOutcome } from '../../sim/eventual-monitor.ts';
 import { type FaultName, harshFaultRates } from '../../sim/faults.ts';
 import {
   defaultSimulationLimits,
@@ -90,6 +92,7 @@ export interface RandomOutcome extends RunCounts {
   readonly channels: readonly string[];
   /** The names of the violated invariants. */
   readonly broken: readonly string[];
+  readonly eventually: readonly EventualOutcome[];
   readonly dependencies: readonly BrokenDependencyText[];
   readonly finding: RandomFinding | null;
   /**
@@ -120,13 +123,26 @@ export interface RunLimits {
 
 const thorough: RunLimits = { ticksMax: null, care: 'thorough' };
 
+/**
+ * Returns whether a scope includes a kind of fault. An eventual property holds only under assumptions
+ * about faults, so it is checked only in runs whose faults are in the scope.
+ */
+export function isInScope(fault: FaultName, { losses, duplicates, crashes }: Scope): boolean {
+  if (fault === 'reorder') return true;
+  if (fault === 'duplicate') return duplicates > 0;
+  return (fault === 'loss' || fault === 'partition' ? losses : crashes) > 0;
+}
+
 /** Runs one simulated task. The outcome depends only on the arguments. */
 export function checkRandomRun(
   subject: RandomSubject,
   task: RandomTask,
   limits: RunLimits = thorough,
 ): RandomOutcome {
-  const program = task.kind === 'assumed' ? subject.original : subject.plan;
+  const declared = task.kind === 'assumed' ? subject.original : subject.plan;
+  const heals =
+    task.kind === 'checked' && task.run.faults.every((each) => isInScope(each, subject.scope));
+  const program = heals ? declared : withoutEventualProperties(declared);
   const result = simulateRun(program, task.run, subject.functions, limits.ticksMax);
   const { figures, shownAfter } = result;
   const checkResult = checkSimulation(subject, task, result, limits);
@@ -144,6 +160,7 @@ export function checkRandomRun(
       task.kind !== 'checked'
         ? []
         : result.invariants.flatMap(({ name, verdict }) => (verdict === 'violated' ? [name] : [])),
+    eventually: result.eventually,
     dependencies: result.brokenDependencies.map(describeBrokenDependency),
     finding:
       checkResult.found === null ? null : { ...checkResult.found, culprit, task, shown: null },

@@ -8,14 +8,17 @@
  */
 import type { ExternalFunctions } from '../../exec/functions.ts';
 import type { Program } from '../../ir/program.ts';
+import { eventualProperties, safetyProperties } from '../../ir/schema.ts';
 import type { BrokenDependencyText } from '../../plan/document.ts';
+import { type EventualOutcome, mergeEventual } from '../../sim/eventual-monitor.ts';
 import type { FaultName } from '../../sim/faults.ts';
 import type { InvariantOutcome } from '../../sim/invariant-monitor.ts';
 import { blameRound, simulationBlamesOriginal } from '../culprit.ts';
-import type { Scope } from '../model/scope.ts';
+import { defaultScope, type Scope } from '../model/scope.ts';
 import { minimizeFinding } from './minimize.ts';
 import {
   checkRandomRun,
+  isInScope,
   type RandomFinding,
   type RandomOutcome,
   type RandomSubject,
@@ -63,6 +66,8 @@ export interface RandomReport extends RunCounts, RoundCounts {
   /** The client channels on which the plan was sent a command. */
   readonly channels: readonly string[];
   readonly invariants: readonly InvariantOutcome[];
+  /** Present if a run checked eventual properties. */
+  readonly eventually?: readonly EventualOutcome[];
   /**
    * The declared keys and functional dependencies that a run violated. The proofs assume that there
    * are none.
@@ -130,9 +135,10 @@ function runRoundTask(subject: RandomSubject, task: RandomTask): TaskOutcome {
  * runs, and the `compared` and `raced` rounds.
  */
 export function randomTasks(
-  { workload, invariants }: Program,
-  options: Omit<RandomOptions, 'functions' | 'scope'>,
+  program: Program,
+  options: Omit<RandomOptions, 'functions' | 'scope'> & { readonly scope?: Scope | null },
 ): readonly RandomTask[] {
+  const { workload, invariants } = program;
   // The simulator's clients need a workload.
   const seeds = workload === null ? 0 : options.seeds;
   const { seed, commands, comparedSeeds, comparedCommands } = options;
@@ -146,10 +152,22 @@ export function randomTasks(
     const faults = mixes[(seed + index) % mixes.length] ?? [];
     return { kind: 'checked', run: { seed: seed + index, commands, ...all, faults } };
   });
+  // A run with faults beyond the scope is repeated without them, for the eventual properties.
+  const narrowed = checked.flatMap(({ kind, run }): readonly RandomTask[] => {
+    const faults = run.faults.filter((each) => isInScope(each, options.scope ?? defaultScope));
+    const isNeeded = faults.length < run.faults.length && eventualProperties(program).length > 0;
+    return isNeeded ? [{ kind, run: { ...run, faults } }] : [];
+  });
   const rounds = (kind: 'compared' | 'raced', length: number): readonly RandomTask[] =>
     Array.from({ length }, (_, index) => roundTask(kind, seed + index, comparedCommands));
   const raced = invariants.length === 0 ? 0 : Math.floor(comparedSeeds / comparedPerRaced);
-  return [...assumed, ...checked, ...rounds('compared', comparedSeeds), ...rounds('raced', raced)];
+  return [
+    ...assumed,
+    ...checked,
+    ...narrowed,
+    ...rounds('compared', comparedSeeds),
+    ...rounds('raced', raced),
+  ];
 }
 
 /**
@@ -170,6 +188,7 @@ export function mergeOutcomes(
     const key = `${each.relation} ${each.dependency}`;
     if (!dependencies.has(key)) dependencies.set(key, each);
   }
+  const eventually = mergeEventual(counted.flatMap((each) => each.eventually));
   const report: RandomReport = {
     seeds: sum(({ task }) => (task.kind === 'assumed' ? 0 : 1)),
     simulated: sum(({ task }) => Number(task.kind === 'checked')),
@@ -184,10 +203,11 @@ export function mergeOutcomes(
     comparedCommandsMax: counted.reduce((max, each) => Math.max(max, each.comparedCommandsMax), 0),
     originalFails: sum((each) => each.originalFails),
     originalFaults: [...new Set(counted.flatMap((each) => each.originalFaults))].sort(),
-    invariants: plan.invariants.map(({ name }) => ({
+    invariants: safetyProperties(plan).map(({ name }) => ({
       name,
       verdict: broken.has(name) ? ('violated' as const) : ('held' as const),
     })),
+    ...(eventually.length > 0 && { eventually }),
     brokenDependencies: [...dependencies.values()],
   };
   return { report, found: end < 0 ? null : (outcomes[end] ?? null) };

@@ -8,7 +8,11 @@
 
 import { Prng } from '../../base/prng.ts';
 import type { Program } from '../../ir/program.ts';
+import { eventualProperties, safetyProperties } from '../../ir/schema.ts';
+import type { EventualOutcome } from '../../sim/eventual-monitor.ts';
+import type { FaultName } from '../../sim/faults.ts';
 import { type Counterexample, counterexampleOf, invariantClaim } from '../counterexample.ts';
+import { EventualChecker, losing } from '../eventual/checker.ts';
 import { ClientInterface } from '../model/client-interface.ts';
 import { type BoundaryValues, boundaryValuesOf, clientChannels } from '../model/client-values.ts';
 import type { CrashTarget } from '../model/crash.ts';
@@ -17,11 +21,12 @@ import { faultAssignments } from '../model/faults.ts';
 import { type Scope, scopeOfPlan } from '../model/scope.ts';
 import { System } from '../model/system.ts';
 import { trailOf } from '../model/trail.ts';
+import { isLossy } from '../refinement/quiescence.ts';
 import { withStaleReads } from '../refinement/stale-reads.ts';
 import type { Systems } from '../search/configuration.ts';
 import { InvariantChecker } from '../search/invariant-checker.ts';
 import { HistoryCheck } from './history-check.ts';
-import type { RandomSubject, RandomTask } from './random-run.ts';
+import { isInScope, type RandomSubject, type RandomTask } from './random-run.ts';
 import { type ScheduledRun, schedule } from './scheduler.ts';
 import { drawScript, promptPolicy, type Script, type ScriptKind, scriptClients } from './script.ts';
 
@@ -52,6 +57,7 @@ export const noRuns: RoundCounts = {
 export interface RoundResult extends RoundCounts {
   /** The client channels on which a command was sent. */
   readonly channels: readonly string[];
+  readonly eventually: readonly EventualOutcome[];
   readonly found: RoundFinding | null;
 }
 
@@ -110,7 +116,8 @@ export function runRound(subject: RandomSubject, { kind, run }: RandomTask): Rou
       : (round.runOne('long', run.commands) ??
         round.runFor('mixed', (prng) => prng.between(1, prng.pick([4, 8, 12]))) ??
         (hasDisk ? round.runFor('recovery', () => 2 * cycle + 1) : null));
-  return { ...round.counts, channels: [...round.channels], found };
+  const eventually = round.eventual?.outcomes ?? [];
+  return { ...round.counts, channels: [...round.channels], eventually, found };
 }
 
 /** What is wrong with a run. A suspect has a history that the guided replay did not match. */
@@ -121,6 +128,7 @@ type Defect =
 class Round {
   readonly counts = { ...noRuns };
   readonly channels = new Set<string>();
+  readonly eventual: EventualChecker | null;
   readonly #subject: RandomSubject;
   readonly #seed: number;
   readonly #prng: Prng;
@@ -158,7 +166,8 @@ class Round {
     this.#restarts = faultAssignments(system, faults).flatMap(({ crash }) =>
       crash?.target.how === 'restart' ? [crash.target] : [],
     );
-    this.#invariants = plan.invariants.length === 0 ? null : new InvariantChecker(system);
+    this.#invariants = safetyProperties(plan).length === 0 ? null : new InvariantChecker(system);
+    this.eventual = eventualProperties(plan).length === 0 ? null : new EventualChecker(system);
   }
 
   get #work(): number {
@@ -222,6 +231,8 @@ class Round {
       const what = `invariant ${violation.invariant}`;
       return { what, claim: invariantClaim(violation), run: prefix };
     }
+    const unmet = script.followsWorkload ? this.#eventualDefect(run) : null;
+    if (unmet !== null) return unmet;
     const { emitted } = transitions.at(-1)?.next ?? start;
     const failure = emitted.find((output) => plan.clients.includesFailure([output]));
     const fails = failure !== undefined;
@@ -247,6 +258,26 @@ class Round {
     if (answer !== 'yes' && answer !== 'fails') return { what: 'suspect', check, run };
     this.#countMatch(answer, run, counts);
     return null;
+  }
+
+  /** Continues a run to quiescence. If the scope has losses, its undelivered messages are lost. */
+  #eventualDefect(run: ScheduledRun): Defect | null {
+    const { scope } = this.#subject;
+    if (this.eventual === null || !faultsOf(run).every((each) => isInScope(each, scope)))
+      return null;
+    const end = run.transitions.at(-1)?.next ?? run.start;
+    const lossy = end.flight.filter((input) => isLossy(this.#systems.plan.input(input)));
+    const losses = losing(end, scope.losses > 0 ? lossy : []);
+    const sends = run.transitions.flatMap((each) => each.sends);
+    const found = this.eventual.check(losses.at(-1)?.next ?? end, sends);
+    if (found === null) return null;
+    const { violation, steps } = found;
+    const whole = { ...run, transitions: [...run.transitions, ...losses, ...steps] };
+    return {
+      what: `invariant ${violation.invariant}`,
+      claim: invariantClaim(violation),
+      run: whole,
+    };
   }
 
   #countMatch(answer: 'yes' | 'fails', run: ScheduledRun, counts: Round['counts']): void {
@@ -313,17 +344,20 @@ class Round {
   ): RoundFinding {
     const { plan } = this.#systems;
     const trail = trailOf(run.start, run.transitions, { marksCrashes: false });
-    const faults = run.transitions.flatMap(({ move }) => {
-      if (move.kind === 'crash') return ['restart'];
-      return move.kind === 'take' && move.duplicated >= 0 ? ['duplicate'] : [];
-    });
     const replay = {
       commands: run.commands.map(({ client, channel, fact, member }) => {
         return { client, channel, fact, member };
       }),
-      faults: [...new Set(faults)].join(',') || 'none',
+      faults: [...new Set(faultsOf(run))].join(',') || 'none',
       seed: this.#seed,
     };
     return { what, shown: counterexampleOf(kind, plan, run.start, trail, { replay, claim }) };
   }
+}
+
+function faultsOf({ transitions }: ScheduledRun): readonly FaultName[] {
+  return transitions.flatMap(({ move }): readonly FaultName[] => {
+    if (move.kind === 'take') return move.duplicated >= 0 ? ['duplicate'] : [];
+    return [move.kind === 'crash' ? 'restart' : 'loss'];
+  });
 }

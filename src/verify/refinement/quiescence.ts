@@ -131,6 +131,6 @@ function withoutMessages(state: GlobalState): GlobalState {
   return { ...state, used: unused, sent: 0, flight: [], queued: [] };
 }
 
-function isLossy(info: InputInfo): boolean {
+export function isLossy(info: InputInfo): boolean {
   return info.kind === 'message' && info.channel.flags.lossy;
 }

@@ -7,6 +7,7 @@
 import { at, defined } from '../../base/assert.ts';
 import type { ExternalFunctions } from '../../exec/functions.ts';
 import type { Program } from '../../ir/program.ts';
+import { safetyProperties } from '../../ir/schema.ts';
 import { exploreCompositionally } from '../compositional/explore.ts';
 import type { Setting } from '../compositional/member.ts';
 import { ClientInterface, sendChoices } from '../model/client-interface.ts';
@@ -362,7 +363,7 @@ export function invariantContextOf(
   { plan }: Systems,
   { before }: Configuration,
 ): InvariantContext | null {
-  if (plan.engine.program.invariants.length === 0) return null;
+  if (safetyProperties(plan.engine.program).length === 0) return null;
   const checker = new InvariantChecker(plan);
   const from = checker.after(0, { sends: [], runs: before }).exposed;
   return { checker, from };

@@ -6,8 +6,10 @@
 
 import type { ExternalFunctions } from '../../exec/functions.ts';
 import type { Program } from '../../ir/program.ts';
+import { eventualProperties, safetyProperties } from '../../ir/schema.ts';
 import type { InvariantOutcome } from '../../sim/invariant-monitor.ts';
 import { type Counterexample, counterexampleOf, invariantClaim } from '../counterexample.ts';
+import { type EventualReport, searchEventual } from '../eventual/search.ts';
 import { type CommandSet, commandSetsOf } from '../model/command-set.ts';
 import type { Scope } from '../model/scope.ts';
 import type { Trail } from '../model/trail.ts';
@@ -57,6 +59,8 @@ export interface ExhaustiveReport {
   readonly near: DelayBoundedReport | null;
   /** The declared invariants, checked on one run to each state (invariant-checker.ts). */
   readonly invariants: readonly InvariantOutcome[];
+  /** Present if the plan declares eventual properties, which have a search of their own. */
+  readonly eventual?: EventualReport;
   /** The client channels of the configurations that were searched, at least in part. */
   readonly channels: readonly string[];
   readonly scope: Scope;
@@ -107,7 +111,10 @@ export function modelCheck(
   const { scope, functions } = options;
   const systems = systemsOf(original, plan, { scope, functions });
   const commandSets = options.commandSets ?? commandSetsOf(systems.original.engine.program, scope);
-  const decompositions = decompose(systems, configurationsOf(systems, commandSets, scope), scope);
+  const configurations = configurationsOf(systems, commandSets, scope);
+  const decompositions = decompose(systems, configurations, scope);
+  const eventual =
+    eventualProperties(plan).length === 0 ? null : searchEventual(systems, configurations, scope);
   const resultOf = (tally: SearchTally): ModelCheckResult => {
     const { states, histories, completions, quietCompletions, openCompletions } = tally;
     const report: ExhaustiveReport = {
@@ -119,20 +126,27 @@ export function modelCheck(
       completions,
       quietCompletions,
       openCompletions,
-      complete: tally.searches === decompositions.length,
+      complete: tally.searches === decompositions.length && eventual?.report.complete !== false,
       searches: tally.searches,
       searchesPlanned: decompositions.length,
       composed: tally.composed,
-      near: plan.invariants.length === 0 ? null : tally.near,
-      invariants: plan.invariants.map(({ name }) => ({
+      near: safetyProperties(plan).length === 0 ? null : tally.near,
+      invariants: safetyProperties(plan).map(({ name }) => ({
         name,
         verdict: name === tally.brokenInvariant ? 'violated' : 'held',
       })),
+      ...(eventual && { eventual: eventual.report }),
       channels: [...tally.channels],
       scope,
     };
     return { ...tally.verdict(report), report };
   };
+  if (eventual?.counterexample != null) {
+    const { counterexample } = eventual;
+    const { report } = resultOf(new SearchTally(systems, scope));
+    const channels = [...new Set(counterexample.replay.sent?.map(({ channel }) => channel))];
+    return { verdict: 'violated', counterexample, report: { ...report, invariants: [], channels } };
+  }
   const { onProgress } = options;
   return resultOf(
     checkAll(systems, decompositions, scope, (soFar) => onProgress?.(resultOf(soFar))),
@@ -150,7 +164,7 @@ function checkDelayBounded(
   scope: Scope,
   tally: SearchTally,
 ): boolean {
-  if (systems.plan.engine.program.invariants.length === 0) return false;
+  if (safetyProperties(systems.plan.engine.program).length === 0) return false;
   const left = (): number => scope.statesMax * delayBoundedShare - tally.near.states;
   const limits = (delaysMax: number): DelayBoundedLimits => ({
     delaysMax,
@@ -376,7 +390,8 @@ class SearchTally {
     if (this.violation !== null) return { verdict: 'violated', counterexample: this.violation };
     if (this.#stall !== null) return { verdict: 'stalls', counterexample: this.#stall };
     if (this.#unknown !== null) return { verdict: 'unknown', counterexample: this.#unknown };
-    const sure = report.complete && report.openCompletions === 0;
+    const isOpen = report.eventual?.outcomes.some(({ verdict }) => verdict === 'unchecked');
+    const sure = report.complete && isOpen !== true && report.openCompletions === 0;
     return { verdict: sure ? 'refines' : 'incomplete', counterexample: null };
   }
 }
