@@ -37,9 +37,9 @@ import { bestReplicaCount } from './extract/replica-count.ts';
 import type { Program } from './ir/program.ts';
 import { machinesOf } from './ir/size.ts';
 import { staleStores } from './ir/stale.ts';
+import { checkLaws } from './lattice/check.ts';
 import { planProblems } from './plan/check.ts';
 import type { FrontierPoint, Objective, PlanDocument, UncheckedPlan } from './plan/document.ts';
-import { checkLaws } from './prove/lattice-laws.ts';
 import type { Rule } from './rewrite/rule.ts';
 import {
   type Application,
@@ -118,11 +118,12 @@ export async function optimize(
   const solver = createSolver();
   void solver.warm();
   try {
+    const laws = await checkLaws(loaded.value, solver, request.functions, request.signal);
+    if (hasErrors(laws)) return err(laws);
     report(request, 'measure', `${base.name} as written`);
     const input = await measuredInput(loaded.value, request);
     if (input.kind === 'err') return input;
-    const laws = await checkLaws(base, solver, loaded.value.spans.node, request.signal);
-    return hasErrors(laws) ? err(laws) : await bestCheckedPlan(input.value, request, solver);
+    return await bestCheckedPlan(input.value, request, solver);
   } finally {
     await solver.dispose();
   }

@@ -22,6 +22,7 @@ const libraryLayers: Readonly<Record<string, readonly string[]>> = {
   'cost-models': inSrc('base ir extract'),
   'src/emit': inSrc('base ir plan exec wire client'),
   'src/exec': inSrc('base ir plan'),
+  'src/lattice': inSrc('base ir syntax smt prove exec'),
   'src/sim': inSrc('base ir plan exec'),
   'src/verify': inSrc('base ir plan exec sim'),
   'src/advice': inSrc(

@@ -1,12 +1,14 @@
 /** Loads programs and plans for the jobs that optimize, simulate or verify them. */
 
-import type { Diagnostic } from '../base/diagnostic.ts';
+import { type Diagnostic, hasErrors } from '../base/diagnostic.ts';
 import { defaultLimits } from '../base/limits.ts';
 import { err, ok, type Result } from '../base/result.ts';
 import type { Source } from '../base/source.ts';
+import type { ExternalFunctions } from '../exec/functions.ts';
 import type { Program } from '../ir/program.ts';
 import { machinesOf } from '../ir/size.ts';
 import type { SourceTypes } from '../ir/type.ts';
+import { testLaws } from '../lattice/counterexample.ts';
 import { checkDocument, type PlanUse } from '../plan/check-document.ts';
 import type { PlanDocument } from '../plan/document.ts';
 import { type Checked, loadProgram } from '../syntax/load.ts';
@@ -32,6 +34,29 @@ export function loadBounded(
   return err({ diagnostics: [tooLarge], source: null });
 }
 
+/** Like `loadBounded`, and also rejects a merge function that breaks a lattice law. */
+export async function loadLawful(
+  source: Source,
+  set: Readonly<Record<string, number>>,
+  functions: ExternalFunctions = {},
+): Promise<Result<Checked, LoadError>> {
+  const loaded = loadBounded(source, set);
+  if (loaded.kind === 'err') return loaded;
+  const diagnostics = await checkLattices(loaded.value, functions);
+  return hasErrors(diagnostics) ? err({ diagnostics, source }) : loaded;
+}
+
+/** Checks the laws of declared lattices. The solver is loaded only if there are any. */
+export async function checkLattices(
+  checked: Checked,
+  functions: ExternalFunctions = {},
+): Promise<readonly Diagnostic[]> {
+  if (checked.program.lattices.length === 0) return [];
+  const { checkLaws } = await import('../lattice/check.ts');
+  const { withSolver } = await import('./with-solver.ts');
+  return withSolver((solver) => checkLaws(checked, solver, functions));
+}
+
 export interface LoadedPlan {
   readonly document: PlanDocument;
   readonly file: string;
@@ -55,6 +80,9 @@ export function loadPlan(
   const { text, parameters } = document.program;
   const original = loadField(file, 'program.text', text, document, parameters);
   if (original.kind === 'err') return original;
+  // The optimizer has asked the solver, which a deployed node does not have.
+  const broken = testLaws(original.value, {});
+  if (broken.length > 0) return err({ diagnostics: broken, source: original.value.source });
   const plan = loadField(file, 'ir', document.ir, document, {});
   if (plan.kind === 'err') return plan;
   const programs = { original: original.value.program, plan: plan.value.program };

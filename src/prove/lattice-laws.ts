@@ -1,5 +1,5 @@
 /**
- * Checks the lattices that a program declares. A merge must be commutative, associative and
+ * Encodes the laws of declared lattices. A merge must be commutative, associative and
  * idempotent. Otherwise the value of a column depends on the order of messages, and clauses that
  * read it are not monotonic. Rules that rely on such a column include these laws in their
  * conditions.
@@ -7,25 +7,19 @@
  * If a merge calls an external function, its laws cannot be proved and are reported as assumptions.
  */
 
-import type { Diagnostic } from '../base/diagnostic.ts';
-import type { Span } from '../base/source.ts';
 import { volatile } from '../ir/build.ts';
 import type { Clause } from '../ir/clause.ts';
 import { type Expression, subexpressions, variable } from '../ir/expression.ts';
 import type { LatticeDeclaration, Program, Role } from '../ir/program.ts';
 import type { Lattice, Type } from '../ir/type.ts';
 import * as smt from '../smt/build.ts';
-import { type Term, visit } from '../smt/formula.ts';
-import { printValue } from '../smt/model.ts';
+import type { Term } from '../smt/formula.ts';
 import type { Obligation } from '../smt/obligation.ts';
-import type { Solver } from '../smt/solver.ts';
 import { substitute, substitution } from '../smt/substitute.ts';
-import { describeVerdict } from '../smt/verdict.ts';
 import { encodeClause } from './encode/clause.ts';
-import { isOrder, orderAxioms } from './encode/order-axioms.ts';
+import { orderAxioms } from './encode/order-axioms.ts';
 import { sortOf } from './encode/sorts.ts';
 import { latticeLaws } from './lemmas/lattice.ts';
-import { latticeMessages } from './messages.ts';
 
 /** Returns the obligations for commutativity, associativity and idempotence, in that order. */
 export function lawsOf(program: Program, declaration: LatticeDeclaration): readonly Obligation[] {
@@ -83,7 +77,10 @@ function mergeTerm(program: Program, { element, parameters, merge }: LatticeDecl
 }
 
 /** Returns the external functions that the merge calls, directly or indirectly. */
-function externalFunctions(program: Program, { merge }: LatticeDeclaration): readonly string[] {
+export function externalFunctions(
+  program: Program,
+  { merge }: LatticeDeclaration,
+): readonly string[] {
   const found = new Set<string>();
   const seen = new Set<string>();
   const collect = (expression: Expression): void => {
@@ -149,47 +146,4 @@ function declaredLatticesIn(lattice: Lattice): readonly string[] {
     default:
       return [];
   }
-}
-
-/**
- * Checks all declared lattices without external functions. A refuted law is an error, and an
- * undecided one is a warning. A refutation that involves an uninterpreted function may be spurious,
- * so it is also a warning.
- */
-export async function checkLaws(
-  program: Program,
-  solver: Solver,
-  spanOf: (node: object) => Span | undefined = () => undefined,
-  signal?: AbortSignal,
-): Promise<readonly Diagnostic[]> {
-  const laws = program.lattices
-    .filter((each) => externalFunctions(program, each).length === 0)
-    .flatMap((declaration) =>
-      lawsOf(program, declaration).map((obligation) => ({ declaration, obligation })),
-    );
-  const obligations = laws.map((each) => each.obligation);
-  const verdicts = await solver.checkMany(obligations, signal === undefined ? {} : { signal });
-  return laws.flatMap(({ declaration, obligation }, index): readonly Diagnostic[] => {
-    const verdict = verdicts[index];
-    if (verdict === undefined || verdict.kind === 'proved') return [];
-    const law = obligation.lemma.replace('lattice: ', '');
-    const span = spanOf(declaration);
-    const { name } = declaration;
-    if (verdict.kind === 'refuted' && !isAbstract(obligation)) {
-      const values = verdict.values.map(({ label, value }) => `${label} = ${printValue(value)}`);
-      return [latticeMessages.report('RW0001', span, { lattice: name, law, values })];
-    }
-    const why = verdict.kind === 'refuted' ? 'it depends on functions' : describeVerdict(verdict);
-    return [latticeMessages.report('RW0002', span, { lattice: name, law, why })];
-  });
-}
-
-/** Checks whether the goal contains an uninterpreted function other than the order. */
-function isAbstract({ goal }: Obligation): boolean {
-  let found = false;
-  visit(goal, (term) => {
-    if (term.kind !== 'compound' || term.operator.kind !== 'apply') return;
-    if (!isOrder(term)) found = true;
-  });
-  return found;
 }

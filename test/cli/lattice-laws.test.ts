@@ -1,4 +1,4 @@
-/** `check` and `optimize` reject a declared lattice whose merge breaks the lattice laws. */
+/** Every command rejects a declared lattice whose merge breaks the lattice laws. */
 import { writeFileSync } from 'node:fs';
 import { beforeEach, expect, test } from 'vitest';
 import { freshFolder, run } from './support.ts';
@@ -26,15 +26,22 @@ workload {
 test('a last-writer-wins merge is rejected with a counterexample', async () => {
   writeFileSync('last.ir', program('b'));
   for (const words of [
-    ['check', 'last.ir'],
+    ...['check', 'analyze', 'sim', 'verify', 'run'].map((command) => [command, 'last.ir']),
     ['last.ir', '--no-save'],
   ]) {
     const { status, err } = await run(...words);
     expect(status).toBe(2);
     expect(err).toContain("error[RW0001]: the merge of `Last` isn't commutative");
-    expect(err).toContain('for example: a = 3, b = 2, one way = 2, the other way = 3');
+    expect(err).toContain('for example: Last(0, 1) = 1, but Last(1, 0) = 0');
     expect(err).toContain('last.ir:1:1');
   }
+});
+
+test('`sim` rejects a merge that only the solver refutes', async () => {
+  writeFileSync('last.ir', program('if a * 7 == 8638 then a else max(a, b)'));
+  const { status, err } = await run('sim', 'last.ir');
+  expect(status).toBe(2);
+  expect(err).toContain('Last(1234, ');
 });
 
 test('a maximum merge is accepted', async () => {

@@ -2,7 +2,7 @@
 
 import { defaultRules } from '../../../rules/index.ts';
 import { analyzeWithRules } from '../../api/analyze.ts';
-import { loadBounded } from '../../api/load.ts';
+import { loadLawful } from '../../api/load.ts';
 import type { Program } from '../../ir/program.ts';
 import type { Context } from '../context.ts';
 import { EXIT, type ExitStatus } from '../exit-status.ts';
@@ -39,7 +39,7 @@ export async function analyzeCommand(
   if (text.kind === 'err') return fail(text.error);
   const { source, isShipped } = text.value;
   if (isShipped) noteShipped(terminal, file);
-  const loaded = loadBounded(source, set.value);
+  const loaded = await loadLawful(source, set.value);
   if (loaded.kind === 'err') return fail(loadFailure(loaded.error));
   const { program, spans, warnings } = loaded.value;
   showDiagnostics(terminal.err, warnings, source);

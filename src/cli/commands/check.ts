@@ -1,12 +1,11 @@
 /** `optimize check PROGRAM...`: reports all errors and warnings in each program. */
 
+import { checkLattices } from '../../api/load.ts';
 import { counted } from '../../base/counted.ts';
 import { type Diagnostic, hasErrors, inSourceOrder } from '../../base/diagnostic.ts';
 import { type DiagnosticJson, diagnosticsJson } from '../../base/diagnostic-json.ts';
 import type { Source } from '../../base/source.ts';
-import { checkLaws } from '../../prove/lattice-laws.ts';
-import { createSolver } from '../../smt/solver.ts';
-import { type Checked as LoadedProgram, loadProgram } from '../../syntax/load.ts';
+import { loadProgram } from '../../syntax/load.ts';
 import type { Context } from '../context.ts';
 import { EXIT, type ExitStatus } from '../exit-status.ts';
 import { inputError, reportFailure, showDiagnostics } from '../failure.ts';
@@ -72,11 +71,4 @@ export async function checkCommand(
     );
   }
   return checked.every((each) => each.ok) ? EXIT.yes : EXIT.input;
-}
-
-/** Checks the laws of declared lattices. The solver starts only if there are any. */
-async function checkLattices({ program, spans }: LoadedProgram): Promise<readonly Diagnostic[]> {
-  if (program.lattices.length === 0) return [];
-  const solver = createSolver();
-  return checkLaws(program, solver, spans.node).finally(() => solver.dispose());
 }

@@ -2,7 +2,7 @@
 
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { type LoadedPlan, loadBounded } from '../../api/load.ts';
+import { type LoadedPlan, loadBounded, loadLawful } from '../../api/load.ts';
 import { invariant } from '../../base/assert.ts';
 import { counted } from '../../base/counted.ts';
 import { err, ok, type Result } from '../../base/result.ts';
@@ -72,7 +72,7 @@ async function readDescribed(
   if (read.kind === 'err') return read;
   if (read.value.kind === 'plan') return ok(describePlan(read.value.plan));
   if (read.value.isShipped) noteShipped(terminal, file);
-  const loaded = loadBounded(read.value.source, {});
+  const loaded = await loadLawful(read.value.source, {});
   if (loaded.kind === 'err') return err(loadFailure(loaded.error));
   const { program } = loaded.value;
   return ok({

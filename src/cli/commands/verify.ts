@@ -6,9 +6,10 @@
 
 import { availableParallelism } from 'node:os';
 import { missingFunctions } from '../../api/external-functions.ts';
-import { loadBounded } from '../../api/load.ts';
+import { loadLawful } from '../../api/load.ts';
 import { verifyInWorkers } from '../../api/verify-pool.ts';
 import { err, ok, type Result } from '../../base/result.ts';
+import type { ExternalFunctions } from '../../exec/functions.ts';
 import type { Program } from '../../ir/program.ts';
 import type { Scope } from '../../verify/model/scope.ts';
 import { defaultVerifyOptions, type VerificationResult } from '../../verify/verify.ts';
@@ -84,7 +85,7 @@ export async function verifyCommand(
   }
   const writable = flags.svg === undefined ? null : checkWritable(flags.svg, file);
   if (writable?.kind === 'err') return reportFailure(terminal, writable.error, flags.json);
-  const read = await readSubject(terminal, file, flags.set);
+  const read = await readSubject(terminal, file, flags.set, functions.value);
   if (read.kind === 'err') return reportFailure(terminal, read.error, flags.json);
   const { original, plan, name } = read.value;
   const missing = missingFunctions(plan, functions.value);
@@ -171,6 +172,7 @@ async function readSubject(
   terminal: Context['terminal'],
   file: string,
   settings: readonly string[],
+  functions: ExternalFunctions,
 ): Promise<Result<Subject, Failure>> {
   const set = readSettings(settings);
   if (set.kind === 'err') return err(inputError(...set.error));
@@ -182,7 +184,7 @@ async function readSubject(
     return fixed === null ? ok({ name, original, plan: program }) : err(fixed);
   }
   if (read.value.isShipped) noteShipped(terminal, file);
-  const loaded = loadBounded(read.value.source, set.value);
+  const loaded = await loadLawful(read.value.source, set.value, functions);
   if (loaded.kind === 'err') return err(loadFailure(loaded.error));
   const { program } = loaded.value;
   return ok({ name: file, original: program, plan: program });

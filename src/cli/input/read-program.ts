@@ -1,7 +1,7 @@
 /** Reads a command's input as a program. A plan is read as its rewritten program. */
 
 import { missingFunctions } from '../../api/external-functions.ts';
-import { loadBounded } from '../../api/load.ts';
+import { loadLawful } from '../../api/load.ts';
 import { err, map, ok, type Result } from '../../base/result.ts';
 import type { ExternalFunctions } from '../../exec/functions.ts';
 import type { Program } from '../../ir/program.ts';
@@ -41,7 +41,7 @@ export async function readDeployable(
   file: string,
   { set, functions }: RunnableOptions,
 ): Promise<Result<Loaded, Failure>> {
-  const read = await readWithTypes(context, file, set);
+  const read = await readWithTypes(context, file, set, functions);
   if (read.kind === 'err') return read;
   const missing = missingFunctions(read.value.program, functions);
   return missing === null ? read : err(inputError(missing));
@@ -61,6 +61,7 @@ export async function readWithTypes(
   { terminal }: Context,
   file: string,
   set: Readonly<Record<string, number>>,
+  functions: ExternalFunctions = {},
 ): Promise<Result<Loaded, Failure>> {
   const read = await readPlanOrProgram(file);
   if (read.kind === 'err') return read;
@@ -72,7 +73,7 @@ export async function readWithTypes(
   }
   const { source, isShipped } = read.value;
   if (isShipped) noteShipped(terminal, file);
-  const loaded = loadBounded(source, set);
+  const loaded = await loadLawful(source, set, functions);
   if (loaded.kind === 'err') return err(loadFailure(loaded.error));
   showDiagnostics(terminal.err, loaded.value.warnings, source);
   return ok({ ...loaded.value, original: loaded.value.program, steps: [] });

@@ -5,7 +5,9 @@
 import { afterAll, expect, test } from 'vitest';
 import { defaultRules as rules } from '../../rules/index.ts';
 import { renderDiagnostics } from '../../src/base/diagnostic-text.ts';
-import { checkLaws, lawsOf } from '../../src/prove/lattice-laws.ts';
+import type { ExternalFunctions } from '../../src/exec/functions.ts';
+import { checkLaws } from '../../src/lattice/check.ts';
+import { lawsOf } from '../../src/prove/lattice-laws.ts';
 import { createSolver } from '../../src/smt/solver.ts';
 import { loadProgram } from '../../src/syntax/load.ts';
 import { programOf } from '../analysis/support.ts';
@@ -21,10 +23,15 @@ role node { relation r(x: Top)
 }
 channel put(x: ELEMENT): client -> node`;
 
-async function diagnose(lattice: string): Promise<readonly string[]> {
+async function diagnose(
+  lattice: string,
+  functions: ExternalFunctions = {},
+): Promise<readonly string[]> {
   const element = /\(a: (.*?), b:/.exec(lattice)?.[1] ?? 'int';
-  const program = programOf(`${lattice}\n${programText.replace('ELEMENT', element)}`);
-  const found = await checkLaws(program, solver);
+  const text = `${lattice}\n${programText.replace('ELEMENT', element)}`;
+  const loaded = loadProgram({ name: 'top.ir', text });
+  if (loaded.kind === 'err') throw new Error(loaded.error[0]?.message);
+  const found = await checkLaws(loaded.value, solver, functions);
   return found.map(({ code, message, notes }) =>
     [code, message, ...notes.map((n) => n.message)].join(' | '),
   );
@@ -44,7 +51,7 @@ test.each([
 
 test('a merge that returns its second argument is not commutative', async () => {
   expect(await diagnose('lattice Top(a: int, b: int) = b')).toEqual([
-    "RW0001 | the merge of `Top` isn't commutative | for example: a = 3, b = 2, one way = 2, the other way = 3",
+    "RW0001 | the merge of `Top` isn't commutative | for example: Top(0, 1) = 1, but Top(1, 0) = 0",
   ]);
 });
 
@@ -54,7 +61,7 @@ test('a merge by version without a tie-break is not commutative', async () => {
   );
   expect(more).toEqual([]);
   expect(found).toMatch(
-    /^RW0001 .* isn't commutative \| for example: a = \((\d), \d\), b = \(\1, \d\)/,
+    /^RW0001 .* isn't commutative \| for example: Top\(\((\d), \d\), \(\1, \d\)\)/,
   );
 });
 
@@ -71,8 +78,46 @@ test('a law that depends on an uninterpreted function is not proved', async () =
   expect(
     await diagnose('lattice Top(a: int, b: int) = if hash(a) > hash(b) then a else b'),
   ).toEqual([
-    'RW0002 | the merge of `Top` is not proved to be commutative: it depends on functions',
+    'RW0002 | the merge of `Top` is not proved to be commutative: it depends on functions or values that the solver does not model',
   ]);
+});
+
+test.each([
+  ['string', 'concat(a, b)', /idempotent .* Top\("(.)", "\1"\) = "\1\1", not "\1"/],
+  ['string', 'if size(a) >= size(b) then a else b', /commutative .* Top\("[ab]", "[ab]"\)/],
+  ['string', 'if a == "gone" then a else max(a, b)', /commutative .*"gone"/],
+  ['(int, string)', 'if a.0 >= b.0 then a else b', /commutative .* Top\(\(\d, "[ab]"\)/],
+  ['set<int>', 'if size(a) > size(b) then a else b', /commutative .* Top\(\{\d\}, \{\d\}\)/],
+  ['set<int>', 'if size(union(a, b)) > 8 then a else union(a, b)', /commutative/],
+  ['map<string, max<int>>', 'if size(a) > size(b) then a else b', /commutative .*\{"[ab]": \d\}/],
+  ['list<int>', 'concat(a, b)', /idempotent .* Top\(\[\d\], \[\d\]\)/],
+  ['int', 'if a == b then a else a * a * b * b % 7', /associative/],
+  // Testing does not draw 1234, and the solver has no strings.
+  [
+    '(int, string)',
+    'if a.0 * 7 == 8638 && a.0 == b.0 then a else max(a, b)',
+    /Top\(\(1234, "[ab]"\)/,
+  ],
+])('a merge of %s by %s is refuted with values', async (type, merge, example) => {
+  const found = await diagnose(`lattice Top(a: ${type}, b: ${type}) = ${merge}`);
+  expect(found.filter((each) => each.startsWith('RW0001')).join('\n')).toMatch(example);
+});
+
+test.each([
+  'lattice Top(a: set<int>, b: set<int>) = union(a, b)',
+  'lattice Top(a: string, b: string) = if a == "" then b else if a > b then a else b',
+  'enum E { Off, On }\nlattice Top(a: E, b: E) = if a == On || b == On then On else Off',
+  'type R = { n: int }\nlattice Top(a: R, b: R) = R {n: max(a.n, b.n)}',
+])('%s is not refused for a spurious counterexample', async (lattice) => {
+  expect((await diagnose(lattice)).join()).not.toContain('RW0001');
+});
+
+test('an external merge is tested if it is implemented', async () => {
+  const lattice =
+    'function pick(a: int, b: int): int extern\nlattice Top(a: int, b: int) = pick(a, b)';
+  expect(await diagnose(lattice)).toEqual([]);
+  expect(await diagnose(lattice, { pick: (a, b) => (a > b ? a : b) })).toEqual([]);
+  expect((await diagnose(lattice, { pick: (a) => a })).join()).toContain("isn't commutative");
 });
 
 test('the diagnostic points at the declaration', async () => {
@@ -80,7 +125,7 @@ test('the diagnostic points at the declaration', async () => {
   const source = { name: 'late.ir', text };
   const loaded = loadProgram(source);
   if (loaded.kind === 'err') throw new Error('the program loads');
-  const found = await checkLaws(loaded.value.program, solver, loaded.value.spans.node);
+  const found = await checkLaws(loaded.value, solver);
   expect(renderDiagnostics(found, source)).toContain('late.ir:1:');
 });
 

@@ -6,7 +6,7 @@ type LatticeMessages = {
   readonly RW0001: {
     readonly lattice: string;
     readonly law: string;
-    readonly values: readonly string[];
+    readonly example: string;
   };
   readonly RW0002: { readonly lattice: string; readonly law: string; readonly why: string };
 };
@@ -14,9 +14,9 @@ type LatticeMessages = {
 export const latticeMessages: Messages<LatticeMessages> = defineMessages<LatticeMessages>()({
   RW0001: {
     title: 'a merge that violates a lattice law',
-    render: ({ lattice, law, values }) => ({
+    render: ({ lattice, law, example }) => ({
       message: `the merge of \`${lattice}\` isn't ${law}`,
-      notes: [{ message: `for example: ${values.join(', ')}` }],
+      notes: [{ message: `for example: ${example}` }],
       help: [help(law)],
     }),
   },
