@@ -4,7 +4,7 @@ import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { err, ok } from '../base/result.ts';
 import type { ImportReader } from '../syntax/link.ts';
-import { shippedFolder } from './shipped-folder.ts';
+import { shippedFolders } from './shipped-folder.ts';
 
 /**
  * Returns a reader for the imports of the program at `file`. It looks beside that file and then
@@ -24,8 +24,8 @@ export function importsBeside(file: string): ImportReader {
 }
 
 /** Returns the absolute paths at which an import of the program at `file` is looked up, in order. */
-export function importPlaces(file: string, path: string): readonly [string, string] {
-  return [resolve(dirname(file), path), resolve(shippedFolder, path)];
+export function importPlaces(file: string, path: string): readonly [string, ...string[]] {
+  return [resolve(dirname(file), path), ...shippedFolders.map((folder) => resolve(folder, path))];
 }
 
 /** Returns the text of a regular file, or undefined if it is missing or not UTF-8. */

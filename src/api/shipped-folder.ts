@@ -5,9 +5,13 @@
  * in `dist/src/shared`, so that the relative path is valid in both layouts.
  */
 
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 export const shippedFolder: string = fileURLToPath(new URL('../../protocols', import.meta.url));
+
+/** The folders in which a bare name is looked up, in order. */
+export const shippedFolders: readonly string[] = [shippedFolder, join(shippedFolder, 'calm')];
 
 /** The programs that `calibrate` measures. */
 export const calibrationFolder: string = fileURLToPath(

@@ -14,7 +14,7 @@ import {
 import { readFile } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { importsBeside } from '../../api/import-files.ts';
-import { shippedFolder } from '../../api/shipped-folder.ts';
+import { shippedFolders } from '../../api/shipped-folder.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import type { Source } from '../../base/source.ts';
 import { EXIT } from '../exit-status.ts';
@@ -95,8 +95,13 @@ function isDocument(text: string): boolean {
 /** Resolves a name to an existing path, or returns null. */
 export function locate(name: string): string | null {
   if (exists(name)) return name;
-  const shipped = join(shippedFolder, name);
-  return basename(name) === name && exists(shipped) && !isDirectory(shipped) ? shipped : null;
+  return basename(name) === name ? shippedPath(name) : null;
+}
+
+/** Returns the path of the shipped program with this file name, or null. */
+function shippedPath(name: string): string | null {
+  const paths = shippedFolders.map((folder) => join(folder, name));
+  return paths.find((path) => exists(path) && !isDirectory(path)) ?? null;
 }
 
 /** Lists spelling suggestions for `name`: the files in its folder and the shipped protocols. */
@@ -107,7 +112,7 @@ export function candidateFiles(name: string): readonly string[] {
 }
 
 export function shippedNames(): readonly string[] {
-  return namesIn(shippedFolder).filter((file) => file.endsWith('.ir'));
+  return shippedFolders.flatMap(namesIn).filter((file) => file.endsWith('.ir'));
 }
 
 async function readStdin(): Promise<Result<InputText, Failure>> {
@@ -243,6 +248,6 @@ function namesIn(folder: string): readonly string[] {
 }
 
 export function noteShipped({ err }: Terminal, file: string): void {
-  const text = `using the shipped ${shippedFolder}/${file}`;
+  const text = `using the shipped ${shippedPath(file)}`;
   err.write(`${wrap(text, err.columns, 2).join('\n')}\n`);
 }

@@ -2,7 +2,7 @@
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, resolve, sep } from 'node:path';
-import { shippedFolder } from '../../../api/shipped-folder.ts';
+import { shippedFolders } from '../../../api/shipped-folder.ts';
 import { parseJson, valueAt } from '../../../base/json-document.ts';
 import { filesOf } from '../../../base/linked-source.ts';
 import { err, ok, type Result } from '../../../base/result.ts';
@@ -167,9 +167,11 @@ function textOf(path: string): string {
 
 /** Collects all that the playground may read, so that no request makes the server read a file. */
 function playgroundFiles(plan: PlanDocument | null): PlaygroundFiles {
-  const shipped = readdirSync(shippedFolder, { recursive: true, encoding: 'utf8' })
-    .filter((path) => path.endsWith('.ir'))
-    .map((path) => [path.replaceAll(sep, '/'), textOf(join(shippedFolder, path))]);
+  const shipped = shippedFolders.flatMap((folder) =>
+    readdirSync(folder, { recursive: true, encoding: 'utf8' })
+      .filter((path) => path.endsWith('.ir'))
+      .map((path) => [path.replaceAll(sep, '/'), textOf(join(folder, path))]),
+  );
   const { name = 'voting', text = '' } = plan?.program ?? {};
   const own = (plan === null ? [] : filesOf({ name, text })).map(({ path, start, end }) => [
     path || `${name}.ir`,
