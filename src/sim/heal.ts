@@ -2,8 +2,11 @@
 
 import type { TimeSliced } from '../base/time-slice.ts';
 import { stateParts } from '../exec/settling.ts';
+import { equalValues } from '../exec/value.ts';
 import type { ClientFact, EventualMonitor, EventualResult } from './eventual-monitor.ts';
+import type { Violation } from './invariant-monitor.ts';
 import type { Simulator, TimerEvent } from './simulator.ts';
+import type { TraceEvent } from './trace.ts';
 
 /**
  * The rounds of timers after the last command in which messages still suffer faults. A short run
@@ -44,4 +47,29 @@ export function* healAndCheck(
     );
   const run = { timers, fire, key, nodes: () => simulator.states(), messages: () => messages };
   return yield* monitor.finish(run, simulator.clients.issued);
+}
+
+/** The events that a run keeps, because the cause of a violation may lie long before its end. */
+export const eventualTraceMax = 50_000;
+
+/** A run with up to this many messages and faults is shown whole. */
+const shortRunEvents = 20;
+
+/**
+ * Selects the events to show for a violated eventual property. A long run is narrowed to the faults
+ * of members and the messages that share the most values with the first fact of the violation.
+ */
+export function relatedEvents(
+  trace: readonly TraceEvent[],
+  { facts }: Violation,
+): readonly TraceEvent[] {
+  const events = trace.filter(({ kind }) => kind !== 'timer');
+  if (events.length <= shortRunEvents) return events;
+  const values = facts[0]?.args.filter((arg) => arg !== null) ?? [];
+  const shared = (event: TraceEvent): number =>
+    'fact' in event
+      ? values.filter((value) => event.fact.some((each) => equalValues(each, value))).length
+      : 0;
+  const most = events.reduce((max, event) => Math.max(max, shared(event)), 0);
+  return events.filter((event) => !('fact' in event) || shared(event) === most);
 }

@@ -14,7 +14,7 @@ import { type BrokenDependency, DependencyMonitor } from './dependency-monitor.t
 import { deploy, type Process } from './deployment.ts';
 import { type ClientFact, EventualMonitor, type EventualOutcome } from './eventual-monitor.ts';
 import { defaultFaultRates, type FaultName, type FaultRates } from './faults.ts';
-import { healAndCheck } from './heal.ts';
+import { eventualTraceMax, healAndCheck, relatedEvents } from './heal.ts';
 import type { History } from './history.ts';
 import {
   InvariantMonitor,
@@ -199,8 +199,10 @@ export function* simulateTimeSliced(
   let trace: readonly TraceEvent[] | null = null;
   let shownAfter: number | null = null;
   let recorded: RunRecord | null = null;
+  const isEventual = eventualProperties(program).length > 0;
+  const lastEvents = (): readonly TraceEvent[] => simulator.trace.last().slice(-limits.traceMax);
   const markFailure = (): void => {
-    trace ??= simulator.trace.last();
+    trace ??= lastEvents();
     shownAfter ??= simulator.ticks;
     recorded ??= recorder?.finish() ?? null;
   };
@@ -220,7 +222,7 @@ export function* simulateTimeSliced(
       rates: options.rates,
       incarnations: options.incarnations,
       batchUs: 500,
-      traceMax: limits.traceMax,
+      traceMax: Math.max(limits.traceMax, isEventual ? eventualTraceMax : 0),
     },
     {
       onTick: (process, machine) => {
@@ -255,10 +257,13 @@ export function* simulateTimeSliced(
   if (recorder !== null) simulator.trace.listener = (event) => recorder.add(event);
   simulator.start();
   const ended = yield* run(simulator, limits);
-  const heals = eventualProperties(program).length > 0 && ['done', 'stuck', 'idle'].includes(ended);
+  const heals = isEventual && ['done', 'stuck', 'idle'].includes(ended);
   const final = heals ? yield* healAndCheck(simulator, eventual, clientFacts) : eventual.unchecked;
-  // An eventual property fails only at the end, so a replay must not be cut off.
-  if (final.violations.length > 0) shownAfter ??= limits.ticksMax;
+  for (const violation of final.violations) {
+    trace ??= relatedEvents(simulator.trace.last(), violation).slice(-limits.traceMax);
+    // An eventual property fails only at the end, so a replay must not be cut off.
+    shownAfter ??= limits.ticksMax;
+  }
   recordViolations(final.violations);
   const stop = (heals ? faultStop(simulator, limits) : null) ?? ended;
   const fault = stop === 'ticks' ? null : simulator.fault;
@@ -290,7 +295,7 @@ export function* simulateTimeSliced(
     unanswered: simulator.clients.unanswered(),
     fault,
     trace,
-    lastEvents: simulator.trace.last(),
+    lastEvents: lastEvents(),
     run: recorded ?? recorder?.finish() ?? null,
     shownAfter,
   };

@@ -73,7 +73,8 @@ const examples: Examples = {
  * The conditions exclude:
  *
  * - `unwatched`: an invariant that needs the message to be sent to every member.
- * - `may-be-lost`: a reliable channel, on which every member eventually gets the message.
+ * - `may-be-lost`: a reliable channel, on which every member eventually gets the message, or an
+ *   `eventually` property, which may rely on that.
  * - `told-again`: a sender that never retransmits, and would wait forever for a stopped member.
  * - `answers-alike`: a client that sees each reply, as in `each@c(s, x) :~ got(s, x)`.
  */

@@ -74,7 +74,12 @@ export function simulationReport(view: SimulationView, output: Stream): string {
     ...(fault === null ? [] : row('Error', fault.message)),
     ...section('Client history', history),
     ...section('Events', events),
-    ...section(verdict === 'stalls' ? 'Last events' : 'Events before the violation', trace),
+    ...section(
+      verdict === 'stalls'
+        ? 'Last events'
+        : `Events ${result.violations[0]?.atQuiescence === undefined ? 'before' : 'related to'} the violation`,
+      trace,
+    ),
   ]);
 }
 

@@ -142,6 +142,8 @@ class Round {
   readonly #restarts: readonly CrashTarget[];
   readonly #invariants: InvariantChecker | null;
   #hasInvestigated = false;
+  /** The work spent on eventual properties, which is not taken from the budgets of the round. */
+  #eventualWork = 0;
 
   constructor(subject: RandomSubject, seed: number) {
     const { original, plan, functions, scope } = subject;
@@ -172,7 +174,8 @@ class Round {
 
   get #work(): number {
     const { original, plan } = this.#systems;
-    return plan.work + (original === plan ? 0 : original.work) + (this.#stale?.work ?? 0);
+    const all = plan.work + (original === plan ? 0 : original.work) + (this.#stale?.work ?? 0);
+    return all - this.#eventualWork;
   }
 
   /** Runs scripts of one kind until its budget is spent, and returns the first finding. */
@@ -265,11 +268,16 @@ class Round {
     const { scope } = this.#subject;
     if (this.eventual === null || !faultsOf(run).every((each) => isInScope(each, scope)))
       return null;
+    // Quiescence can be far away, so these checks get only as much work as all the others.
+    const before = this.#work;
+    const isShrinking = this.eventual.outcomes.some(({ verdict }) => verdict === 'violated');
+    if (this.#eventualWork > before && !isShrinking) return null;
     const end = run.transitions.at(-1)?.next ?? run.start;
     const lossy = end.flight.filter((input) => isLossy(this.#systems.plan.input(input)));
     const losses = losing(end, scope.losses > 0 ? lossy : []);
     const sends = run.transitions.flatMap((each) => each.sends);
     const found = this.eventual.check(losses.at(-1)?.next ?? end, sends);
+    this.#eventualWork += this.#work - before;
     if (found === null) return null;
     const { violation, steps } = found;
     const whole = { ...run, transitions: [...run.transitions, ...losses, ...steps] };
