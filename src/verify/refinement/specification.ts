@@ -430,7 +430,15 @@ export class Specification {
   #earliest(from: StateSet, event: Extract<HistoryEvent, { readonly kind: 'output' }>): SetId {
     const { level } = from;
     const found: number[] = [];
-    const later = new Set<number>();
+    // Each omitted state, with one that leads to it. One state of every cycle stays.
+    const later = new Map<number, number>();
+    const omitSuccessors = (id: number): void => {
+      let root = id;
+      for (let up = later.get(id); up !== undefined; up = later.get(up)) root = up;
+      for (const next of this.#next(level, id)) {
+        if (next !== root && !later.has(next)) later.set(next, root);
+      }
+    };
     const seen = new Set<number>(from.states);
     let layer: readonly number[] = [...seen];
     while (layer.length > 0) {
@@ -440,7 +448,7 @@ export class Specification {
         if (this.#hasSent(id, event)) done.push(id);
         else reached.push(id);
       }
-      for (const id of done) for (const next of this.#next(level, id)) later.add(next);
+      for (const id of done) omitSuccessors(id);
       for (const id of done) if (!later.has(id)) found.push(id);
       const following: number[] = [];
       for (const id of reached) {
