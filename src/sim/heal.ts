@@ -63,7 +63,15 @@ export function relatedEvents(
   trace: readonly TraceEvent[],
   { facts }: Violation,
 ): readonly TraceEvent[] {
-  const events = trace.filter(({ kind }) => kind !== 'timer');
+  // Gossip repeats itself, so a message is shown once between two faults of members.
+  const seen = new Set<string>();
+  const events = trace.filter((event) => {
+    if (!('fact' in event)) seen.clear();
+    const text = JSON.stringify({ ...event, at: 0, message: 0 });
+    const isNew = !seen.has(text);
+    seen.add(text);
+    return isNew && event.kind !== 'timer';
+  });
   if (events.length <= shortRunEvents) return events;
   const values = facts[0]?.args.filter((arg) => arg !== null) ?? [];
   const shared = (event: TraceEvent): number =>

@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { passes } from '../../rules/index.ts';
+import { askQuorum } from '../../rules/normalize/ask-quorum/rule.ts';
 import { CERTIFICATE_CONDITION } from '../../src/base/search-record.ts';
 import { printProgram } from '../../src/ir/print/program.ts';
 import type { Program } from '../../src/ir/program.ts';
@@ -270,3 +271,13 @@ for (const rule of passes) {
     expect(missing.filter((name) => !comment.includes(`\`${name}\``))).toEqual([]);
   });
 }
+
+test('a pass that omits messages does not apply to a program with an eventual property', async () => {
+  const property = 'eventually everywhere: heard(_, x), store(s) => heard(s, x)';
+  const program = load(`${askQuorum.examples.fires[0]?.program}\n${property}`);
+  const { steps, declined } = await rewritten(program, askQuorum);
+  expect(steps).toEqual([]);
+  expect(declined.map(({ reason }) => reason)).toContain(
+    'the eventual property `everywhere` may need every `copy` to arrive',
+  );
+});
