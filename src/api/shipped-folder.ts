@@ -8,7 +8,7 @@
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-export const shippedFolder: string = fileURLToPath(new URL('../../protocols', import.meta.url));
+const shippedFolder = fileURLToPath(new URL('../../protocols', import.meta.url));
 
 /** The folders in which a bare name is looked up, in order. */
 export const shippedFolders: readonly string[] = [shippedFolder, join(shippedFolder, 'calm')];
