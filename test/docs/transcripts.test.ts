@@ -1,6 +1,6 @@
 /** Runs the commands of the README and the guides, and compares the output that they show. */
 
-import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { freshFolder, runProcess } from '../cli/support.ts';
@@ -50,6 +50,23 @@ test('the README shows the real output for the shipped voting protocol', async (
 
 test('the guide to scalable protocols shows real reports', soak, async () => {
   expect(await follow('docs/writing-scalable-protocols.md')).toHaveLength(4);
+});
+
+test('the CALM guide shows real reports', soak, async () => {
+  expect(await follow('docs/calm.md')).toEqual(
+    expect.arrayContaining(['analyze', 'sim', 'verify']),
+  );
+});
+
+test('the CALM guide quotes the shipped examples', () => {
+  const folder = join(root, 'protocols/calm');
+  const shipped = readdirSync(folder)
+    .sort()
+    .map((name) => readFileSync(join(folder, name), 'utf8'))
+    .join('');
+  const excerpts = codeBlocks('docs/calm.md').filter(({ info }) => info.join() === 'ir');
+  expect(excerpts).not.toEqual([]);
+  for (const { text } of excerpts) expect(missingLines(text.split('\n'), shipped)).toEqual([]);
 });
 
 test('a shown line must be printed, in order', () => {

@@ -34,7 +34,9 @@ export function shownCommands(block: CodeBlock): readonly ShownCommand[] {
     .slice(1)
     .map((text) => {
       const [command = '', ...lines] = text.trimEnd().split('\n');
-      const [npx, optimize, ...argv] = command.split(' ');
+      const [npx, optimize, ...argv] = (command.match(/'[^']*'|\S+/g) ?? []).map((word) =>
+        word.replaceAll("'", ''),
+      );
       if (npx !== 'npx' || optimize !== 'optimize') throw new Error(`cannot run: ${command}`);
       return { argv, lines };
     });
