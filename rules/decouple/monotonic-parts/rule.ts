@@ -53,6 +53,6 @@ export const decoupleMonotonicParts: RefinementRule = refinement({
   witness: () => ({ kind: 'lagging' }),
   // `mutually-independent` has no rejected example, because the matcher proposes sides with disjoint
   // references.
-  // `lattice-laws` has its counterexample in test/prove/lattice-laws.test.ts.
+  // `lattice-laws` has its counterexample in test/lattice/laws.test.ts.
   examples,
 });
