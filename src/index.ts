@@ -9,6 +9,7 @@
 import { costModels, nodeModel } from '../cost-models/index.ts';
 import { defaultRules, rules } from '../rules/index.ts';
 import { type Analysis, analyzeWithRules } from './api/analyze.ts';
+import { createExplainer } from './api/explain.ts';
 import { missingFunctions } from './api/external-functions.ts';
 import { importsBeside } from './api/import-files.ts';
 import { invariantProofs } from './api/invariant-proofs.ts';
@@ -18,12 +19,13 @@ import { type CheckedObligation, type Proofs, scriptFiles } from './api/proofs.t
 import { type CheckedRule, ruleProofs } from './api/rule-proofs.ts';
 import { type SimulateOptions, type Simulation, simulateAndCheck } from './api/simulate.ts';
 import type { Diagnostic } from './base/diagnostic.ts';
-import { err, mapErr, ok, type Result } from './base/result.ts';
+import { err, map, mapErr, ok, type Result } from './base/result.ts';
 import type { Source } from './base/source.ts';
 import type { Program } from './ir/program.ts';
 import { type Optimized, type OptimizeRequest, optimize as runOptimizer } from './optimize.ts';
 import type { PlanUse } from './plan/check-document.ts';
 import type { PlanDocument } from './plan/document.ts';
+import type { Explanation } from './provenance/explanation.ts';
 import type { Rule } from './rewrite/rule.ts';
 import { searchLimits } from './rewrite/saturate.ts';
 import { type ImportReader, inLinkedText, linkImports } from './syntax/link.ts';
@@ -57,6 +59,7 @@ export type {
   CheckedRule,
   CheckedStep,
   Diagnostic,
+  Explanation,
   ImportReader,
   LoadOptions,
   Optimized,
@@ -240,6 +243,41 @@ export async function simulate(
   if (program.kind === 'err') return program;
   const missing = missingFunctions(program.value, options.functions ?? {});
   return missing === null ? ok(await simulateAndCheck(program.value, options)) : err([missing]);
+}
+
+/** A simulated run that can be asked about its facts. */
+export interface ExplainedRun {
+  readonly simulation: Simulation;
+  /**
+   * Both take a fact such as `reply@client:0(7, _)`. They return its derivation if it held, and else
+   * what kept it from holding. They fail if it is malformed, with spans that refer to its text.
+   */
+  readonly why: (fact: string) => Result<Explanation, Diagnostics>;
+  readonly whyNot: (fact: string) => Result<Explanation, Diagnostics>;
+}
+
+/**
+ * Simulates the same run as `simulate`, and keeps what `sim --why` needs (docs/provenance.md).
+ *
+ * @param subject The result of `load`, which has the source lines, or a plan.
+ * @param options As for `simulate`. An explanation is cut off at about `stepsMax` steps (5,000).
+ * @returns Fails if the plan is malformed or an `extern` function has no implementation.
+ */
+export async function explain(
+  subject: Checked | PlanDocument,
+  { stepsMax, ...options }: SimulateOptions & { readonly stepsMax?: number } = {},
+): Promise<Result<ExplainedRun, Diagnostics>> {
+  const loaded =
+    'schema' in subject
+      ? checkedPlan(subject, 'trusted')
+      : ok({ texts: { running: subject, original: subject } });
+  if (loaded.kind === 'err') return loaded;
+  const { texts } = loaded.value;
+  const explainer = createExplainer(texts, options);
+  const ask = (question: Explanation['question']) => (fact: string) =>
+    map(explainer.parse(fact), (query) => explainer.explain(question, query, stepsMax));
+  const run = await simulate(texts.running.program, { ...options, log: explainer.log });
+  return map(run, (simulation) => ({ simulation, why: ask('why'), whyNot: ask('why-not') }));
 }
 
 function checkedPlan(document: PlanDocument, use: PlanUse): Result<LoadedPlan, Diagnostics> {

@@ -24,6 +24,7 @@ const libraryLayers: Readonly<Record<string, readonly string[]>> = {
   'src/exec': inSrc('base ir plan'),
   'src/lattice': inSrc('base ir syntax smt prove exec'),
   'src/sim': inSrc('base ir plan exec'),
+  'src/provenance': inSrc('base ir syntax exec sim'),
   'src/verify': inSrc('base ir plan exec sim'),
   'src/advice': inSrc(
     'base ir egraph syntax analysis smt prove rewrite plan extract exec sim verify',
@@ -47,7 +48,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
   'src/api': [...engine, ...inSrc('optimize.ts')],
   'src/index.ts': [...engine, ...shipped, ...inSrc('optimize.ts api')],
   'src/lsp': inSrc('base ir syntax analysis api'),
-  'src/explorer': inSrc('base ir syntax plan certify extract exec sim verify measure api'),
+  'src/explorer': inSrc('base ir syntax plan certify extract exec sim provenance verify measure api'),
   'src/import': inSrc('base ir syntax analysis'),
   'src/cli': [...engine, ...shipped, ...inSrc('optimize.ts api index.ts lsp explorer import')],
 };

@@ -57,6 +57,12 @@ export async function checkLattices(
   return withSolver((solver) => checkLaws(checked, solver, functions));
 }
 
+/** The program that runs, and the one that its author wrote. They differ only for a plan. */
+export interface Texts {
+  readonly running: Checked;
+  readonly original: Checked;
+}
+
 export interface LoadedPlan {
   readonly document: PlanDocument;
   readonly file: string;
@@ -66,6 +72,7 @@ export interface LoadedPlan {
   readonly program: Program;
   /** The records and enums of the original, which the rewritten text no longer names. */
   readonly types: SourceTypes;
+  readonly texts: Texts;
 }
 
 /**
@@ -89,7 +96,8 @@ export function loadPlan(
   const problems = checkDocument(document, programs, file, use);
   if (problems.length > 0) return err({ diagnostics: problems, source: null });
   const { types } = original.value;
-  return ok({ document, file, original: programs.original, program: programs.plan, types });
+  const texts = { running: plan.value, original: original.value };
+  return ok({ document, file, texts, original: programs.original, program: programs.plan, types });
 }
 
 /** Loads a program embedded in a plan. Errors are located at `plan.json#ir:LINE:COLUMN`. */
@@ -103,5 +111,6 @@ function loadField(
   const loaded = loadBounded({ name: `${file}#${field}`, text }, set);
   if (loaded.kind === 'err') return loaded;
   const name = field === 'ir' ? `${program.name}.plan` : program.name;
-  return ok({ ...loaded.value, program: { ...loaded.value.program, name } });
+  const source = { ...loaded.value.source, name: `${name}.ir` };
+  return ok({ ...loaded.value, source, program: { ...loaded.value.program, name } });
 }

@@ -5,6 +5,7 @@
 import { runTimeSliced } from '../base/time-slice.ts';
 import type { Program } from '../ir/program.ts';
 import type { BrokenDependencyText } from '../plan/document.ts';
+import type { Explanation } from '../provenance/explanation.ts';
 import { describeBrokenDependency } from '../sim/dependency-monitor.ts';
 import type { RunRecord } from '../sim/run-record.ts';
 import {
@@ -100,6 +101,8 @@ export interface SimulationDocument
   /** Present with `--events`. */
   readonly events?: Simulation['lastEvents'];
   readonly run?: RunRecord;
+  /** Present with `--why` or `--why-not`. */
+  readonly provenance?: readonly Explanation[];
 }
 
 /** `faults` are the kinds of fault that the run could inject. */

@@ -498,9 +498,12 @@ Given a program, it checks the program's own invariants and declarations. Its
   optimize sim plan.json --faults loss,crash --seed 7
   optimize sim paxos.ir --commands 20 --clients 2 --history
   optimize sim paxos.ir --commands 1 --events
+  optimize sim paxos.ir --why 'answer(7, _)'
+  optimize sim voting.ir --faults loss --why-not 'reply(7, _)'
 
 Exits with 1 if an invariant, a declared dependency or linearizability is violated, or if commands
-stay unanswered without a fault. Commands that a fault leaves unanswered are not a violation.`,
+stay unanswered without a fault. Commands that a fault leaves unanswered are not a violation.
+Also exits with 1 if the fact of --why is missing, or that of --why-not is not.`,
     )
     .argument('<plan>', 'a plan, a program, or latest')
     .option('--seed <n>', 'seed of the run', '0')
@@ -519,6 +522,9 @@ stay unanswered without a fault. Commands that a fault leaves unanswered are not
     .addOption(functionsOption())
     .option('--history', 'print the client history', false)
     .option('--events', 'print every message sent and received (the last 10000)', false)
+    .option('--why <fact>', 'derive a fact, written as name@node(value, _, ..)', repeatable, [])
+    .option('--why-not <fact>', 'explain what kept a fact from being derived', repeatable, [])
+    .addOption(verboseOption('every step of an explanation'))
     .option('--svg <file>', 'write the run as a sequence diagram')
     .option('--json', 'print JSON', false)
     .action(async (file, flags) => {

@@ -16,6 +16,7 @@ import { type ClientFact, EventualMonitor, type EventualOutcome } from './eventu
 import { defaultFaultRates, type FaultName, type FaultRates } from './faults.ts';
 import { eventualTraceMax, healAndCheck, relatedEvents } from './heal.ts';
 import type { History } from './history.ts';
+import type { InputLog } from './input-log.ts';
 import {
   InvariantMonitor,
   type InvariantOutcome,
@@ -48,6 +49,8 @@ export interface SimulationOptions {
   readonly limits: SimulationLimits;
   /** Whether the result has a `run`. That takes time. */
   readonly records: boolean;
+  /** An empty log for the run to fill, or null. */
+  readonly log: InputLog | null;
   /** Called after every tick, for checks that invariants cannot express. */
   readonly onTick: ((process: Process, machine: Machine) => void) | null;
 }
@@ -92,6 +95,7 @@ export const defaultSimulationOptions: SimulationOptions = {
   incarnations: 'joint',
   limits: defaultSimulationLimits,
   records: false,
+  log: null,
   onTick: null,
 };
 
@@ -172,6 +176,11 @@ const recordedStepsMax = 10_000;
 /** Each recorded step costs time in proportion to the state, which longer runs may let grow. */
 const commandsWithStatesMax = 1000;
 
+/** Returns the number of clients in a run whose options leave it open. */
+export function defaultClients({ workload }: Program): number {
+  return Math.min(workload?.clients ?? 1, 8);
+}
+
 /** Simulates one run. The result depends only on the program and the options. */
 export function simulate(program: Program, options: SimulationOptions): SimulationResult {
   return runToCompletion(simulateTimeSliced(program, options));
@@ -182,7 +191,7 @@ export function* simulateTimeSliced(
   program: Program,
   options: SimulationOptions,
 ): TimeSliced<SimulationResult> {
-  const clients = options.clients ?? Math.min(program.workload?.clients ?? 1, 8);
+  const clients = options.clients ?? defaultClients(program);
   const { limits, functions } = options;
   const brokenDependencies: BrokenDependency[] = [];
   const dependencies = new DependencyMonitor(program, (broken) => brokenDependencies.push(broken));
@@ -225,6 +234,7 @@ export function* simulateTimeSliced(
       traceMax: Math.max(limits.traceMax, isEventual ? eventualTraceMax : 0),
     },
     {
+      log: options.log,
       onTick: (process, machine) => {
         recordViolations(monitor.afterTick(process, machine));
         dependencies.afterTick(process, machine);
@@ -254,7 +264,10 @@ export function* simulateTimeSliced(
   const recorder = options.records
     ? new SimulationRecorder(simulator.cluster, recordedStepsMax, hasStates)
     : null;
-  if (recorder !== null) simulator.trace.listener = (event) => recorder.add(event);
+  simulator.trace.listener = (event) => {
+    recorder?.add(event);
+    options.log?.add(event);
+  };
   simulator.start();
   const ended = yield* run(simulator, limits);
   const heals = isEventual && ['done', 'stuck', 'idle'].includes(ended);

@@ -19,6 +19,7 @@ import type { Deployment, Process } from './deployment.ts';
 import { EventQueue, type Message, type SimulationEvent } from './event-queue.ts';
 import { FaultInjector } from './fault-injector.ts';
 import { FaultFilter, type FaultName, type FaultRates } from './faults.ts';
+import type { InputLog } from './input-log.ts';
 import { Network } from './network.ts';
 import { Trace } from './trace.ts';
 
@@ -45,6 +46,8 @@ export interface SimulatorObserver {
   readonly onSend: (channel: string, destination: number, fact: Fact) => void;
   /** Called before a process ticks with a batch. */
   readonly onBatch?: (process: Process, inputs: readonly NodeInput[]) => void;
+  /** Receives the inputs of each tick, and each crash. */
+  readonly log?: InputLog | null;
 }
 
 /**
@@ -269,10 +272,13 @@ export class Simulator {
     const process = this.cluster.process(index);
     const machine = this.cluster.machine(index);
     this.#observer.onBatch?.(process, inputs);
+    let unread = inputs;
     return this.cluster.react(index, inputs, {
       ticksMax,
       onTick: ({ sent }) => {
         this.#counters.ticks += 1;
+        this.#observer.log?.tick(process.name, this.now, unread, sent);
+        unread = [];
         this.#observer.onTick(process, machine);
         for (const each of sent) this.#post(process, each);
       },
@@ -324,7 +330,8 @@ export class Simulator {
     this.trace.add({ kind: 'send', node: from.name, to, ...common });
     if (delivery.kind === 'lost') {
       this.#counters.lost += 1;
-      this.trace.add({ kind: 'lost', node: to, ...common });
+      const reason = link.cutUntil === null ? 'network' : 'partition';
+      this.trace.add({ kind: 'lost', node: to, ...common, reason });
       return;
     }
     this.#counters.duplicated += delivery.times.length - 1;
@@ -357,7 +364,8 @@ export class Simulator {
     if (!status.up || stale) {
       this.#pending -= 1;
       this.#counters.lost += 1;
-      this.trace.add({ kind: 'lost', node: process.name, ...common });
+      const reason = status.up ? 'restarted' : 'down';
+      this.trace.add({ kind: 'lost', node: process.name, ...common, reason });
       return;
     }
     this.#counters.delivered += 1;
@@ -478,6 +486,7 @@ export class Simulator {
     if (batch.length > 0 && this.#prng.chance(0.5))
       at = this.#runUntilCrash(index, batch, state) ?? state;
     this.cluster.restartProcess(index, at, lastFlush);
+    this.#observer.log?.crash(process.name, this.now, lastFlush);
     stopProcess(status);
   }
 

@@ -3,6 +3,12 @@ import type { Fact } from '../exec/value.ts';
 import { printValue } from '../exec/value.ts';
 import type { Column } from '../ir/type.ts';
 
+/**
+ * Why a message was lost: the network dropped it, a partition cut its link, its receiver was down,
+ * or it was sent within a member that has restarted since.
+ */
+export type LossReason = 'network' | 'partition' | 'down' | 'restarted';
+
 /** One event at `node`. `at` is simulated time in microseconds. */
 export type TraceEvent =
   | {
@@ -22,6 +28,8 @@ export type TraceEvent =
       readonly channel: string;
       readonly fact: Fact;
       readonly message: number;
+      /** Present for a loss. */
+      readonly reason?: LossReason;
     }
   | {
       readonly kind: 'timer' | 'expiry';

@@ -1,15 +1,18 @@
 /** `optimize sim PLAN|PROGRAM`: simulates one deterministic run and checks it. */
 
+import { createExplainer, type Explainer } from '../../api/explain.ts';
 import {
   type Simulation,
   type SimulationVerdict,
   simulateAndCheck,
   simulationDocument,
 } from '../../api/simulate.ts';
-import { ok } from '../../base/result.ts';
+import { err, ok, type Result } from '../../base/result.ts';
 import { describeFault } from '../../exec/fault.ts';
 import { printValue } from '../../exec/value.ts';
 import type { Program } from '../../ir/program.ts';
+import type { Explanation } from '../../provenance/explanation.ts';
+import type { Query } from '../../provenance/query.ts';
 import {
   defaultFaultRates,
   type FaultName,
@@ -23,9 +26,9 @@ import { printTraceEvent, type TraceEvent } from '../../sim/trace.ts';
 import { invariantClaim } from '../../verify/counterexample.ts';
 import type { Context } from '../context.ts';
 import { EXIT, type ExitStatus } from '../exit-status.ts';
-import { inputError, reportFailure } from '../failure.ts';
+import { type Failure, inputError, reportFailure, sourceError } from '../failure.ts';
 import { checkWritable } from '../input/files.ts';
-import { readRunnable } from '../input/read-program.ts';
+import { readDeployable } from '../input/read-program.ts';
 import {
   optional,
   type Parsed,
@@ -35,6 +38,7 @@ import {
   readSettings,
   unknownName,
 } from '../options/values.ts';
+import { provenanceReport } from '../report/provenance-report.ts';
 import { simulationReport } from '../report/sim-report.ts';
 import { watchInterrupts } from '../terminal/interrupt.ts';
 
@@ -51,6 +55,9 @@ export interface SimFlags {
   readonly functions?: string;
   readonly history: boolean;
   readonly events: boolean;
+  readonly why: readonly string[];
+  readonly whyNot: readonly string[];
+  readonly verbose: boolean;
   readonly svg?: string;
   readonly json: boolean;
 }
@@ -97,15 +104,22 @@ export async function simCommand(
   if (writable?.kind === 'err') return reportFailure(terminal, writable.error, flags.json);
   const interrupt = watchInterrupts(terminal, null, 'reporting the run so far');
   const given = { set: set.value, functions: functions.value };
-  const read = await readRunnable(context, file, given);
+  const read = await readDeployable(context, file, given);
   if (read.kind === 'err') {
     interrupt.dispose();
     return reportFailure(terminal, read.error, flags.json);
   }
-  const program = read.value;
+  const { program, texts } = read.value;
+  const explainer = createExplainer(texts, { clients: clients.value, functions: functions.value });
+  const questions = readQuestions(flags, explainer);
+  if (questions.kind === 'err') {
+    interrupt.dispose();
+    return reportFailure(terminal, questions.error, flags.json);
+  }
   const result = await simulateAndCheck(program, {
     limits: flags.events ? { traceMax: eventsMax } : {},
     records: flags.svg !== undefined || (flags.events && flags.json),
+    log: questions.value.length > 0 ? explainer.log : null,
     seed: seed.value,
     faults: faults.value,
     commands: commands.value,
@@ -118,7 +132,8 @@ export async function simCommand(
     signal: interrupt.signal,
   });
   interrupt.dispose();
-  printRun(context, { file, flags, program, result, faults: faults.value });
+  const provenance = questions.value.map((each) => explainer.explain(...each));
+  printRun(context, { file, flags, program, result, provenance, faults: faults.value });
   if (flags.svg !== undefined && result.run !== null) {
     const { writeSequenceSvg } = await import('../report/sequence-svg.ts');
     const title = `${program.name}, seed ${result.seed}: ${result.verdict}`;
@@ -126,7 +141,26 @@ export async function simCommand(
     const failed = writeSequenceSvg(terminal, flags.svg, result.run, title, violation);
     if (failed !== null) return failed;
   }
-  return interrupt.status() ?? statuses[result.verdict];
+  const isMistaken = provenance.some(
+    ({ question, matches }) => (question === 'why') === (matches === 0),
+  );
+  return interrupt.status() ?? (isMistaken ? EXIT.no : statuses[result.verdict]);
+}
+
+type Question = readonly [Explanation['question'], Query];
+
+function readQuestions(
+  { why, whyNot }: SimFlags,
+  { parse }: Explainer,
+): Result<readonly Question[], Failure> {
+  const questions: Question[] = [];
+  for (const [index, text] of [...why, ...whyNot].entries()) {
+    const question = index < why.length ? 'why' : 'why-not';
+    const query = parse(text);
+    if (query.kind === 'err') return err(sourceError(query.error, { name: `--${question}`, text }));
+    questions.push([question, query.value]);
+  }
+  return ok(questions);
 }
 
 interface Run {
@@ -134,15 +168,20 @@ interface Run {
   readonly flags: SimFlags;
   readonly program: Program;
   readonly result: Simulation;
+  readonly provenance: readonly Explanation[];
   readonly faults: readonly string[];
 }
 
-function printRun({ terminal }: Context, { file, flags, program, result, faults }: Run): void {
+function printRun(
+  { terminal }: Context,
+  { file, flags, program, result, provenance, faults }: Run,
+): void {
   const { verdict } = result;
   if (flags.json) {
     const { run, ...summary } = simulationDocument(result, faults);
+    const asked = provenance.length > 0 && { provenance };
     const document = flags.events ? { ...summary, events: result.lastEvents, run } : summary;
-    terminal.out.write(`${JSON.stringify(document, null, 2)}\n`);
+    terminal.out.write(`${JSON.stringify({ ...document, ...asked }, null, 2)}\n`);
   } else {
     const columns = (name: string): Program['channels'][number]['columns'] =>
       program.channels.find((each) => each.name === name)?.columns ?? [];
@@ -153,7 +192,12 @@ function printRun({ terminal }: Context, { file, flags, program, result, faults 
     const { workload } = program;
     const history = flags.history ? result.history.map((each) => historyLine(program, each)) : [];
     const view = { file, result, faults, workload, trace, events, history };
-    terminal.out.write(simulationReport(view, terminal.out));
+    const reports = provenance.map((each) =>
+      provenanceReport(each, result, flags.verbose, terminal.out),
+    );
+    if (reports.length === 0 || flags.events || flags.history)
+      reports.push(simulationReport(view, terminal.out));
+    terminal.out.write(reports.join('\n'));
     if (result.fault !== null)
       terminal.err.write(`the run failed: ${describeFault(result.fault)}\n`);
   }

@@ -1,7 +1,7 @@
 /** Reads a command's input as a program. A plan is read as its rewritten program. */
 
 import { missingFunctions } from '../../api/external-functions.ts';
-import { loadLawful } from '../../api/load.ts';
+import { loadLawful, type Texts } from '../../api/load.ts';
 import { err, map, ok, type Result } from '../../base/result.ts';
 import type { ExternalFunctions } from '../../exec/functions.ts';
 import type { Program } from '../../ir/program.ts';
@@ -17,6 +17,7 @@ import { readPlanOrProgram } from './read-plan.ts';
 /** A program with its lineage, and with the records and enums of its source. */
 interface Loaded extends Lineage {
   readonly types: SourceTypes;
+  readonly texts: Texts;
   /** Present if the input was a plan. */
   readonly document?: PlanDocument;
 }
@@ -76,5 +77,6 @@ export async function readWithTypes(
   const loaded = await loadLawful(source, set, functions);
   if (loaded.kind === 'err') return err(loadFailure(loaded.error));
   showDiagnostics(terminal.err, loaded.value.warnings, source);
-  return ok({ ...loaded.value, original: loaded.value.program, steps: [] });
+  const texts = { running: loaded.value, original: loaded.value };
+  return ok({ ...loaded.value, texts, original: loaded.value.program, steps: [] });
 }
