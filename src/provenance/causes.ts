@@ -12,8 +12,10 @@ export interface Obstacle extends Omit<Step, 'premises'> {
   readonly causes?: () => readonly Obstacle[];
   /** The derivations of the facts that the note mentions. */
   readonly evidence?: () => readonly LazyStep[];
-  /** True if the pattern has only wildcards, so that it may be unrelated to the question. */
+  /** True if the pattern has only wildcards and ids. By default, as for the obstacle's effect. */
   readonly isVague?: boolean;
+  /** The position of the clause among those of its head. The usual case tends to come first. */
+  readonly position?: number;
 }
 
 /** The search is cut off here, because `n(x + 1) :+ n(x)` has no last missing premise. */
@@ -31,38 +33,47 @@ const endCosts: Partial<Record<Step['kind'], number>> = {
   'no-input': 4000,
   underivable: 20_000,
 };
-const vagueCost = 5000;
+/** The cost of a step that drops all data, after which the trail may concern other commands. */
+const vagueCost = 2500;
 const truncatedCost = 10_000;
 const circularCost = 1_000_000;
 
 /** Explores the obstacles breadth first, and returns them as an ordered graph without cycles. */
 export function rankCauses(root: Obstacle): LazyStep {
   const found = new Set([root]);
+  const vague = new Set([root]);
   const causes = new Map<Obstacle, readonly Obstacle[]>();
   for (const obstacle of found) {
     if (found.size >= obstaclesMax && obstacle.causes !== undefined) continue;
     causes.set(obstacle, obstacle.causes?.() ?? []);
-    for (const cause of causes.get(obstacle) ?? []) found.add(cause);
+    for (const cause of causes.get(obstacle) ?? []) {
+      found.add(cause);
+      if (cause.isVague ?? vague.has(obstacle)) vague.add(cause);
+    }
   }
   const endCost = (each: Obstacle): number =>
     endCosts[each.kind] ?? (causes.has(each) ? circularCost : truncatedCost);
   const costs = new Map([...found].map((each) => [each, endCost(each)]));
-  const via = (each: Obstacle): number => (costs.get(each) ?? 0) + (each.isVague ? vagueCost : 1);
+  const via = (effect: Obstacle, cause: Obstacle): number =>
+    (costs.get(cause) ?? 0) +
+    1 +
+    5 * (cause.position ?? 0) +
+    (vague.has(cause) && !vague.has(effect) ? vagueCost : 0);
   const effects = groupByEach(found, (each) => causes.get(each) ?? []);
   const changed = new Set([...found].reverse());
   for (const cause of changed) {
     changed.delete(cause);
     for (const effect of effects.get(cause) ?? []) {
-      if (via(cause) >= (costs.get(effect) ?? 0)) continue;
-      costs.set(effect, via(cause));
+      if (via(effect, cause) >= (costs.get(effect) ?? 0)) continue;
+      costs.set(effect, via(effect, cause));
       changed.add(effect);
     }
   }
   const acyclic = withoutCycles(root, (each) =>
-    (causes.get(each) ?? []).toSorted((a, b) => via(a) - via(b)),
+    (causes.get(each) ?? []).toSorted((a, b) => via(each, a) - via(each, b)),
   );
   const stepOf: (obstacle: Obstacle) => LazyStep = memoized((obstacle: Obstacle): LazyStep => {
-    const { causes: _causes, isVague: _isVague, evidence, ...step } = obstacle;
+    const { causes: _causes, isVague: _isVague, position: _position, evidence, ...step } = obstacle;
     if (!causes.has(obstacle)) return { ...step, truncated: true };
     const own = acyclic.get(obstacle) ?? [];
     if (own.length === 0 && step.note === undefined)

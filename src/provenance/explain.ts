@@ -5,8 +5,8 @@ import { grouped } from '../base/counted.ts';
 import { keyOfFact } from '../exec/value.ts';
 import {
   type ClauseSource,
+  causeOf,
   type Explanation,
-  isObstacle,
   type LazyStep,
   listSteps,
 } from './explanation.ts';
@@ -89,13 +89,9 @@ function occurrences(derivations: Derivations, { targets }: Query): Occurrence[]
   });
 }
 
-/** Describes the last obstacle on the path of first premises. */
 function describeCause(root: LazyStep): string {
-  let cause = root;
-  for (let next: LazyStep | undefined = root; next && isObstacle(next); next = next.premises?.()[0])
-    cause = next;
-  const { fact, node, note, kind } = cause;
+  const { fact, node, note, kind } = causeOf(root, ({ premises }) => premises?.()[0]);
   if (note === undefined) return `The search for a cause reached its limit at ${fact}.`;
   const place = node === undefined || kind === 'lost' || kind === 'in-flight' ? '' : ` at ${node}`;
-  return `The trail ends with ${fact}${place}: ${note}.`;
+  return `Likeliest cause: no ${fact}${place} (${note}).`;
 }

@@ -54,6 +54,17 @@ export function isObstacle({ kind }: Pick<Step, 'kind'>): boolean {
   return obstacles.some((each) => each === kind);
 }
 
+/** Returns the last obstacle on the path of first premises. */
+export function causeOf<S extends Pick<Step, 'kind'>>(
+  obstacle: S,
+  firstPremise: (step: S) => S | undefined,
+): S {
+  let cause = obstacle;
+  for (let next = firstPremise(cause); next && isObstacle(next); next = firstPremise(cause))
+    cause = next;
+  return cause;
+}
+
 export interface Step {
   readonly kind: Reason | (typeof obstacles)[number];
   /** The fact or the pattern, in source syntax. */
@@ -98,6 +109,8 @@ export interface LazyStep extends Omit<Step, 'premises'> {
   readonly premises?: () => readonly LazyStep[];
 }
 
+const branchSteps = 12;
+
 /** Numbers about `stepsMax` steps. Those with the fewest turns from a first premise go first. */
 export function listSteps(root: LazyStep, stepsMax: number): readonly Step[] {
   const numbers = new Map([[root, 0]]);
@@ -108,10 +121,12 @@ export function listSteps(root: LazyStep, stepsMax: number): readonly Step[] {
   };
   for (const start of numbers.keys()) {
     let step: LazyStep | undefined = start;
-    while (step !== undefined && !expanded.has(step) && numbers.size < stepsMax) {
+    // One long branch must not use up the limit. Its rest gets a later turn.
+    const limit = start === root ? stepsMax : Math.min(stepsMax, numbers.size + branchSteps);
+    while (step !== undefined && !expanded.has(step) && numbers.size < limit) {
       const premises: readonly LazyStep[] = [...new Set(step.premises?.())];
       expanded.set(step, premises.map(numberOf));
-      [step] = premises;
+      step = premises.slice(0, 1).find((first) => isObstacle(first) === isObstacle(start));
     }
   }
   return Array.from(numbers.keys(), (step) => ({

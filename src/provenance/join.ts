@@ -83,9 +83,14 @@ export function* extensions(
       if (!('atom' in literal) || literal.kind === 'negated') return [];
       const slot = node.slotOf(literal);
       const row = node.unifier.rowOf(literal.atom.args, current.bindings);
-      return [{ literal, slot, row, rank: 2 * specificity(row) + Number(node.code.isEvent[slot]) }];
+      const given = literal.atom.args.map((arg, column) =>
+        'value' in arg ? null : (row[column] ?? null),
+      );
+      const data = specificity(given, at(node.layout.columns, slot));
+      const selectivity = 2 * row.filter(isValue).length + Number(node.code.isEvent[slot]);
+      return [{ literal, slot, row, data, selectivity }];
     })
-    .sort((a, b) => b.rank - a.rank);
+    .sort((a, b) => b.data - a.data || b.selectivity - a.selectivity);
   if (next === undefined) return yield finish(node, current);
   const { literal, slot } = next;
   const rest = current.rest.filter((each) => each !== literal);

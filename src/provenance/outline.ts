@@ -5,7 +5,7 @@
 
 import { at } from '../base/assert.ts';
 import { counted } from '../base/counted.ts';
-import { type Explanation, isObstacle, type Step } from './explanation.ts';
+import { causeOf, type Explanation, isObstacle, type Step } from './explanation.ts';
 
 export interface OutlineRow {
   /** The number of branches between the root and this row, and whether the row starts one. */
@@ -26,6 +26,8 @@ interface Item {
   /** The numbers of premises, and of steps before the first premise, that are left out. */
   omitted?: number;
   skipped?: number;
+  /** True if the first premise is a branch too. */
+  endsColumn?: boolean;
 }
 
 const remarks: Partial<Record<Step['kind'], string>> = {
@@ -47,17 +49,16 @@ export function outline({ steps }: Explanation, rowsMax: number, root = 0): read
     if (!isFull && item !== top && (kind === 'lost' || kind === 'in-flight')) return [];
     const all = premises.flatMap((each) => itemsOf(steps, each, []));
     const unique = [...new Map(all.map((each) => [each.step, each])).values()];
-    return isFull
-      ? unique
-      : unique.filter(
-          ({ step }, index) =>
-            index === 0 || !['circular', 'underivable'].includes(at(steps, step).kind),
-        );
+    return isFull ? unique : withDistinctCauses(steps, unique);
   };
-  const tops = itemsOf(steps, root, []);
+  const alternatives = itemsOf(steps, root, []);
+  const tops = isFull ? alternatives : withDistinctCauses(steps, alternatives);
   const top: Item = tops.length === 1 ? at(tops, 0) : { step: root, notes: [] };
   const trunk = [top];
-  for (const item of trunk) trunk.push(...premisesOf(item).slice(0, 1));
+  // The trunk of a missing fact ends at its cause, so that evidence cannot displace the cause.
+  const continues = ({ step }: Item): boolean =>
+    isObstacle(at(steps, step)) === isObstacle(at(steps, top.step));
+  for (const item of trunk) trunk.push(...premisesOf(item).slice(0, 1).filter(continues));
   const kept = Math.max(1, Math.floor(rowsMax / 3));
   const skipped =
     trunk.length > Math.max(3, rowsMax) ? trunk.splice(kept, trunk.length - 2 * kept).length : 0;
@@ -68,8 +69,8 @@ export function outline({ steps }: Explanation, rowsMax: number, root = 0): read
   // The trunk's steps take turns, so that one large aggregate cannot use up the room.
   const sides = trunk.map((item, index) => {
     const premises = trunk.slice(index + 1, index + 2);
-    const waiting = premisesOf(item).slice(1).reverse();
-    Object.assign(item, { premises, omitted: waiting.length });
+    const waiting = premisesOf(item).slice(premises.length).reverse();
+    Object.assign(item, { premises, endsColumn: premises.length === 0, omitted: waiting.length });
     return { item, premises, waiting };
   });
   for (const turn of sides) {
@@ -90,6 +91,18 @@ export function outline({ steps }: Explanation, rowsMax: number, root = 0): read
     branches.push(...premises);
   }
   return rowsOf(steps, top, opened);
+}
+
+/** Drops the alternatives that were never possible, or that end at the cause of an earlier one. */
+function withDistinctCauses(steps: readonly Step[], items: readonly Item[]): readonly Item[] {
+  const seen = new Set<string>();
+  return items.filter(({ step }, index) => {
+    if (!isObstacle(at(steps, step))) return true;
+    const { kind, fact } = causeOf(at(steps, step), ({ premises: [first = -1] }) => steps[first]);
+    const isNew = !seen.has(fact);
+    seen.add(fact);
+    return index === 0 || (isNew && kind !== 'circular' && kind !== 'underivable');
+  });
 }
 
 /** Passes over the steps that only move a fact or group alternatives, and keeps their remarks. */
@@ -142,7 +155,8 @@ function rowsOf(
       ].join(', '),
       isFolded: (isClosed && !isRepeated) || (item.omitted ?? 0) > 0,
     });
-    const [first, ...others] = item.premises ?? [];
+    const others = [...(item.premises ?? [])];
+    const first = item.endsColumn ? undefined : others.shift();
     for (const each of [first, item.skipped])
       if (each !== undefined) stack.push({ item: each, depth: place.depth, startsBranch: false });
     for (const each of others.reverse())

@@ -1,5 +1,6 @@
 /** Patterns, which are values with wildcards, and their unification with expressions. */
 
+import { sum } from '../base/collections.ts';
 import { memoized } from '../base/memoized.ts';
 import { type Apply, compileExpression } from '../exec/closures/expression.ts';
 import { EMPTY } from '../exec/fact-set.ts';
@@ -39,11 +40,18 @@ export function matches(row: Row, fact: Fact): boolean {
   return row.every((pattern, at) => meet(pattern, fact[at] ?? null) !== undefined);
 }
 
-/** Counts the values in a row, and each item of a tuple as one. */
-export function specificity(row: Row): number {
-  return row.reduce<number>(
-    (n, each) => n + (each === null ? 0 : specificity(itemsOf(each)) || 1),
-    0,
+/** Counts the known values of a row, apart from ids, which say little about a command. */
+export function specificity(row: Row, columns: readonly Pick<Column, 'type'>[]): number {
+  return sum(
+    columns.map(({ type }, at) => {
+      const pattern = row[at] ?? null;
+      if (type.kind === 'tuple')
+        return specificity(
+          itemsOf(pattern),
+          type.items.map((item) => ({ type: item })),
+        );
+      return Number(pattern !== null && type.kind !== 'id');
+    }),
   );
 }
 

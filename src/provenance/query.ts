@@ -244,10 +244,7 @@ class FactParser {
     const { topology, types } = this.#scope;
     const first = this.#next;
     if (this.#kind !== 'name') {
-      const value = (this.#accept('-') ? -1 : 1) * Number(this.#take('int', expected)) + 0;
-      return Number.isSafeInteger(value)
-        ? value
-        : this.#fail('an integer of magnitude below 2^53', first);
+      return (this.#accept('-') ? -1 : 1) * Number(this.#take('int', expected)) + 0;
     }
     const name =
       this.#take('name') + (this.#accept('.') ? `.${this.#take('name', 'a variant')}` : '');

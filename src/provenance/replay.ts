@@ -164,7 +164,7 @@ export class ReplayedNode {
       flushed = tick;
       for (const [slot, held] of open.entries()) {
         if (code.isEvent[slot]) {
-          for (const fact of machine.added(slot))
+          for (const fact of machine.facts(slot))
             this.timelines[slot]?.add(fact, { from: tick, to: tick });
         } else if (machine.generation !== generation) {
           this.#update(slot, tick, held, [...held.keys()], machine.facts(slot));

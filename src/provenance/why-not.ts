@@ -75,11 +75,12 @@ class Search {
     const run = this.#run;
     const { program, nodes } = run.topology;
     const fact = run.printMessage(name, row, to);
-    return this.#goal({ fact }, row, () => {
+    const { columns, from } = defined(channelNamed(program, name), 'a channel');
+    return this.#goal({ fact, isVague: specificity(row, columns) === 0 }, () => {
       const losses = this.#losses(name, row, to);
       if (losses.length > 0) return losses;
       const [other] = run.messages(name, row);
-      if (roleNamed(program, channelNamed(program, name)?.from ?? '')?.external) {
+      if (roleNamed(program, from)?.external) {
         if (other === undefined) return [{ kind: 'no-input', fact, note: 'no client sent it' }];
         return [
           { kind: 'underivable', fact, note: `${other.from} sent it to ${other.to} instead` },
@@ -104,7 +105,8 @@ class Search {
     const kind = node.kindOf(slot);
     if (kind === 'channel') return this.unread(at(node.layout.names, slot), row, node.name);
     const about = { fact: node.print(slot, row), node: node.name };
-    return this.#goal(about, row, () => {
+    const isVague = specificity(row, at(node.layout.columns, slot)) === 0;
+    return this.#goal({ ...about, isVague }, () => {
       if (node.log.ticks.length === 0)
         return [{ kind: 'no-input', ...about, note: 'its first tick failed' }];
       if (kind === 'timer') return [{ kind: 'no-input', ...about, note: 'the timer never fired' }];
@@ -132,8 +134,7 @@ class Search {
 
   /** Returns the one obstacle for a missing fact, so that the search ends on cycles. */
   #goal(
-    about: Pick<Obstacle, 'fact' | 'node' | 'tick'>,
-    row: Row,
+    about: Pick<Obstacle, 'fact' | 'node' | 'tick' | 'isVague'>,
     find: () => readonly Obstacle[],
   ): Obstacle {
     const key = `${about.node} ${about.tick} ${about.fact}`;
@@ -147,7 +148,6 @@ class Search {
       kind: 'missing',
       ...about,
       causes,
-      isVague: row.length > 0 && specificity(row) === 0,
     };
     this.#goals.set(key, goal);
     return goal;
@@ -198,7 +198,12 @@ class Search {
       best.failed === undefined
         ? this.#ineffective(attempt, best)
         : this.#failure(node, best, best.failed);
-    return finding === null ? [] : [{ fact, node: node.name, clause: clause.id, ...finding }];
+    const position = node.role.clauses
+      .filter(({ head }) => head.relation === clause.head.relation)
+      .indexOf(clause);
+    return finding === null
+      ? []
+      : [{ fact, node: node.name, clause: clause.id, position, ...finding }];
   }
 
   /** Explains why a body that held did not yield the fact. Returns null if a merge absorbed it. */
@@ -320,7 +325,7 @@ class Search {
     const about = { fact: node.print(slot, row), ...node.at(tick) };
     const dropped = this.#dropped(node, slot, fact, to);
     const causes = dropped.length > 0 ? dropped : this.#underived(node, slot, row, only(tick));
-    return causes.length === 0 ? [] : [this.#goal(about, [], () => causes)];
+    return causes.length === 0 ? [] : [this.#goal(about, () => causes)];
   }
 
   /** Explains why a fact was not carried beyond a tick. */
@@ -394,7 +399,7 @@ class Search {
     if (node.kindOf(slot) === 'channel') {
       return this.#losses(at(node.layout.names, slot), row, node.name).map((each) => ({
         ...each,
-        isVague: specificity(row) === 0,
+        isVague: specificity(row, at(node.layout.columns, slot)) === 0,
       }));
     }
     return [...node.clausesOf(slot, 'now'), ...node.clausesOf(slot, 'next')].flatMap((clause) => {

@@ -3,7 +3,13 @@
  * for an undefined value, and arithmetic is done on big integers.
  */
 import { builtinImplementation } from '../../../src/exec/builtin-functions.ts';
-import { compareValues, equalValues, makeSet, type Value } from '../../../src/exec/value.ts';
+import {
+  compareValues,
+  equalValues,
+  makeMap,
+  makeSet,
+  type Value,
+} from '../../../src/exec/value.ts';
 import { parameterValues } from '../../../src/ir/constant.ts';
 import { type Expression, subexpressions, variablesOf } from '../../../src/ir/expression.ts';
 import type { Program } from '../../../src/ir/program.ts';
@@ -47,8 +53,16 @@ export function evaluate(
       return (a as readonly Value[])[expression.index] as Value;
     case 'set':
       return makeSet(operands);
-    case 'call':
-      return builtinImplementation(expression.function)?.(operands) as Value;
+    case 'map':
+      return makeMap(
+        expression.entries.map(({ key, value }) => [of(key), of(value)] as [Value, Value]),
+      );
+    case 'call': {
+      const declared = context.program.functions.find(({ name }) => name === expression.function);
+      if (!declared?.body) return builtinImplementation(expression.function)?.(operands) as Value;
+      const args = new Map(declared.parameters.map(({ name }, at) => [name, operands[at] ?? null]));
+      return evaluate(declared.body, args, context);
+    }
     case 'unary':
       return expression.operator === '!' ? !a : binary('-', 0, a);
     case 'binary':
