@@ -26,6 +26,8 @@ export interface TitledRun {
   readonly title: string;
   /** True if the run is not known to be of the plan or of its original. */
   readonly isForeign?: boolean;
+  /** The job that repeats a simulated run. Without `input`, it runs the page's plan. */
+  readonly job?: Omit<JobRequest, 'input'> & Partial<Pick<JobRequest, 'input'>>;
   readonly document: SimulationDocument | VerificationResult;
 }
 
@@ -62,6 +64,9 @@ export interface JobRequest {
     readonly machines?: number | undefined;
     readonly seed?: number | undefined;
     readonly commands?: number | undefined;
+    readonly clients?: number | undefined;
+    readonly why?: string | undefined;
+    readonly 'why-not'?: string | undefined;
     readonly faults?: 'none' | 'all' | undefined;
     readonly model?: 'node' | 'published' | undefined;
     /** Each has the form `name=value`. */

@@ -74,7 +74,16 @@ async function cli(...argv: readonly string[]): Promise<string> {
   return out;
 }
 
-const views = ['Plan', 'Trace', 'Blocked rewrites', 'Trade-offs', 'E-graph', 'Runs', 'Benchmark'];
+const views = [
+  'Plan',
+  'Trace',
+  'Blocked rewrites',
+  'Trade-offs',
+  'E-graph',
+  'Runs',
+  'Why',
+  'Benchmark',
+];
 
 describe('in Chromium', integration, () => {
   beforeAll(async () => {
@@ -269,6 +278,50 @@ describe('in Chromium', integration, () => {
     await open('damaged.html');
     await page.evaluate('location.hash = "trade-offs"');
     await page.getByText(/its data is damaged/).waitFor();
+  });
+
+  test('the Why view explains sample facts offline, and any fact when it is served', async () => {
+    const missing = await cli('sim', 'voting.ir', '--why-not', 'reply(900, _)', '--json');
+    writeFileSync('missing.json', missing);
+    await cli('explore', 'voting.json', '--with', 'missing.json', '--out', 'why.html');
+    await open(pathToFileURL('why.html').href);
+    await show('Why');
+    await see('no client sent it', region('Explanation'));
+    await page.getByRole('combobox').selectOption('The plan, with faults');
+    await see(/sent it at .* but/, region('Explanation'));
+    await expectReadable();
+    const served = await Served.start('voting.json');
+    try {
+      await open(served.url.href);
+      await show('Runs');
+      await page.getByRole('combobox').selectOption('The original, without faults');
+      await page.locator('a[href^="#why/2/"]').click();
+      await button(/Why reply\(.*@client/).waitFor();
+      const answer = region('Explanation');
+      await page.getByLabel('Show clauses').check();
+      await see(
+        'reply@c(id, x) :~ done(c, id, x)',
+        answer.getByRole('row', { name: 'voting.ir:22' }),
+      );
+      await page.getByLabel('Fact').fill('replie(1, _)');
+      await page.keyboard.press('Enter');
+      await see('did you mean `reply`?', page.getByRole('alert'));
+      await page.getByLabel('Fact').fill('tally(4, _, 1)');
+      await button('Why not?').click();
+      await see('the aggregate was 3', answer);
+      await expectReadable();
+    } finally {
+      await served.stop();
+    }
+    await open(pathToFileURL('paxos.html').href);
+    await show('Why');
+    await button(/^Unfold/)
+      .last()
+      .click();
+    const reply = region('Explanation').getByRole('row', { name: 'answer@' });
+    await reply.waitFor({ state: 'detached' });
+    await button('Back').click();
+    await reply.waitFor();
   });
 
   test('the playground checks while typing, runs jobs, and cancels one', async () => {

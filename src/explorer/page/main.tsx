@@ -18,6 +18,7 @@ import { RunsView } from './runs-view.tsx';
 import { Notice, Prose } from './text.tsx';
 import { TraceView } from './trace-view.tsx';
 import { TradeOffsView } from './trade-offs-view.tsx';
+import { WhyView } from './why-view.tsx';
 
 interface PageData {
   readonly document: ExplorerDocument;
@@ -31,6 +32,7 @@ const titles = {
   'trade-offs': 'Trade-offs',
   'e-graph': 'E-graph',
   runs: 'Runs',
+  why: 'Why',
   benchmark: 'Benchmark',
   playground: 'Playground',
 } as const;
@@ -64,7 +66,12 @@ function Page({ document: initial, playground }: PageData) {
       </header>
       <main>
         <Guard key={`${view} ${plan?.certificate.digest}`}>
-          <View name={view} shown={shown} argument={route.argument} />
+          <View
+            name={view}
+            shown={shown}
+            argument={route.argument}
+            isServed={playground !== null}
+          />
         </Guard>
         {/* The playground keeps its text and its job while another view is shown. */}
         {playground !== null && (
@@ -82,11 +89,17 @@ function Page({ document: initial, playground }: PageData) {
   );
 }
 
-function View(props: { name: ViewName; shown: ExplorerDocument; argument: string }) {
+function View(props: {
+  name: ViewName;
+  shown: ExplorerDocument;
+  argument: string;
+  isServed: boolean;
+}) {
   const { name, shown, argument } = props;
   const { plan, egraph, bench } = shown;
   if (name === 'playground') return null;
-  if (name === 'runs') return <RunsView shown={shown} argument={argument} />;
+  if (name === 'runs') return <RunsView {...props} />;
+  if (name === 'why') return <WhyView {...props} />;
   if (name === 'benchmark') return <BenchView bench={bench} />;
   if (plan === null) return <Notice text="There is no plan yet. Optimize a program first." />;
   if (name === 'e-graph') return <EGraphView plan={plan} egraph={egraph} />;

@@ -8,14 +8,9 @@ import { lineIndex, positionAt, type Source } from '../../base/source.ts';
 import type { PlanDocument } from '../../plan/document.ts';
 import { asSentence } from '../../plan/wording.ts';
 import { loadProgram } from '../../syntax/load.ts';
-import type {
-  ExplorerDocument,
-  JobEvent,
-  JobRequest,
-  PlaygroundFiles,
-  TitledRun,
-} from '../document.ts';
+import type { ExplorerDocument, JobRequest, PlaygroundFiles } from '../document.ts';
 import { createEditor } from './editor.ts';
+import { type JobResult, runJob } from './jobs.ts';
 import { headline } from './plan-view.tsx';
 import { RunVerdict } from './runs-view.tsx';
 import { Prose } from './text.tsx';
@@ -32,8 +27,6 @@ interface CheckResult {
   /** The text with its imports. Null if it has errors. */
   readonly linked: Source | null;
 }
-
-type JobResult = ExplorerDocument | TitledRun['document'];
 
 interface Job {
   readonly log: string;
@@ -125,7 +118,18 @@ export function Playground({ files, programs, isVisible, shown, onShow }: Playgr
     onShow((before) =>
       'runs' in result
         ? result
-        : { ...before, runs: [{ title, document: result, isForeign: !hasPlan }, ...before.runs] },
+        : {
+            ...before,
+            runs: [
+              {
+                title,
+                document: result,
+                isForeign: !hasPlan,
+                ...(command === 'sim' && { job: request }),
+              },
+              ...before.runs,
+            ],
+          },
     );
   };
 
@@ -285,42 +289,4 @@ function Output({ job: { log, controller, result } }: { job: Job }) {
       <pre>{log.replace(/ {3,}/g, '  ')}</pre>
     </section>
   );
-}
-
-/** Returns the document that the command printed, or null. `onLog` gets all of its stderr so far. */
-async function runJob(
-  request: JobRequest,
-  signal: AbortSignal,
-  onLog: (log: string) => void,
-): Promise<JobResult | null> {
-  let log = '';
-  const write = (text: string): void => {
-    // A progress line erases the line before it, as on a terminal.
-    const [kept = '', ...lines] = `${log}${text}`.split('\r\x1b[2K');
-    log = lines.reduce((all, line) => all.slice(0, all.lastIndexOf('\n') + 1) + line, kept);
-    onLog(log);
-  };
-  try {
-    const body = JSON.stringify(request);
-    const response = await fetch(`/jobs${location.search}`, { method: 'POST', body, signal });
-    if (!response.ok || response.body === null) throw new Error(await response.text());
-    const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
-    let rest = '';
-    for (let read = await reader.read(); !read.done; read = await reader.read()) {
-      const lines = (rest + read.value).split('\n');
-      rest = lines.pop() ?? '';
-      for (const event of lines.map((line): JobEvent => JSON.parse(line))) {
-        if ('progress' in event) write(event.progress);
-        else if (event.output === '') throw new Error(`the command ended with ${event.status}`);
-        else {
-          const printed = JSON.parse(event.output);
-          return printed.schema === 'compart/error@1' ? null : printed;
-        }
-      }
-    }
-    throw new Error('the server has stopped');
-  } catch (thrown) {
-    write(signal.aborted ? '\nCancelled.' : `\nThe job failed: ${(thrown as Error).message}`);
-    return null;
-  }
 }

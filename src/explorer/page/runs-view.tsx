@@ -17,11 +17,19 @@ import { useWidth } from './graph.tsx';
 import { positionIn, select, useArrowKeys } from './route.ts';
 import { Code, Notice, Prose } from './text.tsx';
 
-export function RunsView({ shown, argument }: { shown: ExplorerDocument; argument: string }) {
+export function RunsView({
+  shown,
+  argument,
+  isServed,
+}: {
+  shown: ExplorerDocument;
+  argument: string;
+  isServed: boolean;
+}) {
   const { runs, plan } = shown;
   const [which = '', where = ''] = argument.split('/');
   const index = positionIn(which, runs.length, 0);
-  const { document, isForeign } = runs[index] ?? {};
+  const { document, job } = runs[index] ?? {};
   if (document === undefined) {
     const how = '`optimize explore` simulates a plan if it has the `--functions` that it needs.';
     return <Notice text={`There is no run. ${how}`} />;
@@ -29,23 +37,7 @@ export function RunsView({ shown, argument }: { shown: ExplorerDocument; argumen
   const run = 'counterexample' in document ? document.counterexample?.run : document.run;
   return (
     <>
-      <div class="toolbar">
-        <label>
-          Run{' '}
-          <select
-            value={index}
-            onChange={({ currentTarget }) => select('runs', currentTarget.value)}
-          >
-            {runs.map(({ title }, at) => (
-              <option value={at}>{title}</option>
-            ))}
-          </select>
-        </label>
-        <RunVerdict document={document} />
-        {isForeign && plan !== null && (
-          <p class="faint">This run may be of another program than the plan above.</p>
-        )}
-      </div>
+      <RunChoice view="runs" {...{ runs, plan, index }} />
       {run !== undefined && run.steps.length > 0 && (
         <Run
           key={`${runs.length} ${index}`}
@@ -53,10 +45,37 @@ export function RunsView({ shown, argument }: { shown: ExplorerDocument; argumen
           plan={plan}
           index={index}
           start={where}
+          canAsk={isServed && job !== undefined}
           startsAtEnd={isViolation(document)}
         />
       )}
     </>
+  );
+}
+
+/** Selects one of the runs in a view, and shows its verdict. */
+export function RunChoice({
+  view,
+  runs,
+  plan,
+  index,
+}: Pick<ExplorerDocument, 'runs' | 'plan'> & { view: string; index: number }) {
+  const { document, isForeign } = runs[index] ?? {};
+  return (
+    <div class="toolbar">
+      <label>
+        Run{' '}
+        <select value={index} onChange={({ currentTarget }) => select(view, currentTarget.value)}>
+          {runs.map(({ title }, at) => (
+            <option value={at}>{title}</option>
+          ))}
+        </select>
+      </label>
+      {document && <RunVerdict document={document} />}
+      {isForeign && plan !== null && (
+        <p class="faint">This run may be of another program than the plan above.</p>
+      )}
+    </div>
   );
 }
 
@@ -134,9 +153,10 @@ interface RunProps {
   readonly index: number;
   readonly start: string;
   readonly startsAtEnd: boolean;
+  readonly canAsk: boolean;
 }
 
-function Run({ run, plan, index, start, startsAtEnd }: RunProps) {
+function Run({ run, plan, index, start, startsAtEnd, canAsk }: RunProps) {
   const { steps, omitted } = run;
   // Any step of a counterexample may be the one that matters.
   const [showsAll, setShowsAll] = useState(startsAtEnd);
@@ -198,6 +218,11 @@ function Run({ run, plan, index, start, startsAtEnd }: RunProps) {
           <p class="wrapped">
             {describeStep(step)}. <a href={`#runs/${index}/${position}`}>Link to this step</a>
           </p>
+          {canAsk && step.from !== undefined && (
+            <a href={`#why/${index}/${encodeURIComponent(`${step.fact}@${step.node}`)}`}>
+              Explain this message
+            </a>
+          )}
         </div>
         {step.cause !== undefined && (
           <p class="faint">

@@ -43,6 +43,12 @@ const headers = {
 
 const count = z.int().nonnegative().optional();
 
+const fact = z
+  .string()
+  .max(10_000)
+  .refine((text) => !text.includes('\0'))
+  .optional();
+
 const jobRequest = z.object({
   command: z.enum(['optimize', 'sim', 'verify']),
   name: z.string(),
@@ -51,6 +57,9 @@ const jobRequest = z.object({
     machines: count,
     seed: count,
     commands: count,
+    clients: count,
+    why: fact,
+    'why-not': fact,
     faults: z.enum(['none', 'all']).optional(),
     model: z.enum(['node', 'published']).optional(),
     set: z.array(z.string().regex(/^\w+=-?\d+$/)).optional(),
