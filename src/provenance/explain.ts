@@ -36,7 +36,7 @@ export function explainFact(
   const others = matches > 1 ? ` It is the first of ${grouped(matches)} matching facts.` : '';
   const summary =
     first === undefined
-      ? `${query.text} never ${isMessage ? 'arrived' : 'held'}. ${describeCause(root)}`
+      ? `${query.text} never ${isMessage ? 'arrived' : 'held'}${describeSimilar(derivations, query)}. ${describeCause(root)}`
       : `${root.fact} ${isMessage ? 'reached' : 'first held at'} ${root.node} at ${(first.at / 1000).toFixed(1)} ms.${others}`;
   return {
     question,
@@ -87,6 +87,18 @@ function occurrences(derivations: Derivations, { targets }: Query): Occurrence[]
         });
     });
   });
+}
+
+/** Names the fact that differs from the missing one only in its last value, if there is just one. */
+function describeSimilar(derivations: Derivations, query: Query): string {
+  const targets = query.targets.flatMap((target) => {
+    const given = target.row.flatMap((pattern, column) => (pattern === null ? [] : [column]));
+    return given.length < 2 ? [] : [{ ...target, row: target.row.with(Math.max(...given), null) }];
+  });
+  const [first, ...others] = occurrences(derivations, { ...query, targets });
+  return first && others.every(({ key }) => key === first.key)
+    ? `, but ${first.derive().fact} did`
+    : '';
 }
 
 function describeCause(root: LazyStep): string {

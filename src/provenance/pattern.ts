@@ -37,7 +37,11 @@ function itemsOf(pattern: Pattern): Row {
 }
 
 export function matches(row: Row, fact: Fact): boolean {
-  return row.every((pattern, at) => meet(pattern, fact[at] ?? null) !== undefined);
+  return row.every((pattern, at) => {
+    if (pattern === null) return true;
+    const value = fact[at] as Value;
+    return isValue(pattern) ? equalValues(pattern, value) : matches(pattern.known, value as Fact);
+  });
 }
 
 /** Counts the known values of a row, apart from ids, which say little about a command. */

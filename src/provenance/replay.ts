@@ -1,7 +1,7 @@
 /** Replays the processes of a logged run, each when it is first asked about. */
 
 import { at, defined, invariant } from '../base/assert.ts';
-import { groupBy } from '../base/collections.ts';
+import { groupBy, groupByEach } from '../base/collections.ts';
 import { memoized } from '../base/memoized.ts';
 import { compileRole } from '../exec/compile.ts';
 import { type ExternalFunctions, functionTable } from '../exec/functions.ts';
@@ -27,12 +27,16 @@ const limits = { ...defaultExecLimits, joinStepsMax: 2 ** 30, factsPerTickMax: 2
 export class ReplayedRun {
   readonly topology: Topology;
   readonly #messages: ReadonlyMap<string, readonly LoggedMessage[]>;
+  readonly #batches: ReadonlyMap<string, readonly LoggedMessage[]>;
   readonly #replay: (node: TopologyNode) => ReplayedNode;
 
   constructor(topology: Topology, log: InputLog, functions: ExternalFunctions) {
     const { program, members } = topology;
     this.topology = topology;
     this.#messages = groupBy(log.messages, ({ channel }) => channel);
+    this.#batches = groupByEach(log.messages, ({ to, reads }) =>
+      reads.map(({ tick }) => `${to} ${tick}`),
+    );
     const call = functionTable(program, functions);
     // Code that measures stores every relation, and so reports all changes.
     const codeOf = memoized((role: Role) =>
@@ -58,6 +62,11 @@ export class ReplayedRun {
   /** Returns the matching messages of a channel, in the order in which they were sent. */
   messages(channel: string, row: Row): readonly LoggedMessage[] {
     return (this.#messages.get(channel) ?? []).filter(({ fact }) => matches(row, fact));
+  }
+
+  /** Returns the messages that a process read in a tick. */
+  batch(node: string, tick: number): readonly LoggedMessage[] {
+    return this.#batches.get(`${node} ${tick}`) ?? [];
   }
 
   printMessage(channel: string, row: Row, to: string | null): string {

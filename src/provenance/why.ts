@@ -183,12 +183,14 @@ class NodeDerivations {
       }
       case 'channel': {
         const copies = this.#all.run
-          .messages(at(node.layout.names, slot), key)
-          .flatMap((message) => {
-            const copy =
-              message.to === node.name ? message.reads.findIndex((read) => read.tick === tick) : -1;
-            return copy < 0 ? [] : [this.#all.received(message, copy)];
-          });
+          .batch(node.name, tick)
+          .filter((each) => each.channel === about.relation && matches(key, each.fact))
+          .map((each) =>
+            this.#all.received(
+              each,
+              each.reads.findIndex((read) => read.tick === tick),
+            ),
+          );
         return this.#merged(slot, fact, tick, copies);
       }
       case 'stable': {

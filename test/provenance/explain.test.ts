@@ -149,6 +149,7 @@ describe('why not', () => {
     ['relation r(x: min<int>) r(x) :- seen(x)', 'r(4)', /merged to r\(\d\)/],
     ['timer t every 1000000 r() :- t()', 'r', /the timer never fired/],
     ['r(x) :- after 1000000 since seen(x)', 'r(2)', /before its delay ended/],
+    ['r(x, x * x) :- seen(x)', 'r(3, 8)', /but r\(3, 9\) did/],
     ['r(1) :- seen(_)', 'r(2)', /no clause can derive it/],
     ['init r(0) r(x + 1) :+ r(x), x < 3', 'r(-5)', /reached its limit/],
   ])('%s', async (clauses, fact, summary) => {

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { printValue } from '../../src/exec/value.ts';
-import { type Checked, explain, load, simulate } from '../../src/index.ts';
+import { type Checked, explain, load, optimize, simulate } from '../../src/index.ts';
 import type { Step } from '../../src/provenance/explanation.ts';
 import { outline } from '../../src/provenance/outline.ts';
 import { faultNames, harshFaultRates } from '../../src/sim/faults.ts';
@@ -98,6 +98,11 @@ test.for(texts)('%s, seeds 0 and 2', soak, async ([, text]) => {
     ...(await checkRun(checkedOf(text), 0)),
     ...(await checkRun(checkedOf(text), 2)),
   ]).toContain('send');
+});
+
+test('the plan of Paxos, seed 2', soak, async () => {
+  const { document } = valueIn(await optimize(shippedSource('paxos')));
+  expect(await checkRun(checkedOf(document.ir), 2, 1200)).toContain('send');
 });
 
 test('random programs, seed 1', async () => {
