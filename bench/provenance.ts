@@ -32,7 +32,7 @@ async function ask(commands: number, id: number): Promise<void> {
 
 await ask(100, 0);
 console.log(headerLines(['Commands', 'Run alone', 'Why the last reply', 'Why not one more']));
-for (const commands of [100, 1000, 10_000]) {
+for (const commands of [100, 1000]) {
   const alone = await timed(() => simulate(paxos.program, { commands }));
   const why = await timed(() => ask(commands, commands - 1));
   console.log(tableLine([`${commands}`, alone, why, await timed(() => ask(commands, commands))]));

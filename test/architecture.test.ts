@@ -48,7 +48,9 @@ const layers: Readonly<Record<string, readonly string[]>> = {
   'src/api': [...engine, ...inSrc('optimize.ts')],
   'src/index.ts': [...engine, ...shipped, ...inSrc('optimize.ts api')],
   'src/lsp': inSrc('base ir syntax analysis api'),
-  'src/explorer': inSrc('base ir syntax plan certify extract exec sim provenance verify measure api'),
+  'src/explorer': inSrc(
+    'base ir syntax plan certify extract exec sim provenance verify measure api',
+  ),
   'src/import': inSrc('base ir syntax analysis'),
   'src/cli': [...engine, ...shipped, ...inSrc('optimize.ts api index.ts lsp explorer import')],
 };

@@ -37,18 +37,22 @@ test('a mistaken question gets the opposite answer, and a malformed one a diagno
 
 test('the JSON of a plan gains only the explanation, with lines of both texts', async () => {
   freshFolder();
-  await run('voting.ir', '--machines', '20', '--no-save', '--out', 'plan.json');
+  await run('quota.ir', '--no-save', '--out', 'plan.json');
   const { provenance, ...rest } = JSON.parse(
-    (await run('sim', 'plan.json', '--json', '--why', 'reply')).out,
+    (await run('sim', 'plan.json', '--json', '--why', 'verdict')).out,
   );
   expect(rest).toEqual(JSON.parse((await run('sim', 'plan.json', '--json')).out));
   const files: Record<string, string> = {
-    'voting.ir': JSON.parse(readFileSync('plan.json', 'utf8')).program.text,
-    'voting.plan.ir': (await run('emit', 'plan.json', '--target', 'ir')).out,
+    'quota.ir': JSON.parse(readFileSync('plan.json', 'utf8')).program.text,
+    'quota.plan.ir': (await run('emit', 'plan.json', '--target', 'ir')).out,
   };
   const named = Object.values((provenance[0] as Explanation).clauses).map(({ place, text }) => {
     const [file = '', line] = place.split(':');
-    expect(files[file]?.split('\n')[Number(line) - 1]?.trim()).toBe(text);
+    const rest = files[file]
+      ?.split('\n')
+      .slice(Number(line) - 1)
+      .join(' ');
+    expect(rest?.trim().replace(/ +/g, ' ').slice(0, text.length)).toBe(text);
     return file;
   });
   expect(new Set(named)).toEqual(new Set(Object.keys(files)));

@@ -284,7 +284,7 @@ describe('in Chromium', integration, () => {
     const missing = await cli('sim', 'voting.ir', '--why-not', 'reply(900, _)', '--json');
     writeFileSync('missing.json', missing);
     await cli('explore', 'voting.json', '--with', 'missing.json', '--out', 'why.html');
-    await open(pathToFileURL('why.html').href);
+    await open('why.html');
     await show('Why');
     await see('no client sent it', region('Explanation'));
     await page.getByRole('combobox').selectOption('The plan, with faults');
@@ -313,7 +313,7 @@ describe('in Chromium', integration, () => {
     } finally {
       await served.stop();
     }
-    await open(pathToFileURL('paxos.html').href);
+    await open('paxos.html');
     await show('Why');
     await button(/^Unfold/)
       .last()

@@ -58,7 +58,9 @@ export async function watch(
     onTick: (process, machine) => {
       const node = nodes.get(process.name) ?? { process, ticks: [] };
       nodes.set(process.name, node);
-      node.ticks.push(new Map(process.code.names.map((name, slot) => [name, machine.facts(slot)])));
+      node.ticks.push(
+        new Map(process.code.names.map((name, slot) => [name, [...machine.facts(slot)]])),
+      );
     },
   });
   return { ...valueIn(run), program: checked.program, nodes };
