@@ -4,7 +4,7 @@
  *     npm run results                  all sections, in about an hour
  *     npm run results -- plans experts only these sections
  *
- * The sections `measured` and `larger` need an otherwise idle machine. All others are deterministic,
+ * The sections `measured`, `larger` and `replicas` need an idle machine. All others are deterministic,
  * except for the seconds in `certificates` and `coverage`.
  */
 

@@ -29,6 +29,12 @@ export function measuredLarger(): Promise<string> {
   ]);
 }
 
+/** The last-writer-wins store with uniform keys, and with one hot key. */
+export function measuredReplicas(): Promise<string> {
+  const files = ['kvs-lww.ir', 'kvs-lww-hot.ir'];
+  return measuredTable(files.map((file) => [file, '--machines', '8', '--route-clients']));
+}
+
 async function measuredTable(cases: readonly Case[]): Promise<string> {
   const header = ['Program', 'Machines', 'Predicted', 'Measured', '95 % interval', 'Verdict'];
   const lines = [headerLines([...header, 'Original: predicted, measured', 'Plan: the same'])];

@@ -20,7 +20,7 @@ import { headerLines, tableLine } from '../markdown-table.ts';
 import { paxosScope } from '../paxos-scope.ts';
 import { type Case, optimizeText, shippedText } from '../shipped.ts';
 import { compareWithExperts, type ExpertsRow, expertsCases } from './experts.ts';
-import { measuredDefaults, measuredLarger } from './measured.ts';
+import { measuredDefaults, measuredLarger, measuredReplicas } from './measured.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 
@@ -240,6 +240,7 @@ export const sections: readonly Section[] = [
     verification,
     measured: measuredDefaults,
     larger: measuredLarger,
+    replicas: measuredReplicas,
   }).map(([name, compute]) => ({ name, document: 'docs/results.md', compute })),
 ];
 
