@@ -50,7 +50,7 @@ await build({
   entryPoints: ['src/cli/main.ts', 'src/measure/load-process.ts'],
   outdir: image,
   packages: 'bundle',
-  external: ['z3-solver', 'highs', '@hpcc-js/wasm-graphviz', 'vscode-languageserver'],
+  external: ['z3-solver', 'highs', '@hpcc-js/wasm-graphviz', 'vscode-languageserver', 'typescript'],
   // CommonJS packages call `require` for the modules of Node.js.
   banner: {
     js: "const require = process.getBuiltinModule('module').createRequire(import.meta.url);",

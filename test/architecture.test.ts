@@ -52,7 +52,8 @@ const layers: Readonly<Record<string, readonly string[]>> = {
     'base ir syntax plan certify extract exec sim provenance verify measure api',
   ),
   'src/import': inSrc('base ir syntax analysis'),
-  'src/cli': [...engine, ...shipped, ...inSrc('optimize.ts api index.ts lsp explorer import')],
+  'src/lift': inSrc('base ir syntax smt'),
+  'src/cli': [...engine, ...shipped, ...inSrc('optimize.ts api index.ts lsp explorer import lift')],
 };
 
 function inSrc(names: string): readonly string[] {
@@ -71,6 +72,7 @@ const packageOwners: Readonly<Record<string, readonly string[]>> = {
   'pure-rand': ['src/base/prng.ts'],
   'hdr-histogram-js': ['src/measure/'],
   '@observablehq/plot': ['src/cli/', 'src/explorer/'],
+  typescript: ['src/lift/class/'],
   linkedom: ['src/cli/'],
   'vscode-languageserver': ['src/lsp/server.ts'],
   'node:child_process': [

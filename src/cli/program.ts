@@ -362,6 +362,27 @@ is needed and missing, a draft is written.
       await record(importCommand(context, files, flags));
     });
   program
+    .command('lift')
+    .summary('turn a TypeScript class into a replicated program')
+    .description(
+      `Synthesizes a replicated lattice program from a sequential class, and has Z3 prove that each
+replica answers as the class would for the updates that it has seen. Exits with 1 if the class
+needs an order or coordination, and with 3 if no lattice is found.
+
+  optimize lift counter.ts --out counter.ir
+  optimize lift set.ts --order "time, remove < add"
+  optimize lift account.ts --single-server`,
+    )
+    .argument('<file>', 'a TypeScript file with one class, or - for stdin')
+    .option('--order <order>', 'the order of updates that do not commute (default: the @order tag)')
+    .option('--single-server', 'write a state machine on one server instead', false)
+    .option('--out <file>', 'write the program to a file instead of stdout')
+    .option('--json', 'print JSON', false)
+    .action(async (file, flags) => {
+      const { liftCommand } = await import('./commands/lift.ts');
+      await record(liftCommand(context, file, flags));
+    });
+  program
     .command('lsp')
     .summary('run the language server for editors')
     .description(

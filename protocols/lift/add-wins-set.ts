@@ -1,0 +1,20 @@
+/**
+ * A set in which the latest update of an item wins, and `add` wins a tie.
+ *
+ * @order time, remove < add
+ */
+export class AddWinsSet {
+  private items = new Set<string>();
+
+  add(item: string): void {
+    this.items.add(item);
+  }
+
+  remove(item: string): void {
+    this.items.delete(item);
+  }
+
+  has(item: string): boolean {
+    return this.items.has(item);
+  }
+}
