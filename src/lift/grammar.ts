@@ -102,10 +102,8 @@ function* ungated(
   const variants = [withoutState, (guard: Expression) => initially(spec.cells, guard)]
     .map((relax) => sitesOf(spec, cell, relax))
     .filter((sites) => sites.length > 0);
-  for (const sites of variants) yield* sums(spec, cell, sites);
   for (const depth of depths) {
     for (const sites of variants) {
-      if (depth === 1) yield* sumsSinceAssignment(spec, cell, sites);
       const values = sites.map(({ value }) => ({ term: value, type: cell.type }));
       for (const head of sequences(scores(spec, cell, sites), depth)) {
         for (const ties of tieBreakers(spec, sites)) {
@@ -113,6 +111,12 @@ function* ungated(
           yield winner(cell, sites, head, [...ties, values], 'min');
         }
       }
+    }
+    // A sum keeps a fact for each request, so it comes after the simple extremes.
+    for (const sites of depth === 0 ? variants : []) {
+      yield* stages(cell, sites);
+      yield* sums(spec, cell, sites);
+      yield* sumsSinceAssignment(spec, cell, sites);
     }
   }
 }
@@ -153,6 +157,22 @@ function sitesOf(
   });
 }
 
+const stagesMax = 5;
+
+/** A cell that advances through constants, such as a status, in each of their orders. */
+function* stages(cell: Cell, sites: readonly Site[]): Generator<Candidate> {
+  const constants = distinctExpressions(sites.map(({ value }) => value));
+  if (constants.length > stagesMax || !constants.every(isConstant)) return;
+  const values = sites.map(({ value }) => ({ term: value, type: cell.type }));
+  for (const order of sequences(constants, constants.length)) {
+    const stage: Column = sites.map(({ value }) => ({
+      term: int(order.findIndex((each) => sameExpression(each, value))),
+      type: 'int',
+    }));
+    yield winner(cell, sites, [], [stage, values], 'max');
+  }
+}
+
 function* sums(spec: Specification, cell: Cell, sites: readonly Site[]): Generator<Candidate> {
   if (cell.type === 'string' || sites.some(({ keys }) => keys.length < cell.keys.length)) return;
   const deltas = sites.map((site) =>
@@ -162,16 +182,22 @@ function* sums(spec: Specification, cell: Cell, sites: readonly Site[]): Generat
   const total = lookup(cell.name, keyVariables(cell.keys));
   const isOdd = binary('==', binary('%', total, int(2)), int(1));
   const value = binary('+', cell.initial, total);
-  const limited = constantsOf(spec)
-    .filter((constant) => typeof constant === 'number')
-    .flatMap((limit) => [
-      ite(binary('>', value, int(limit)), int(limit), value),
-      ite(binary('<', value, int(limit)), int(limit), value),
-      ...(limit > 1 ? [binary('%', value, int(limit))] : []),
-    ]);
+  const limits = constantsOf(spec).filter((constant) => typeof constant === 'number');
+  const reached = limits.flatMap((limit) => [
+    binary('>=', total, int(limit)),
+    binary('>', total, int(limit)),
+  ]);
+  const limited = limits.flatMap((limit) => [
+    ite(binary('>', value, int(limit)), int(limit), value),
+    ite(binary('<', value, int(limit)), int(limit), value),
+    ...(limit > 1 ? [binary('%', value, int(limit))] : []),
+  ]);
   yield {
     summaries: [summary],
-    readings: cell.type === 'int' ? [value, ...limited] : [isOdd, not(isOdd)],
+    readings:
+      cell.type === 'int'
+        ? [value, ...limited]
+        : [isOdd, ...reached].flatMap((test) => [test, not(test)]),
   };
 }
 

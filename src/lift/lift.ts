@@ -40,6 +40,8 @@ interface Lifted {
   /** The declarations of the lattice relations. */
   readonly state: readonly string[];
   readonly order: string;
+  /** The updates that never have an effect in this order. */
+  readonly ineffective: readonly string[];
   /** The titles of the obligations, all of which are proved. */
   readonly proved: readonly string[];
 }
@@ -112,6 +114,7 @@ async function attempt(spec: Specification, solver: Solver): Promise<Result<Lift
     const emitted = emitReplicated(spec, design.value);
     const proof = await proveLifted(solver, spec, emitted, design.value.couplings);
     if (proof.kind === 'ok') {
+      const deltas = design.value.summaries.flatMap((summary) => summary.deltas);
       const state = [...emitted.tables.values()].map(({ name, columns }) =>
         signature(name, ...columns),
       );
@@ -119,6 +122,9 @@ async function attempt(spec: Specification, solver: Solver): Promise<Result<Lift
         verdict: 'lifted',
         order: describeOrder(spec.sorted),
         state,
+        ineffective: updatesOf(spec)
+          .map(({ name }) => name)
+          .filter((name) => !deltas.some(({ method }) => method === name)),
         proved: proof.value,
         ir: emitted.text,
       });
@@ -142,9 +148,12 @@ async function explain(
   });
   const answers = conflictingAnswers(model);
   if (answers !== undefined) {
+    const hint = contestedBound(model)
+      ? ''
+      : ' If callers do not need the answers, return nothing.';
     return refuse(
       'impossible',
-      `${pairOf(answers)} can give answers that fit no sequential order, and no merge can take an answer back. If callers do not need these answers, return nothing.`,
+      `${pairOf(answers)} can give answers that fit no sequential order, and no merge can take an answer back.${hint}`,
       answers,
     );
   }
@@ -210,8 +219,12 @@ async function workingOrders(
   const found = [];
   for (const order of orders) {
     const spec = withOrder(model, order);
-    if (spec.kind === 'err' || (await attempt(spec.value, solver)).kind === 'err') continue;
-    found.push({ order, meaning: describeOrder(spec.value.sorted) });
+    if (spec.kind === 'err') continue;
+    const lifted = await attempt(spec.value, solver);
+    if (lifted.kind === 'err' || lifted.value.ineffective.length > 0) continue;
+    const { sorted } = spec.value;
+    const untimed = `${sorted?.ranking.at(-1)} comes last, even if it was called earlier`;
+    found.push({ order, meaning: sorted?.clock ? describeOrder(sorted) : untimed });
   }
   return found;
 }

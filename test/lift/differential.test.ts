@@ -99,6 +99,9 @@ function run(
     limits: { ...defaultSimulationOptions.limits, traceMax: 1e6 },
   });
   expect(result, `seed ${seed}`).toMatchObject({ stop: 'done', violations: [], unanswered: [] });
+  expect(result.eventually.filter(({ verdict }) => !['held', 'vacuous'].includes(verdict))).toEqual(
+    [],
+  );
   return result.lastEvents;
 }
 

@@ -69,7 +69,8 @@ function details(
   if (outcome.verdict === 'lifted') {
     const claim = `A replica answers as the class would after the updates that it has seen, ${outcome.order}.`;
     const Proof = [`Z3 proved all ${counted(outcome.proved.length, 'obligation')}`];
-    return { Claim: [claim], State: outcome.state, Proof, Next };
+    const Warning = outcome.ineffective.map((name) => `${name} never has an effect in this order`);
+    return { Claim: [claim], State: outcome.state, Proof, Warning, Next };
   }
   const { reason, example, orders } = outcome;
   const first = orders[0]?.order;

@@ -142,6 +142,11 @@ export function emitReplicated(spec: Specification, { summaries, couplings }: De
     '',
     ...(state.length > 0 ? [...gossipStatements(state), '}', '', ...gossipChannels(state)] : ['}']),
     ...clientInterface(spec, channels, 'replica', spec.sorted?.clock ?? null),
+    '',
+    ...state.map(({ name, columns }) => {
+      const at = (node: string): string => atom(`${name}@${node}`, ...namesOf(columns));
+      return `eventually ${name}Converges: ${at('p')}, replica(q) => ${at('q')}`;
+    }),
   ]);
   return { text, channels, tables, members };
 }

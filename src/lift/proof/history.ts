@@ -43,6 +43,7 @@ export class SymbolicHistory extends Encoder {
   readonly #values = new Map<string, Encoded>();
   readonly #entries: { summary: Summary; keys: readonly Term[]; element: Element }[] = [];
   readonly #witnesses: { call: SymbolicCall; isMember: Formula }[] = [];
+  readonly #sums: { summary: Summary; keys: readonly Term[]; total: Term; falls: Formula }[] = [];
   #names = 0;
 
   constructor(spec: Specification, design: Design) {
@@ -161,6 +162,8 @@ export class SymbolicHistory extends Encoder {
           some((call) => equal(sign(total), sign(this.#amount(summary, keys, call)))),
         ]),
       );
+      const falls = some((call) => less(this.#amount(summary, keys, call), zero));
+      this.#sums.push({ summary, keys, total, falls });
       return total;
     }
     const element: Element = [
@@ -188,8 +191,12 @@ export class SymbolicHistory extends Encoder {
       const absorbed = this.#entries.map(({ summary, keys, element }) =>
         sameElement(element, join(summary, element, this.delta(summary, keys, call))),
       );
+      // A sum without negative terms is at least as great as each term.
+      const added = this.#sums.map(({ summary, keys, total, falls }) =>
+        smt.or([falls, smt.atLeast(total, this.#amount(summary, keys, call))]),
+      );
       const isEarlier = next ? smt.not(less(position(next), position(call))) : smt.truth;
-      return smt.implies(isMember, smt.and([isEarlier, ...absorbed]));
+      return smt.implies(isMember, smt.and([isEarlier, ...absorbed, ...added]));
     });
     return smt.and([...this.facts, ...members]);
   }
