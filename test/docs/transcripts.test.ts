@@ -10,7 +10,7 @@ import { soak } from '../support/tiers.ts';
 
 /**
  * Follows a document from top to bottom in an empty folder, and returns the commands that it ran.
- * A block `ir FILE` writes that file, and `ir FILE append` extends it. The commands of a block
+ * A block `ir FILE` or `ts FILE` writes that file, and `append` extends it. The commands of a block
  * `console` must succeed, and those of `console exit=N` must end with status N.
  */
 async function follow(path: string): Promise<readonly string[]> {
@@ -18,7 +18,7 @@ async function follow(path: string): Promise<readonly string[]> {
   const commands: string[] = [];
   for (const block of codeBlocks(path)) {
     const [language, argument, mode] = block.info;
-    if (language === 'ir' && argument !== undefined) {
+    if ((language === 'ir' || language === 'ts') && argument !== undefined) {
       if (mode === 'append') appendFileSync(argument, `\n${block.text}`);
       else writeFileSync(argument, block.text);
     }
@@ -50,6 +50,10 @@ test('the README shows the real output for the shipped voting protocol', async (
 
 test('the guide to scalable protocols shows real reports', soak, async () => {
   expect(await follow('docs/writing-scalable-protocols.md')).toHaveLength(4);
+});
+
+test('the guide to lifting shows real reports', soak, async () => {
+  expect(await follow('docs/lift.md')).toEqual(['lift', 'sim', 'lift', 'lift']);
 });
 
 test('the CALM guide shows real reports', soak, async () => {
