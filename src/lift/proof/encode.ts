@@ -20,7 +20,7 @@ export type Encoded = Term | readonly Encoded[];
 export type Element = readonly [exists: Formula, value: Encoded];
 export type Reads = (name: string, keys: readonly Term[]) => Encoded;
 
-export function leaves(value: Encoded): readonly Term[] {
+function leaves(value: Encoded): readonly Term[] {
   return 'kind' in value ? [value] : value.flatMap(leaves);
 }
 
