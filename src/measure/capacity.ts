@@ -6,9 +6,12 @@
  * machine, and capacity is the measured throughput divided by the share (ADR 22). Several programs
  * are measured in alternating windows, so that changes in the machine's speed affect them alike.
  */
+
 import { join } from 'node:path';
 import { at } from '../base/assert.ts';
 import type { Program } from '../ir/program.ts';
+import { roleNamed } from '../ir/schema.ts';
+import { partitionsOf } from '../ir/size.ts';
 import type { DeploymentOptions } from '../runtime/supervisor/deployment-options.ts';
 import type { ThrottleSetting } from '../runtime/throttle.ts';
 import { systemClock } from '../wire/sockets.ts';
@@ -111,6 +114,9 @@ const checkMs = 5_000;
 /** The part of the machine that a run may use. Above it, processes wait too long for a core. */
 const machineUsageMax = 0.7;
 
+/** The most throttled windows with which one program corrects the share. */
+const correctionsMax = 4;
+
 /** The real latency that the default number of clients aims at. Windows must be much longer. */
 const latencyMs = 400;
 const clientsMax = 4096;
@@ -153,6 +159,7 @@ class Run {
     const trials = this.trials.flatMap(({ unthrottled }) => unthrottled ?? []);
     this.share = share ?? Math.min(...trials.map((each) => shareFor(each, this.#host.cores)));
     for (const system of this.systems) this.#throttle(system);
+    if (share === null) for (const index of this.systems.keys()) await this.#lowerShare(index);
     if (measuresLatency) await this.#sweep();
     await this.#rounds();
     this.#step('check the client histories', checkMs);
@@ -192,15 +199,33 @@ class Run {
     this.#step(`warm up ${system.name}`, warmupMs + (measuresLatency ? unloadedMs : 0));
     await targetLeader(system);
     const until = systemClock.now() + warmupMs;
+    const commands = warmupCommands * entryPartitions(system.program);
     let [clients, answered] = [Math.min(64, this.#settings.clients ?? 64), 0];
     do {
       const window = await this.#window(system, clients, 0, warmupWindowMs);
       trial.unthrottled = window;
       answered += window.commands;
       clients = this.#clientsFor(window.throughput);
-    } while (answered < warmupCommands && systemClock.now() + warmupWindowMs < until);
+    } while (answered < commands && systemClock.now() + warmupWindowMs < until);
     if (answered === 0) throw new MeasurementFailure(`${system.name} answered no command`);
     if (measuresLatency) trial.unloaded = await this.#window(system, 1, 0, unloadedMs);
+  }
+
+  /**
+   * Lowers the share until the program saturates it. A process that waits for the load generator
+   * has small batches, so the warm-up overrates its CPU time per command, and with it the share.
+   */
+  async #lowerShare(index: number): Promise<void> {
+    const { generatorCores = 0, busiestCores = 0 } = at(this.trials, index).unthrottled ?? {};
+    if (generatorCores < 2 * busiestCores) return;
+    for (let left = correctionsMax; left > 0; left--) {
+      const clients = this.#saturatingClients(index);
+      const window = await this.#window(at(this.systems, index), clients, rampMs, sweepMs);
+      const fitting = shareFor(window, this.#host.cores);
+      if (window.commands === 0 || !(fitting > 0 && fitting < 0.9 * this.share)) return;
+      this.share = fitting;
+      for (const system of this.systems) this.#throttle(system);
+    }
   }
 
   /** Applies Little's law to the expected real commands per second. */
@@ -274,6 +299,12 @@ class Run {
     if (history === null) throw new MeasurementFailure(load.failure ?? 'the check failed');
     at(this.trials, index).history = history;
   }
+}
+
+/** Returns the number of partitions among which clients divide their commands. */
+function entryPartitions(program: Program): number {
+  const requests = program.channels.filter(({ from }) => roleNamed(program, from)?.external);
+  return Math.max(1, ...requests.map(({ to }) => partitionsOf(program, to)));
 }
 
 function retryPolicyOf({ workload }: Program, timeFactor: number): RetryPolicy {

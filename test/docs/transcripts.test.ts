@@ -62,6 +62,10 @@ test('the CALM guide shows real reports', soak, async () => {
   );
 });
 
+test('the guide to replication shows a real report', soak, async () => {
+  expect(await follow('docs/replication.md')).toEqual(['kvs-lww-hot.ir']);
+});
+
 test('the CALM guide quotes the shipped examples', () => {
   const folder = join(root, 'protocols/calm');
   const shipped = readdirSync(folder)
