@@ -37,6 +37,7 @@ import {
   verify as verifyPrograms,
 } from './verify/verify.ts';
 
+export { consistency, type OutputVerdict } from './api/consistency.ts';
 export { renderDiagnostics } from './base/diagnostic-text.ts';
 export type { StepCertificate } from './certify/proof.ts';
 export { certifyStep as certify } from './certify/step.ts';
@@ -135,10 +136,10 @@ export interface AnalyzeOptions {
 }
 
 /**
- * Analyzes a program without running it.
+ * Analyzes a program. `consistency` returns only the verdicts, and is much faster.
  *
  * @returns The document that `analyze --json` prints: the monotonicity, keys and dependencies of
- *   each role, relation and channel; the clauses that need coordination; the `legal` rewrites; and
+ *   each role, relation and channel; the consistency of the `outputs`; the `legal` rewrites; and
  *   the rejected ones (`declined`), each with the side condition that fails.
  */
 export function analyze(program: Program, options: AnalyzeOptions = {}): Promise<Analysis> {

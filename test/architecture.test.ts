@@ -49,7 +49,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
   'src/index.ts': [...engine, ...shipped, ...inSrc('optimize.ts api')],
   'src/lsp': inSrc('base ir syntax analysis api'),
   'src/explorer': inSrc(
-    'base ir syntax plan certify extract exec sim provenance verify measure api',
+    'base ir syntax analysis plan certify extract exec sim provenance verify measure api',
   ),
   'src/import': inSrc('base ir syntax analysis'),
   'src/lift': inSrc('base ir syntax smt'),

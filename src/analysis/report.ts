@@ -11,6 +11,7 @@ import {
   componentOfRole,
   interfaceOf,
 } from './component.ts';
+import { reportStreams, type StreamReport } from './consistency/verdicts.ts';
 import { type Delivery, deliveries } from './delivery.ts';
 import { columnsOf } from './dependencies/congruence.ts';
 import { closure, equationsOf, inferDependencies } from './dependencies/inference.ts';
@@ -19,7 +20,6 @@ import { eventClause, existence, noChange, stateMachine } from './events.ts';
 import { type Finding, HOLDS } from './finding.ts';
 import { functional } from './functional.ts';
 import { type GarbageCollection, garbageCollections } from './garbage-collection.ts';
-import { type CoordinationPoint, coordinationPoints } from './monotonicity/coordination.ts';
 import type { Direction } from './monotonicity/direction.ts';
 import { logicallyPersisted, type Monotonicity, monotone } from './monotonicity/monotonicity.ts';
 import { monotoneRelations } from './monotonicity/relations.ts';
@@ -90,7 +90,7 @@ export interface ProgramReport {
   readonly program: string;
   readonly roles: readonly RoleReport[];
   readonly channels: readonly ChannelReport[];
-  readonly coordination: readonly CoordinationPoint[];
+  readonly streams: readonly StreamReport[];
 }
 
 /** Runs all analyses. External roles have no clauses and are omitted. */
@@ -100,7 +100,7 @@ export function analyzeProgram(program: Program): ProgramReport {
     program: program.name,
     roles: roles.map((role) => reportRole(componentOfRole(program, role.name))),
     channels: reportChannels(program),
-    coordination: coordinationPoints(program),
+    streams: reportStreams(program),
   };
 }
 

@@ -16,11 +16,13 @@ import { confirmStateMachines } from '../prove/state-machine.ts';
 import type { Rule } from '../rewrite/rule.ts';
 import { type Saturated, saturate, searchLimits } from '../rewrite/saturate.ts';
 import type { Solver } from '../smt/solver.ts';
+import { consistency, type OutputVerdict } from './consistency.ts';
 import { withSolver } from './with-solver.ts';
 
 /** The document that `analyze --json` prints. */
 export interface Analysis extends ProgramReport {
   readonly schema: 'compart/analysis@1';
+  readonly outputs: readonly OutputVerdict[];
   readonly dependencies: readonly DeclaredDependency[];
   /** The solver's answers to the questions that the static analyses left open. */
   readonly answers: readonly Answer[];
@@ -78,6 +80,7 @@ async function analyze(
   const { rules: applied, stop, cutOff } = saturated.report;
   return {
     schema: 'compart/analysis@1',
+    outputs: consistency(program),
     ...properties,
     dependencies: dependencies.map(withoutObligations),
     answers,

@@ -400,10 +400,10 @@ needs an order or coordination, and with 3 if no lattice is found.
     });
   program
     .command('analyze')
-    .summary('show properties of a program and the legal rewrites')
+    .summary('show the consistency of outputs and the legal rewrites')
     .description(
-      `Reports the properties of each role, where coordination is needed, which rewrites are
-legal, and which side condition rejects each of the others.
+      `Reports whether each output is confluent, convergent or order-dependent. Then reports the
+properties of each role, the legal rewrites, and why the others are rejected.
 
   optimize analyze paxos.ir
   optimize analyze paxos.ir --role acceptor

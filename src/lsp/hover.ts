@@ -1,6 +1,7 @@
 /** Describes a name in Markdown: its declaration, its comment and what the analyses find. */
 
 import { componentOfRole } from '../analysis/component.ts';
+import { reportStreams, staticVerdicts } from '../analysis/consistency/verdicts.ts';
 import { stateMachine } from '../analysis/events.ts';
 import type { Finding } from '../analysis/finding.ts';
 import { functional } from '../analysis/functional.ts';
@@ -127,6 +128,7 @@ function relationResults(program: Program, role: string, name: string): string[]
   const moves = { up: 'grows', down: 'shrinks', mixed: 'changes', fixed: 'is fixed' };
   return [
     `Lifetime: ${lifetimes[lasts]}${durable ? ', durable' : ''}${event}`,
+    ...streamResults(program, role, name),
     verdict('Monotone', report.monotone),
     ...moving.map(({ column, direction }) => `Column \`${column}\` ${moves[direction]}`),
     ...dependencyResults(report),
@@ -143,10 +145,31 @@ function channelResults(program: Program, name: string): string[] {
     order === 'none' ? 'unordered' : 'ordered per sender',
   ];
   return [
+    ...outputResults(program, name),
+    ...streamResults(program, report.delivery.to, name),
     `Delivery: ${guarantees.join(', ')}`,
     ...(mayBeRepeated ? [verdict('Duplicates are harmless', duplicateInsensitive)] : []),
     ...dependencyResults(report),
   ];
+}
+
+function streamResults(program: Program, role: string, name: string): string[] {
+  return reportStreams(program)
+    .filter((each) => each.role === role && each.name === name)
+    .map(({ text }) => `Stream: ${text}`);
+}
+
+/** A hover never executes the program, so the search for a witness is left to `analyze`. */
+function outputResults(program: Program, name: string): string[] {
+  return staticVerdicts(program)
+    .filter(({ channel }) => channel === name)
+    .map(({ consistency, reason, causes: [cause] }) => {
+      if (cause === undefined) return `Consistency: **${consistency}**; it ${reason}`;
+      const clause = program.roles
+        .flatMap(({ clauses }) => clauses)
+        .find(({ id }) => id === cause.clause);
+      return `Consistency: **may be order-dependent**, in a clause for \`${clause?.head.relation}\`: ${reason}. \`optimize analyze\` looks for two runs that differ.`;
+    });
 }
 
 function dependencyResults({ keys, dependencies }: ColumnsReport): string[] {

@@ -1,9 +1,8 @@
 /** Tests the analysis report and the points of coordination. */
 
 import { expect, test } from 'vitest';
-import { coordinationPoints } from '../../src/analysis/monotonicity/coordination.ts';
 import { analyzeProgram } from '../../src/analysis/report.ts';
-import { node, protocol, summarize } from './support.ts';
+import { protocol, summarize } from './support.ts';
 
 const voting = analyzeProgram(protocol('voting'));
 const [leader, participant] = voting.roles;
@@ -43,25 +42,6 @@ test('the report lists the properties of each role of voting', () => {
     recoverable: { kind: 'holds' },
     stateMachine: { kind: 'holds' },
   });
-});
-
-test('voting has one point of coordination, at the last vote', () => {
-  expect(
-    voting.coordination.map(({ clause, relations, channels }) => ({ clause, relations, channels })),
-  ).toEqual([{ clause: 'leader.5', relations: ['tally'], channels: ['vote'] }]);
-});
-
-test('a negation needs coordination only if it depends on messages', () => {
-  const alone = node(
-    'relation a()\nrelation b()\ntimer t every 10\na() :- t()\nb() :- t(), !a()',
-    'channel in(x: int): client -> node',
-  );
-  expect(coordinationPoints(alone)).toEqual([]);
-  const withChannels = node(
-    'relation b(x: int)\nb(x) :- in(x), !other(x)',
-    'channel in(x: int): client -> node\nchannel other(x: int): client -> node',
-  );
-  expect(coordinationPoints(withChannels).map((each) => each.channels)).toEqual([['other']]);
 });
 
 test('the report of each protocol is deterministic', () => {

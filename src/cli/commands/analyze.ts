@@ -1,7 +1,6 @@
-/** `optimize analyze PROGRAM`: reports the properties of a program and which rewrites are legal. */
+/** `optimize analyze PROGRAM`: reports the consistency of each output, and the legal rewrites. */
 
-import { defaultRules } from '../../../rules/index.ts';
-import { analyzeWithRules } from '../../api/analyze.ts';
+import { consistency } from '../../api/consistency.ts';
 import { loadLawful } from '../../api/load.ts';
 import type { Program } from '../../ir/program.ts';
 import type { Context } from '../context.ts';
@@ -18,6 +17,8 @@ import { oneOf, optional, readSettings } from '../options/values.ts';
 import { type Columns, roleDetails } from '../report/analyze-details.ts';
 import { analyzeReport } from '../report/analyze-report.ts';
 import { clauseLocator } from '../report/clause-locations.ts';
+import { textOf } from '../report/common.ts';
+import { consistencyLines } from '../report/consistency-report.ts';
 import { watchInterrupts } from '../terminal/interrupt.ts';
 
 export interface AnalyzeFlags {
@@ -47,16 +48,28 @@ export async function analyzeCommand(
   const roleName = optional(flags.role, (name) => oneOf('role', name, roleNames));
   if (roleName.kind === 'err') return fail(inputError(...roleName.error));
 
+  const { out } = terminal;
+  const names = { columnsOf: columnsIn(program), locate: clauseLocator(source, spans) };
+  const view = { file, names, verbose: flags.verbose };
   const interrupt = watchInterrupts(terminal, null, 'reporting the results so far');
+  const isSummary = !flags.json && flags.role === undefined;
+  const verdicts = isSummary ? consistencyLines(consistency(program), view, out) : [];
+  if (isSummary) out.write(textOf(verdicts));
+
+  // The verdicts do not wait for the rules and the solver, not even for their modules to load.
+  const { defaultRules } = await import('../../../rules/index.ts');
+  const { analyzeWithRules } = await import('../../api/analyze.ts');
   const analysis = await analyzeWithRules(program, defaultRules, interrupt.signal);
   interrupt.dispose();
 
-  const { out } = terminal;
-  const names = { columnsOf: columnsIn(program), locate: clauseLocator(source, spans) };
   const role = analysis.roles.find(({ name }) => name === roleName.value);
-  if (flags.json) out.write(`${JSON.stringify(analysis, null, 2)}\n`);
+  const outputs = analysis.outputs.map((each) => ({
+    ...each,
+    causes: each.causes.map((cause) => ({ ...cause, place: names.locate(cause.clause) })),
+  }));
+  if (flags.json) out.write(`${JSON.stringify({ ...analysis, outputs }, null, 2)}\n`);
   else if (role !== undefined) out.write(roleDetails(role, analysis, names, out));
-  else out.write(analyzeReport(analysis, { file, names, verbose: flags.verbose }, out));
+  else out.write(analyzeReport(analysis, view, verdicts.length, out));
   return interrupt.status() ?? EXIT.yes;
 }
 

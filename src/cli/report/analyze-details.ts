@@ -1,6 +1,6 @@
 /**
  * The detailed report of `analyze --verbose` and `analyze --role`: the properties of each role,
- * relation and channel, the coordination points, and the legal and rejected rewrites.
+ * relation and channel, and the legal and rejected rewrites.
  */
 
 import type { Finding } from '../../analysis/finding.ts';
@@ -56,7 +56,7 @@ export function roleDetails(
     channels: analysis.channels.filter(({ delivery }) =>
       [delivery.from, delivery.to].includes(name),
     ),
-    coordination: analysis.coordination.filter(isOwn),
+    streams: analysis.streams.filter(isOwn),
     dependencies: analysis.dependencies.filter(isOwn),
     answers: analysis.answers.filter(({ question }) => isOwn(question)),
     betweenInputs: analysis.betweenInputs.filter(isOwn),
@@ -78,7 +78,7 @@ function programLines(
   return [
     ...channelLines(analysis, stream),
     '',
-    ...coordinationLines(analysis, locate, stream),
+    ...streamLines(analysis, stream),
     ...declaredLines(analysis, locate, stream),
     ...answerLines(analysis, locate, stream),
     '',
@@ -134,7 +134,7 @@ function roleLines(
     ...row('reads', ports.inputs.join(', ') || 'nothing'),
     ...row('sends and stores', ports.outputs.join(', ') || 'nothing'),
     ...row('functional', findingText(role.functional, detail)),
-    ...row('monotone', findingText(role.monotone.finding, detail)),
+    ...row('monotone clauses', findingText(role.monotone.finding, detail)),
     ...row('state machine', findingText(role.stateMachine, detail)),
     ...row('recoverable', findingText(role.recoverable, detail)),
     ...role.forgettings.flatMap((each) =>
@@ -215,22 +215,12 @@ function channelLines({ channels }: Analysis, { style, columns }: Stream): reado
   return [style.strong('channels'), ...foldTable(rows, columns - 2).map((line) => `  ${line}`)];
 }
 
-function coordinationLines(
-  { coordination }: Analysis,
-  locate: ClauseLocator,
-  { style, columns }: Stream,
-): readonly string[] {
-  if (coordination.length === 0)
-    return [style.strong('coordination'), '  none: every clause is monotone'];
+function streamLines({ streams }: Analysis, { style, columns }: Stream): readonly string[] {
   return [
-    style.strong('coordination'),
-    ...[...groupBy(coordination, ({ clause }) => clause)].flatMap(([clause, points]) => {
-      const role = points[0]?.role ?? '';
-      const reasons = [...new Set(points.map(({ reason }) => reason.text))].join('; ');
-      const awaited = [...new Set(points.flatMap(({ channels }) => channels))].join(', ');
-      const text = `${role}, ${locate(clause)}: ${reasons}; waits for ${awaited}`;
-      return labelled('', text, columns, 2);
-    }),
+    style.strong('streams'),
+    ...streams.flatMap(({ role, name, text }) =>
+      labelled('', `${role}, ${name}: ${text}`, columns, 2),
+    ),
   ];
 }
 

@@ -1,5 +1,5 @@
 /**
- * The text report of `analyze`: a one-screen summary per role, then the details with `--verbose`.
+ * The report of `analyze` after the verdicts: a summary per role, then the details with `--verbose`.
  */
 
 import type { Finding } from '../../analysis/finding.ts';
@@ -15,6 +15,7 @@ import {
   limitLines,
   nameList,
   reportStream,
+  screenLines,
   tally,
   textOf,
 } from './common.ts';
@@ -25,9 +26,11 @@ export interface AnalyzeView {
   readonly verbose: boolean;
 }
 
+/** `linesUsed` is the part of the screen that the verdicts have taken. */
 export function analyzeReport(
   analysis: Analysis,
-  { file, names, verbose }: AnalyzeView,
+  { names, verbose }: AnalyzeView,
+  linesUsed: number,
   output: Stream,
 ): string {
   const stream = reportStream(output);
@@ -41,12 +44,10 @@ export function analyzeReport(
     ...roles.slice(0, 1).map(({ name }) => `--role ${name} explains one role`),
     ...(verbose ? [] : ['--verbose shows all details']),
   ];
-  return textOf([
-    ...wrap(`${file}: ${style.strong(headline(analysis))}`, columns, 2),
+  const summary = [
     '',
+    ...wrap(style.strong(headline(analysis)), columns, 2),
     ...limit(roleTable(analysis, columns), 12, 2),
-    ...wrap(tableNote, columns - 2).map((line) => style.faint(`  ${line}`)),
-    '',
     ...limit(field('Legal', legalTexts(analysis), columns), 14),
     ...field('Rejected', declined.length === 0 ? [] : [rejected], columns),
     ...field('Channels', channels.length === 0 ? [] : [channelsText(analysis)], columns),
@@ -55,13 +56,13 @@ export function analyzeReport(
       dependencies.length === 0 ? [] : [`keys and dependencies: ${standings}`],
       columns,
     ),
+  ];
+  return textOf([
+    ...limit(summary, Math.max(3, screenLines - linesUsed - 2)),
     ...field('Next', next.length === 0 ? [] : [next.join('; ')], columns),
     ...(verbose ? ['', ...analysisDetails(analysis, names, output)] : []),
   ]);
 }
-
-const tableNote =
-  'The table describes whole roles. A rewrite may also apply to a component of a role.';
 
 const standingTexts = {
   given: 'assumed of inputs',
@@ -70,40 +71,23 @@ const standingTexts = {
   monitored: 'only monitored in simulation',
 } as const;
 
-function headline({ roles, legal, coordination, search }: Analysis): string {
+function headline({ roles, legal, search }: Analysis): string {
   const rewritable = roles.filter(({ name }) => legal.some(({ at }) => at === name)).length;
-  const clauses = new Set(coordination.map(({ clause }) => clause)).size;
-  const coordinated = `${clauses === 0 ? 'no clause' : counted(clauses, 'clause')} ${clauses > 1 ? 'need' : 'needs'} coordination`;
   const early = earlyStopText(search.stop);
-  return `${rewritable} of ${counted(roles.length, 'role')} can be rewritten, and ${coordinated}${early}.`;
+  return `${rewritable} of ${counted(roles.length, 'role')} can be rewritten${early}.`;
 }
 
-function roleTable({ roles, coordination }: Analysis, columns: number): readonly string[] {
+function roleTable({ roles }: Analysis, columns: number): readonly string[] {
   const word = ({ kind }: Finding): string =>
     kind === 'holds' ? 'yes' : kind === 'open' ? 'open' : 'no';
-  const rows = roles.map((role) => {
-    const clauses = new Set(
-      coordination.filter((each) => each.role === role.name).map(({ clause }) => clause),
-    );
-    return [
-      role.name,
-      clauses.size === 0 ? 'none' : counted(clauses.size, 'clause'),
-      word(role.monotone.finding),
-      word(role.functional),
-      word(role.stateMachine),
-      word(role.recoverable),
-      role.keys.policies.length > 0 ? 'yes' : 'no',
-    ];
-  });
-  const head = [
-    'role',
-    'coordination',
-    'monotone',
-    'functional',
-    'state machine',
-    'recoverable',
-    'partition key',
-  ];
+  const rows = roles.map((role) => [
+    role.name,
+    word(role.functional),
+    word(role.stateMachine),
+    word(role.recoverable),
+    role.keys.policies.length > 0 ? 'yes' : 'no',
+  ]);
+  const head = ['whole role', 'functional', 'state machine', 'recoverable', 'partition key'];
   return fitTable([head, ...rows], columns - 2).lines.map((line) => `  ${line}`);
 }
 

@@ -1,6 +1,8 @@
 /** The clauses of one role beside their dataflow graph, with links to the source. */
 
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { streamKinds } from '../../analysis/consistency/properties.ts';
+import { reportStreams } from '../../analysis/consistency/verdicts.ts';
 import { counted } from '../../base/counted.ts';
 import { atomOf, type Clause, readsOf } from '../../ir/clause.ts';
 import { printClause } from '../../ir/print/clause.ts';
@@ -75,6 +77,13 @@ export function RolePanel(props: { plan: PlanDocument; program: Program; name: s
           Rounded boxes are channels, and heavy ones are on disk. A dashed arrow is a negation.
         </span>
       </div>
+      <ul class="legend streams" aria-label="Kinds of streams">
+        {Object.entries(streamKinds).map(([kind, text]) => (
+          <li key={kind}>
+            <span class={`stream ${kind}`}>{kind}</span> {text}
+          </li>
+        ))}
+      </ul>
       <div class="dataflow">
         <section class="clauses" aria-label="Clauses" tabIndex={0}>
           {listed.map(({ clause, origin }) => (
@@ -131,17 +140,22 @@ function Dataflow({ program, role, clauses, focused, onFocus }: DataflowProps) {
       const isDurable = role.relations.some((each) => each.name === name && each.durable);
       const kind =
         channelNamed(program, name) !== undefined ? 'channel' : isDurable ? 'durable' : '';
+      const reader = channelNamed(program, name)?.to ?? role.name;
+      const stream = reportStreams(program).find(
+        (each) => each.role === reader && each.name === name,
+      );
       const content = (
         <button
           type="button"
-          class={`relation ${kind}`}
+          class={`relation ${kind} stream ${stream?.kind}`}
+          title={stream?.text}
           aria-pressed={name === focused}
           onClick={() => onFocus(name)}
         >
           {id === name ? name : `${name} →`}
         </button>
       );
-      return { id, width: textWidth(id, '13px') + 24, height: 26, content };
+      return { id, width: textWidth(id, '13px') + 40, height: 26, content };
     });
   const drawn = [...edges.values()].filter(({ from, to }) => near.has(from) && near.has(to));
   return <Graph label="Dataflow" nodes={nodes} edges={drawn} direction="TB" />;

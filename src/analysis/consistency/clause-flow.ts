@@ -1,0 +1,340 @@
+/** The transfer function: the properties of what one clause derives, from those of what it reads. */
+
+import { type Atom, atomsOf, type Literal, variablesIn } from '../../ir/clause.ts';
+import { type Expression, int, ME, variablesOf } from '../../ir/expression.ts';
+import { headExpressions } from '../../ir/pattern.ts';
+import { conditionsOf } from '../../ir/predicate.ts';
+import { printExpression } from '../../ir/print/expression.ts';
+import { isAggregating } from '../clause-shape.ts';
+import { flushOf, requestOf } from './batching.ts';
+import {
+  type Dataflow,
+  defaultAtoms,
+  type Producer,
+  positiveAtoms,
+  type Stream,
+} from './dataflow.ts';
+import { asDirection, type Growth, growthOf, headGrowth } from './growth.ts';
+import { entails } from './inequalities.ts';
+import {
+  type Cause,
+  type Properties,
+  type Remedy,
+  remedies,
+  type StreamKind,
+} from './properties.ts';
+import { Seals } from './seals.ts';
+import { evaluateTick } from './symbolic-tick.ts';
+import { covers, expressionsIn, sameTerm, Unknowns } from './terms.ts';
+
+export interface ClauseProperties extends Properties {
+  /** The changing relations that the clause looks at when a request arrives. */
+  readonly snapshots: readonly Stream[];
+  /** The relations that the clause reads only once they are complete. */
+  readonly sealed: readonly Stream[];
+}
+
+interface Read extends Properties {
+  readonly mode: Literal['kind'];
+  readonly atom: Atom;
+  readonly stream: Stream;
+}
+
+export function clauseProperties(
+  flow: Dataflow,
+  producer: Producer,
+  known: (stream: Stream) => Properties,
+): ClauseProperties {
+  return new ClauseFlow(flow, producer, known).properties();
+}
+
+const isFixed = (growth: Growth): boolean => growth === 'fixed';
+const isTransient = ({ kind, mode }: Read): boolean =>
+  kind === 'events' || kind === 'reads' || mode === 'expired';
+
+class ClauseFlow {
+  readonly #flow: Dataflow;
+  readonly #producer: Producer;
+  readonly #known: (stream: Stream) => Properties;
+  /** The reads of everything but constants. */
+  readonly #reads: readonly Read[];
+
+  constructor(flow: Dataflow, producer: Producer, known: (stream: Stream) => Properties) {
+    this.#flow = flow;
+    this.#producer = producer;
+    this.#known = known;
+    this.#reads = [...producer.clause.body, ...this.#groups()]
+      .flatMap((literal) => {
+        if (!('atom' in literal)) return [];
+        const stream = flow.at(producer.role, literal.atom.relation);
+        return [{ ...known(stream), mode: literal.kind, atom: literal.atom, stream }];
+      })
+      .filter(({ kind, mode }) => kind !== 'constant' || mode === 'stable' || mode === 'expired');
+  }
+
+  properties(): ClauseProperties {
+    const reads = this.#reads;
+    const racing = reads.filter(({ kind }) => kind === 'racing');
+    if (racing.length > 0)
+      return this.#result(
+        'racing',
+        racing.flatMap(({ causes }) => causes),
+      );
+    const timed = reads.find(
+      ({ mode, stream }) =>
+        (mode === 'stable' && !stream.isPersisted) ||
+        (mode === 'expired' && !this.#keepsFacts(stream)),
+    );
+    if (timed)
+      return this.#race(
+        'order',
+        `it depends on how long a fact of \`${timed.stream.name}\` lasts`,
+        [remedies.keep(timed.stream.name)],
+      );
+    if (reads.length === 0) return this.#result('constant');
+    const events = reads.filter(isTransient);
+    const state = reads.filter((each) => !isTransient(each));
+    const [first] = events;
+    if (first === undefined) return this.#overState(state);
+    // A timer fires again and again, so it meets every fact that stays.
+    if (
+      events.length === 1 &&
+      first.stream.kind === 'timer' &&
+      first.mode === 'atom' &&
+      this.#groups().length === 0
+    ) {
+      const sampled = this.#overState(state);
+      return { ...sampled, kind: sampled.kind === 'settling' ? 'racing' : 'events' };
+    }
+    return this.#overEvents(first, events, state);
+  }
+
+  #groups(): readonly Literal[] {
+    return defaultAtoms(this.#producer.clause).map((atom) => ({ kind: 'atom', atom }));
+  }
+
+  readonly #keepsFacts = (stream: Stream): boolean => {
+    const { kind, columns } = this.#known(stream);
+    return (kind === 'growing' || kind === 'constant') && columns.every(isFixed);
+  };
+
+  #result(kind: StreamKind, causes: readonly Cause[] = []): ClauseProperties {
+    const columns = this.#producer.target.columns.map((): Growth => 'fixed');
+    return { kind, columns, causes, snapshots: [], sealed: [] };
+  }
+
+  #cause(text: string, fixes: readonly Remedy[]): Cause {
+    return { clause: this.#producer.clause.id, sensitiveTo: 'order', text, remedies: fixes };
+  }
+
+  #race(
+    sensitiveTo: Cause['sensitiveTo'],
+    text: string,
+    fixes: readonly Remedy[],
+  ): ClauseProperties {
+    return this.#result('racing', [{ ...this.#cause(text, fixes), sensitiveTo }]);
+  }
+
+  #overState(reads: readonly Read[]): ClauseProperties {
+    const plain = this.#monotone(reads);
+    if (plain.kind === 'growing' && plain.columns.every(isFixed)) return plain;
+    const { role, clause } = this.#producer;
+    const sealsOf = (body: readonly Literal[]) =>
+      new Seals(this.#flow, role, body, this.#keepsFacts);
+    const seals = sealsOf(clause.body);
+    const hasDefault = this.#groups().length > 0;
+    if (
+      isAggregating(clause) &&
+      (hasDefault ? sealsOf(this.#groups()) : seals).isGroupFinal(this.#producer)
+    ) {
+      return { ...this.#result('growing'), sealed: reads.map(({ stream }) => stream) };
+    }
+    const final = reads.filter(
+      ({ mode, stream, atom }) =>
+        !hasDefault &&
+        (mode === 'negated' || (mode === 'atom' && !this.#keepsFacts(stream))) &&
+        seals.isFinal(atom),
+    );
+    const open = reads.filter((each) => !final.includes(each));
+    return { ...this.#monotone(open), sealed: final.map(({ stream }) => stream) };
+  }
+
+  /** Returns the arguments that match a moving column. */
+  #moving(reads: readonly Read[]) {
+    return reads.flatMap(({ atom, columns, stream }) =>
+      atom.args
+        .map((arg, column) => ({ arg, stream, growth: columns[column] ?? 'fixed' }))
+        .filter(({ arg, growth }) => arg.kind !== 'wildcard' && !isFixed(growth)),
+    );
+  }
+
+  /** Returns `growing` if a valuation stays valid while the reads grow, and else `settling`. */
+  #monotone(reads: readonly Read[]): ClauseProperties {
+    const { program } = this.#flow;
+    const { clause } = this.#producer;
+    const retractions = reads.flatMap(({ mode, causes, stream: { name } }) =>
+      mode === 'negated'
+        ? [
+            this.#cause(`it negates \`${name}\`, which a later message may still add to`, [
+              remedies.seal(name),
+            ]),
+          ]
+        : causes,
+    );
+    if (retractions.length > 0) return this.#result('settling', retractions);
+    const moving = this.#moving(reads);
+    const of = (expression: Expression): Growth =>
+      growthOf(program, expression, (name) => {
+        const bind = clause.body.find((each) => each.kind === 'bind' && each.variable === name);
+        if (bind?.kind === 'bind') return of(bind.value);
+        return (
+          moving.find(({ arg }) => arg.kind === 'variable' && arg.name === name)?.growth ?? 'fixed'
+        );
+      });
+    const matched = [...atomsOf(clause), ...defaultAtoms(clause)].flatMap(({ args }) => args);
+    const binds = (arg: Expression): boolean =>
+      arg.kind === 'variable' &&
+      moving.some((each) => each.arg === arg) &&
+      matched.filter((each) => sameTerm(each, arg)).length === 1 &&
+      !clause.body.some((each) => each.kind === 'bind' && each.variable === arg.name);
+    const { destination, args } = clause.head;
+    const groups = isAggregating(clause)
+      ? args.flatMap((arg) => (arg.kind === 'plain' ? [arg.value] : []))
+      : [];
+    const [exact] = [
+      ...moving
+        .filter(
+          ({ arg, growth }) =>
+            !binds(arg) && !(growth === 'up' && arg.kind === 'bool' && arg.value),
+        )
+        .map(({ arg }) => arg),
+      ...[...matched.filter((arg) => !binds(arg)), ...groups, destination ?? ME].filter(
+        (each) => !isFixed(of(each)),
+      ),
+      ...conditionsOf(clause).filter((each) => !['fixed', 'up'].includes(of(each))),
+    ];
+    if (exact !== undefined) {
+      const source =
+        moving.find(({ arg }) => variablesOf(exact).includes(printExpression(arg))) ?? moving[0];
+      const name = source?.stream.name ?? '';
+      const text = `\`${printExpression(exact)}\` needs the exact value of \`${name}\`, which a later message may still change`;
+      return this.#result('settling', [
+        this.#cause(text, [remedies.threshold(name), remedies.seal(name)]),
+      ]);
+    }
+    const isNonNegative = (each: Expression): boolean =>
+      entails(program, conditionsOf(clause), [int(0), each]);
+    return {
+      ...this.#result('growing'),
+      columns: args.flatMap((arg) => headGrowth(arg, of, isNonNegative)),
+    };
+  }
+
+  #overEvents(first: Read, events: readonly Read[], allState: readonly Read[]): ClauseProperties {
+    const { clause } = this.#producer;
+    const request = events.every(({ stream }) => stream.isEvent)
+      ? requestOf(this.#flow, this.#producer)
+      : null;
+    const name = request?.channel.name ?? first.stream.name;
+    const keep = [remedies.keep(name)];
+    const isSingle = events.length === 1 && first.mode !== 'negated' && !isAggregating(clause);
+    if (request === null && !isSingle) {
+      const names = [...new Set(events.map(({ stream }) => `\`${stream.name}\``))].join(' and ');
+      return events.every(({ stream }) => stream.isEvent)
+        ? this.#race(
+            'batching',
+            `it depends on which facts of ${names} arrive in the same tick`,
+            keep,
+          )
+        : this.#race(
+            'order',
+            `it depends on which facts of ${names} hold at the same time`,
+            events
+              .filter(({ stream }) => stream.kind !== 'timer')
+              .slice(0, 1)
+              .map(({ stream }) => remedies.keep(stream.name)),
+          );
+    }
+    const state = allState.filter((each) => !this.#isImplied(each, events));
+    const earlier = events.flatMap(({ causes }) => causes);
+    const isExact = this.#moving(events).length === 0;
+    if (state.length > 0) {
+      const names = [...new Set(state.map(({ stream }) => `\`${stream.name}\``))].join(' and ');
+      const ifKept = this.#monotone(state);
+      const fixes = [...keep, ...ifKept.causes.flatMap((each) => each.remedies)];
+      const cause = this.#cause(
+        `\`${name}\` is not kept, so it misses later changes of ${names}`,
+        fixes,
+      );
+      const kind = request !== null && isExact ? 'reads' : 'racing';
+      return {
+        ...this.#result(kind, [cause, ...earlier]),
+        snapshots: state.map(({ stream }) => stream),
+      };
+    }
+    if (isExact) return this.#result(earlier.length > 0 ? 'reads' : 'events', earlier);
+    const passed = this.#monotone(events);
+    if (isSingle && passed.kind === 'growing' && this.#distributes(first))
+      return { ...passed, kind: 'events' };
+    return this.#race('order', `it uses the intermediate values that \`${name}\` carries`, [
+      remedies.threshold(name),
+    ]);
+  }
+
+  /**
+   * Checks that the clause commutes with merging. An event may carry only a part of a lattice
+   * value, so a monotone use is not enough unless the values are totally ordered.
+   */
+  #distributes(event: Read): boolean {
+    const { head, body } = this.#producer.clause;
+    const results = headExpressions(head);
+    const tests = body.flatMap((each) => ('atom' in each ? [] : expressionsIn(each)));
+    const occursIn = (arg: Expression, all: readonly Expression[]): boolean =>
+      arg.kind !== 'variable' || all.flatMap(variablesOf).includes(arg.name);
+    const used = this.#moving([event]).filter(({ arg }) => occursIn(arg, [...results, ...tests]));
+    const computed = [...results.filter(({ kind }) => kind !== 'variable'), ...tests];
+    return used.every(
+      ({ arg, growth }) =>
+        !occursIn(arg, computed) || (used.length === 1 && asDirection(growth) !== 'mixed'),
+    );
+  }
+
+  /** Checks that the events themselves make an atom true, as a write does for its acknowledgement. */
+  #isImplied({ mode, atom }: Read, events: readonly Read[]): boolean {
+    const { role, clause } = this.#producer;
+    const given = clause.body.filter(
+      (each) => each.kind === 'atom' && events.some((event) => event.atom === each.atom),
+    );
+    const bound = variablesIn(given);
+    if (
+      mode !== 'atom' ||
+      !positiveAtoms(clause).includes(atom) ||
+      !atom.args.flatMap(variablesOf).every((name) => bound.includes(name))
+    )
+      return false;
+    const unknowns = new Unknowns();
+    const instance = unknowns.instance(given);
+    const { facts } = evaluateTick(this.#flow, {
+      ...instance,
+      role,
+      me: ME,
+      id: unknowns.fresh(),
+      isGeneric: true,
+    });
+    return facts.some((fact) => covers({ ...atom, args: atom.args.map(instance.term) }, fact));
+  }
+}
+
+/** Drops the event that empties a buffer from a clause that reads both: each fact meets it once. */
+export function withoutFlush(flow: Dataflow, producer: Producer): Producer {
+  const { role, clause } = producer;
+  const flushes = positiveAtoms(clause).flatMap(
+    ({ relation, args }) => flushOf(flow, flow.at(role, relation), args) ?? [],
+  );
+  const body = clause.body.filter(
+    (each) => each.kind !== 'atom' || !flushes.some((flush) => covers(each.atom, flush)),
+  );
+  return body.length === clause.body.length
+    ? producer
+    : { ...producer, clause: { ...clause, body } };
+}

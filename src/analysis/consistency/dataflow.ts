@@ -1,0 +1,145 @@
+/** The dataflow of a whole program: its streams, and the clauses that connect them across roles. */
+
+import { defined } from '../../base/assert.ts';
+import { memoized } from '../../base/memoized.ts';
+import { type Atom, atomsOf, type Clause, widthOf } from '../../ir/clause.ts';
+import { eventRelations } from '../../ir/events.ts';
+import { type Expression, WILDCARD } from '../../ir/expression.ts';
+import type { Channel, Program, Role } from '../../ir/program.ts';
+import { roleNamed, type Visible, visibleIn } from '../../ir/schema.ts';
+import type { Column } from '../../ir/type.ts';
+import { persistenceOf } from '../clause-shape.ts';
+import { closure, equationsOf, inferDependencies } from '../dependencies/inference.ts';
+
+/** The facts of a relation, channel, timer or table over time. */
+export interface Stream {
+  readonly kind: Visible['kind'];
+  readonly name: string;
+  readonly columns: readonly Column[];
+  /** The role that reads the stream. */
+  readonly role: Role;
+  readonly channel: Channel | null;
+  /** True for a channel on which clients send. */
+  readonly isInput: boolean;
+  /** True if the stream is empty in a tick without input. */
+  readonly isEvent: boolean;
+  /** True if a clause keeps every fact for ever. */
+  readonly isPersisted: boolean;
+  /** The clauses that keep facts under a condition. */
+  readonly retainers: readonly Clause[];
+  readonly initial: readonly (readonly Expression[])[];
+  /** The clauses that add facts. */
+  readonly producers: Producer[];
+}
+
+export interface Producer {
+  readonly role: Role;
+  readonly clause: Clause;
+  readonly target: Stream;
+}
+
+export class Dataflow {
+  readonly program: Program;
+  readonly #streams = new Map<string, Stream>();
+
+  constructor(program: Program) {
+    this.program = program;
+    for (const role of program.roles) {
+      const events = eventRelations(program, role);
+      for (const each of visibleIn(program, role).own()) {
+        this.#add(role, each, events.has(each.name));
+      }
+    }
+    for (const role of program.roles) {
+      for (const clause of role.clauses.filter((each) => persistenceOf(each) === null)) {
+        const target = this.at(role, clause.head.relation);
+        target.producers.push({ role, clause, target });
+      }
+    }
+  }
+
+  get streams(): readonly Stream[] {
+    return [...this.#streams.values()];
+  }
+
+  /** The channels from processes to clients. */
+  get outputs(): readonly Stream[] {
+    return this.streams.filter(({ role, isInput }) => role.external && !isInput);
+  }
+
+  /** Looks up a name that a clause of the role reads or derives. */
+  at(role: Role, name: string): Stream {
+    return (
+      this.#streams.get(`${role.name}/${name}`) ??
+      this.#streams.get(name) ??
+      this.#add(role, defined(visibleIn(this.program, role).get(name), 'a list of members'), false)
+    );
+  }
+
+  readBy({ role, clause }: Producer): readonly Stream[] {
+    const atoms = [...atomsOf(clause), ...defaultAtoms(clause)];
+    return atoms.map(({ relation }) => this.at(role, relation));
+  }
+
+  readonly sourcesOf = (stream: Stream): readonly Stream[] =>
+    stream.producers.flatMap((producer) => this.readBy(producer));
+
+  /**
+   * Returns the columns that `from` determines among all facts of a run. Only the declarations of
+   * inputs and tables are trusted.
+   */
+  determined({ role, name }: Stream, from: readonly number[]): ReadonlySet<number> {
+    const dependencies = inferDependencies(this.program, 'environment');
+    return closure(equationsOf(dependencies, role.name, name, 'ever'), from);
+  }
+
+  #add(role: Role, { kind, name, columns }: Visible, isEvent: boolean): Stream {
+    const { program } = this;
+    const channel = kind === 'channel' ? program.channels.find((c) => c.name === name) : undefined;
+    const keeping = role.clauses.filter((each) => persistenceOf(each)?.relation === name);
+    const isPersisted = keeping.some((each) => persistenceOf(each)?.kind === 'exact');
+    const stream: Stream = {
+      ...{ kind, name, columns, role, isEvent, isPersisted },
+      channel: channel ?? null,
+      isInput: channel !== undefined && roleNamed(program, channel.from)?.external === true,
+      retainers: isPersisted ? [] : keeping,
+      initial: role.initial.filter(({ relation }) => relation === name).map(({ args }) => args),
+      producers: [],
+    };
+    this.#streams.set(channel === undefined ? `${role.name}/${name}` : name, stream);
+    return stream;
+  }
+}
+
+export const dataflowOf = memoized((program: Program) => new Dataflow(program));
+
+/** Checks that a relation is recomputed in each tick, and holds nothing else. */
+export function isView({ kind, isPersisted, retainers, initial, producers }: Stream): boolean {
+  const isCarried = isPersisted || retainers.length + initial.length > 0;
+  return kind === 'relation' && !isCarried && producers.every((p) => p.clause.kind === 'now');
+}
+
+export function isLatticeColumn({ kind, columns }: Stream, column: number): boolean {
+  return kind === 'relation' && columns[column]?.type.kind === 'lattice';
+}
+
+/** Returns the atoms after `default .. over`. */
+export function defaultAtoms({ head }: Clause): readonly Atom[] {
+  return head.args.flatMap((arg) => (arg.kind === 'aggregate' && arg.fallback?.over) || []);
+}
+
+export function positiveAtoms({ body }: Pick<Clause, 'body'>): readonly Atom[] {
+  return body.flatMap((literal) => (literal.kind === 'atom' ? [literal.atom] : []));
+}
+
+/** Returns one expression per column of the head, with `_` for the result of an aggregate. */
+export function headColumns({ head }: Clause): readonly Expression[] {
+  return head.args.flatMap((arg) =>
+    arg.kind === 'plain' ? [arg.value] : Array.from({ length: widthOf(arg) }, () => WILDCARD),
+  );
+}
+
+/** Like `headColumns`, but also with `_` for each value that is merged with others. */
+export function groupColumns({ clause, target }: Producer): readonly Expression[] {
+  return headColumns(clause).map((each, at) => (isLatticeColumn(target, at) ? WILDCARD : each));
+}

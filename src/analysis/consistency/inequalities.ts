@@ -1,0 +1,55 @@
+/** Linear inequalities over integer terms, as far as seals and thresholds need them. */
+
+import { binary } from '../../ir/build.ts';
+import { evaluateInteger, parameterValues } from '../../ir/constant.ts';
+import { type Expression, int } from '../../ir/expression.ts';
+import type { Program } from '../../ir/program.ts';
+import { signed, termKey } from './terms.ts';
+
+/** The claim `low <= high`. */
+export type Inequality = readonly [low: Expression, high: Expression];
+
+/** Returns the inequalities that a condition states, if its operands are integers. */
+export function inequalitiesOf(condition: Expression): readonly Inequality[] {
+  const { test, holds } = signed(condition);
+  if (test.kind !== 'binary') return [];
+  const { operator, left, right } = test;
+  if (operator === '<') return [holds ? [binary(left, '+', int(1)), right] : [right, left]];
+  return operator === '==' && holds
+    ? [
+        [left, right],
+        [right, left],
+      ]
+    : [];
+}
+
+/** Maps each non-linear subterm of `high - low` to its factor, and `''` to the constant. */
+export function slackOf(program: Program, [low, high]: Inequality): ReadonlyMap<string, number> {
+  const factors = new Map<string, number>();
+  const add = (term: Expression, sign: number): void => {
+    if (term.kind === 'binary' && (term.operator === '+' || term.operator === '-')) {
+      add(term.left, sign);
+      add(term.right, term.operator === '+' ? sign : -sign);
+      return;
+    }
+    const constant = evaluateInteger(term, parameterValues(program));
+    const [key, amount] = constant.kind === 'ok' ? ['', constant.value] : [termKey(term), 1];
+    factors.set(key, (factors.get(key) ?? 0) + sign * amount);
+  };
+  add(high, 1);
+  add(low, -1);
+  return factors;
+}
+
+/** Checks that an inequality is valid, or follows from a single one of the conditions. */
+export function entails(
+  program: Program,
+  conditions: readonly Expression[],
+  [low, high]: Inequality,
+): boolean {
+  const known: readonly Inequality[] = [[int(0), int(0)], ...conditions.flatMap(inequalitiesOf)];
+  return known.some(([below, above]) => {
+    const rest = slackOf(program, [binary(low, '+', above), binary(high, '+', below)]);
+    return [...rest].every(([key, factor]) => (key === '' ? factor >= 0 : factor === 0));
+  });
+}

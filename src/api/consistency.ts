@@ -1,0 +1,45 @@
+/** The consistency verdict of each output: the static analysis, and then the search for a witness. */
+
+import { type Cause, type Remedy, remedies } from '../analysis/consistency/properties.ts';
+import { staticVerdicts } from '../analysis/consistency/verdicts.ts';
+import { memoized } from '../base/memoized.ts';
+import type { Program } from '../ir/program.ts';
+import { machinesOf } from '../ir/size.ts';
+import { type Divergence, findDivergence } from '../verify/divergence.ts';
+
+export interface OutputVerdict {
+  readonly channel: string;
+  /** docs/consistency.md defines the verdicts. */
+  readonly consistency: 'confluent' | 'convergent' | 'order-dependent' | 'unknown';
+  readonly reason: string;
+  /** The clauses at which timing may matter. It is empty for a confluent or convergent output. */
+  readonly causes: readonly Omit<Cause, 'remedies'>[];
+  /** The changes that address the first cause. */
+  readonly remedies: readonly Remedy[];
+  /** Two executed runs. It is null unless the output is order-dependent. */
+  readonly witness: Divergence | null;
+}
+
+/** No run of a larger deployment is short enough to be a witness. */
+const processesMax = 200;
+
+/**
+ * Returns the consistency of each channel to clients. It needs no workload and no solver, and its
+ * result is deterministic.
+ */
+export const consistency: (program: Program) => readonly OutputVerdict[] = memoized((program) =>
+  staticVerdicts(program).map(({ causes, ...verdict }): OutputVerdict => {
+    const [first] = causes;
+    if (first === undefined) return { ...verdict, causes, remedies: [], witness: null };
+    const witness =
+      machinesOf(program) > processesMax ? null : findDivergence(program, verdict.channel);
+    const all = [...first.remedies, remedies.coordinate()];
+    return {
+      ...verdict,
+      consistency: witness === null ? 'unknown' : 'order-dependent',
+      causes: causes.map(({ remedies: _, ...cause }) => cause),
+      remedies: all.filter((each, at) => all.findIndex(({ kind }) => kind === each.kind) === at),
+      witness,
+    };
+  }),
+);
