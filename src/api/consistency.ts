@@ -1,7 +1,9 @@
 /** The consistency verdict of each output: the static analysis, and then the search for a witness. */
 
+import { clausesReachedBy, dataflowOf } from '../analysis/consistency/dataflow.ts';
 import { type Cause, type Remedy, remedies } from '../analysis/consistency/properties.ts';
 import { staticVerdicts } from '../analysis/consistency/verdicts.ts';
+import { at } from '../base/assert.ts';
 import { memoized } from '../base/memoized.ts';
 import type { Program } from '../ir/program.ts';
 import { machinesOf } from '../ir/size.ts';
@@ -28,17 +30,24 @@ const processesMax = 200;
  * result is deterministic.
  */
 export const consistency: (program: Program) => readonly OutputVerdict[] = memoized((program) =>
-  staticVerdicts(program).map(({ causes, ...verdict }): OutputVerdict => {
-    const [first] = causes;
-    if (first === undefined) return { ...verdict, causes, remedies: [], witness: null };
+  staticVerdicts(program).map(({ causes: found, ...verdict }): OutputVerdict => {
+    if (found.length === 0) return { ...verdict, causes: [], remedies: [], witness: null };
     const witness =
       machinesOf(program) > processesMax ? null : findDivergence(program, verdict.channel);
+    const reached = clausesReachedBy(dataflowOf(program), witness?.channels ?? []);
+    const causes = found.toSorted(
+      (a, b) => Number(reached.has(b.clause)) - Number(reached.has(a.clause)),
+    );
+    const first = at(causes, 0);
     const all = [...first.remedies, remedies.coordinate()];
     return {
       ...verdict,
       consistency: witness === null ? 'unknown' : 'order-dependent',
+      reason: first.text,
       causes: causes.map(({ remedies: _, ...cause }) => cause),
-      remedies: all.filter((each, at) => all.findIndex(({ kind }) => kind === each.kind) === at),
+      remedies: all.filter(
+        (each, index) => all.findIndex(({ kind }) => kind === each.kind) === index,
+      ),
       witness,
     };
   }),

@@ -7,7 +7,7 @@
 import { at } from '../base/assert.ts';
 import { Prng } from '../base/prng.ts';
 import { memberCount } from '../exec/topology.ts';
-import type { Channel, Program } from '../ir/program.ts';
+import type { Program } from '../ir/program.ts';
 import { ClientInterface } from './model/client-interface.ts';
 import {
   boundaryValuesOf,
@@ -23,6 +23,8 @@ import { heads, System, withMessage } from './model/system.ts';
 export interface Divergence {
   /** The messages that clients send in both runs, each with its receiver. */
   readonly inputs: readonly string[];
+  /** The channels on which a process receives something in either run. */
+  readonly channels: readonly string[];
   readonly runs: readonly [WitnessRun, WitnessRun];
 }
 
@@ -43,7 +45,7 @@ export interface WitnessStep {
 }
 
 /** The effort for one search, and again for shrinking its result, in units of `System.work`. */
-const workMax = 120_000;
+const workMax = 100_000;
 const stepsMax = 600;
 const timerRoundsMax = 12;
 const inputsMax = 12;
@@ -76,6 +78,8 @@ class Search {
   readonly #random = Prng.fromSeed(0);
   readonly #constants: ReturnType<typeof boundaryValuesOf>;
   #workEnd = workMax;
+  /** Inputs that led to an output. A few more inputs often race with it. */
+  readonly #productive: (readonly number[])[] = [];
 
   constructor(program: Program, output: string) {
     const engine = makeEngine(program, { functions: {}, clients });
@@ -86,15 +90,19 @@ class Search {
 
   find(): Divergence | null {
     for (let attempt = 0; this.#system.work < this.#workEnd; attempt++) {
-      const size = this.#random.between(2, Math.min(inputsMax, 3 + (attempt >> 3)));
-      const pair = this.#compare(this.#draw(size), 5, attempt % 4 === 3);
+      const random = this.#random;
+      const base =
+        this.#productive.length > 0 && random.chance(0.6) ? random.pick(this.#productive) : [];
+      const added = random.between(2, base.length > 0 ? 4 : 3 + (attempt >> 2));
+      const sends = this.#draw(base, Math.min(inputsMax, base.length + added));
+      const pair = this.#compare(sends, base.length > 0 ? 6 : 3, attempt % 4 === 3);
       if (pair !== null) return this.#describe(this.#shrink(pair));
     }
     return null;
   }
 
-  /** Draws inputs that respect the declared keys. Few distinct values make joins likely. */
-  #draw(size: number): readonly number[] {
+  /** Adds inputs that respect the declared keys. Few distinct values make joins likely. */
+  #draw(base: readonly number[], size: number): readonly number[] {
     const { engine, clients: table } = this.#system;
     const { program } = engine;
     const random = this.#random;
@@ -111,10 +119,12 @@ class Search {
       string: () => random.pick(['a', 'b', ...strings.slice(2).filter((each) => each !== '')]),
       below: (bound: number) => random.below(bound),
     };
-    const [isOneKey, isOneClient, isOneMember] = [0.6, 0.6, 0.6].map((p) => random.chance(p));
-    const channels: readonly Channel[] = clientChannels(program);
-    const sends: number[] = [];
-    for (let id = 1; id <= size && channels.length > 0; id++) {
+    const [isOneKey, isOneClient, isOneMember] = [0.75, 0.6, 0.6].map((p) => random.chance(p));
+    // A threshold on a count needs many distinct values.
+    const isSpread = size > 5 && random.chance(0.3);
+    const channels = clientChannels(program);
+    const sends = [...base];
+    for (let id = base.length + 1; id <= size && channels.length > 0; id++) {
       const channel = random.pick(channels);
       const client = isOneClient ? 0 : random.below(memberCount(program, channel.from, clients));
       const fact = generatedFact(
@@ -123,7 +133,7 @@ class Search {
         { client, clients, id: random.chance(0.7) ? id : 1 },
         (column) => {
           if (isOneKey && column === 0) return { ...source, int: () => 1 };
-          return size > 5 && random.chance(0.5) ? { ...source, int: () => id } : source;
+          return isSpread && random.chance(0.7) ? { ...source, int: () => id } : source;
         },
       );
       const member = isOneMember ? 0 : random.below(engine.receivers(channel.name));
@@ -144,6 +154,8 @@ class Search {
       const run = this.#run(sends, duplicates);
       if (run !== null) runs.push(run);
     }
+    if (sends.length < inputsMax / 2 && runs.some(({ emitted }) => emitted.length > 0))
+      this.#productive.push(sends);
     // A batch counts more than its messages, because a run without batches is easier to follow.
     const length = ({ steps }: Run): number =>
       steps.reduce((n, { batch }) => n + batch.length ** 2, 0);
@@ -154,8 +166,12 @@ class Search {
 
   #shrink(found: Pair): Pair {
     this.#workEnd = this.#system.work + workMax;
-    let best = found;
-    for (const send of found.sends) {
+    const table = this.#system.clients;
+    const atOneMember = new Set(
+      found.sends.map((send) => table.sendOf(table.send(send).command, 0)),
+    );
+    let best = this.#compare([...atOneMember], 12, false) ?? found;
+    for (const send of best.sends) {
       best =
         this.#compare(
           best.sends.filter((each) => each !== send),
@@ -231,7 +247,13 @@ class Search {
       }),
       outputs: emitted.map(output).sort(),
     });
+    const taken = runs.flatMap(({ steps }) =>
+      steps.flatMap(({ batch }) => batch.map((id) => system.input(id))),
+    );
     return {
+      channels: [
+        ...new Set(taken.flatMap((each) => (each.kind === 'message' ? each.channel.name : []))),
+      ],
       inputs: sends.map((send) => table.printSend(send)),
       runs: [describe(runs[0]), describe(runs[1])],
     };

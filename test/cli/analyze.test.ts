@@ -3,6 +3,7 @@
  */
 import { writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
+import { root } from '../support/files.ts';
 import { soak } from '../support/tiers.ts';
 import { expectOneScreen, freshFolder, run } from './support.ts';
 
@@ -30,9 +31,9 @@ test('the JSON document lists the same rewrites and why the search stopped', asy
   expect(search.stop).toBe('saturated');
 });
 
-test('clauses are identified by source line, each once with all its reasons', async () => {
+test('clauses are identified by source line', async () => {
   const { out } = await run('analyze', 'voting.ir', '--verbose');
-  expect(out).toContain('leader, voting.ir:21: it compares `n`');
+  expect(out).toContain('voting.ir:20: `votes` loses facts');
   expect(out).not.toMatch(/leader\.\d/);
 });
 
@@ -105,10 +106,19 @@ test('an unknown role is an error before the search starts', async () => {
 
 test('the default report is a one-screen summary that begins with the verdict', async () => {
   const { out } = await run('analyze', 'voting.ir');
-  expectOneScreen(
-    out,
-    /^voting\.ir: 2 of 2 roles can be rewritten, and 1 clause needs coordination\.$/,
-  );
-  expect(out).toMatch(/^ {2}participant +none +yes +yes/m);
+  expectOneScreen(out, /^voting\.ir: 1 output: 1 unknown\.$/);
+  expect(out).toMatch(/^ {2}participant +yes +yes/m);
   expect(out).toContain('participant: partition/co-hashing');
+});
+
+test('an order-dependent output comes with its line, two runs and remedies', async () => {
+  const file = `${root}/test/cases/lattices/over18-transient.ir`;
+  const { out } = await run('analyze', file);
+  expect(out).toMatch(
+    /yes +order-dependent +over18-transient.ir:11.*Run 1.*Run 2.*keep the message.*Legal/s,
+  );
+  expect(JSON.parse((await run('analyze', file, '--json')).out).outputs).toMatchObject([
+    { channel: 'noted', consistency: 'confluent', witness: null },
+    { channel: 'yes', causes: [{ place: 'over18-transient.ir:11' }], witness: { runs: [{}, {}] } },
+  ]);
 });

@@ -145,6 +145,7 @@ describe('in Chromium', integration, () => {
     await region('Plan')
       .getByRole('button', { name: /leaderReply.*new.*4 partitions by id/ })
       .click();
+    await see('vote', region('Dataflow').locator('.stream.events'));
     await region('Dataflow').getByRole('button', { name: 'tally' }).click();
     await expect.poll(() => region('Clauses').locator('.related').count()).toBe(2);
     await region('Clauses').getByRole('link').first().click();

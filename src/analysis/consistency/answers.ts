@@ -3,14 +3,8 @@
 import { reachable } from '../../base/graph.ts';
 import { type Literal, variablesIn } from '../../ir/clause.ts';
 import { type Expression, ME } from '../../ir/expression.ts';
-import {
-  type Dataflow,
-  defaultAtoms,
-  type Producer,
-  positiveAtoms,
-  type Stream,
-} from './dataflow.ts';
-import { evaluateTick, type Tick } from './symbolic-tick.ts';
+import { type Dataflow, type Producer, requiredAtoms, type Stream } from './dataflow.ts';
+import { evaluateTick, merged, type Tick } from './symbolic-tick.ts';
 import { Unknowns } from './terms.ts';
 
 const ticksMax = 256;
@@ -33,7 +27,8 @@ export function isAlwaysAnswered(
       const arrival = { ...tick, role: channel.role, me: to, id: unknowns.fresh() };
       return (
         outputs.includes(channel) ||
-        (relevant.has(channel) && answers({ ...arrival, present: [fact], absent: [] }))
+        (relevant.has(channel) &&
+          answers({ ...arrival, present: [merged(channel, fact.args, arrival.id)], absent: [] }))
       );
     });
     if (isPassedOn) return true;
@@ -52,7 +47,7 @@ export function isAlwaysAnswered(
       answers({ ...tick, conditions: [...tick.conditions, each] }),
     );
   };
-  const request = (defaultAtoms(clause).length > 0 ? defaultAtoms(clause) : positiveAtoms(clause))
+  const request = requiredAtoms(clause)
     .filter(({ relation }) => flow.at(role, relation).isEvent)
     .map((atom): Literal => ({ kind: 'atom', atom }));
   const bound = variablesIn(request);

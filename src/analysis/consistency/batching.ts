@@ -5,9 +5,9 @@
 
 import { memoized } from '../../base/memoized.ts';
 import { atom } from '../../ir/build.ts';
-import { type Atom, atomsOf } from '../../ir/clause.ts';
+import { type Atom, atomsOf, type Literal } from '../../ir/clause.ts';
 import { isEventClause } from '../../ir/events.ts';
-import { type Expression, variablesOf } from '../../ir/expression.ts';
+import type { Expression } from '../../ir/expression.ts';
 import { isAggregating, persistenceOf } from '../clause-shape.ts';
 import {
   type Dataflow,
@@ -17,10 +17,10 @@ import {
   isLatticeColumn,
   isView,
   type Producer,
-  positiveAtoms,
+  requiredAtoms,
   type Stream,
 } from './dataflow.ts';
-import { replaced, sameTerm } from './terms.ts';
+import { areDistinctVariables, replaced, sameTerm } from './terms.ts';
 
 /** Says that each fact of a stream is computed from one message of a channel, and from state. */
 export interface Request {
@@ -69,7 +69,7 @@ function common(a: Request | null, b: Request | null): Request | null {
 
 /** Rejects a request whose facts are merged with those of other messages. */
 function checked(flow: Dataflow, stream: Stream, request: Request | null): Request | null {
-  const merges = stream.columns.some((_, column) => isLatticeColumn(stream, column));
+  const merges = stream.merged.length > 0;
   return request !== null && merges && !identifies(flow, request, request.copies) ? null : request;
 }
 
@@ -91,7 +91,10 @@ function derive(
   found: ReadonlyMap<Stream, Request | null>,
 ): Request | null {
   const { role, clause } = producer;
-  if (clause.body.some(({ kind }) => kind === 'expired')) return null;
+  const isLate = (each: Literal): boolean =>
+    each.kind === 'expired' ||
+    (each.kind === 'stable' && !flow.at(role, each.atom.relation).isPersisted);
+  if (clause.body.some(isLate)) return null;
   if (clause.head.args.some(({ kind }) => kind === 'index')) return null;
   const events = [...defaultAtoms(clause), ...atomsOf(clause)].filter(
     (a) => flow.at(role, a.relation).isEvent,
@@ -105,7 +108,7 @@ function derive(
     return [{ ...request, event, uses: [...request.uses, ...named] }];
   });
   if (reads.length < events.length) return null;
-  const required = defaultAtoms(clause).length > 0 ? defaultAtoms(clause) : positiveAtoms(clause);
+  const required = requiredAtoms(clause);
   for (const main of reads.filter(({ event }) => required.includes(event))) {
     const copyOf = (term: Expression | undefined): number =>
       main.copies.find((copy, at) => copy >= 0 && sameTerm(main.event.args[at], term)) ?? -1;
@@ -134,7 +137,7 @@ export function requestOf(flow: Dataflow, producer: Producer): Request | null {
 
 /** Checks that no fact of a stream depends on two messages. */
 export function isPerMessage(flow: Dataflow, stream: Stream): boolean {
-  return Boolean(requestsOf(flow).get(stream));
+  return stream.kind === 'relation' && Boolean(requestsOf(flow).get(stream));
 }
 
 /**
@@ -194,11 +197,4 @@ function projectionOf(flow: Dataflow, view: Stream, kind: 'atom' | 'expired') {
     return null;
   const columns = head.map((each) => args.findIndex((arg) => sameTerm(arg, each)));
   return { source: flow.at(view.role, relation), columns };
-}
-
-function areDistinctVariables(terms: readonly Expression[]): boolean {
-  return (
-    terms.every(({ kind }) => kind === 'variable') &&
-    new Set(terms.flatMap(variablesOf)).size === terms.length
-  );
 }

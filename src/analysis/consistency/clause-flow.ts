@@ -10,6 +10,7 @@ import { flushOf, requestOf } from './batching.ts';
 import {
   type Dataflow,
   defaultAtoms,
+  listed,
   type Producer,
   positiveAtoms,
   type Stream,
@@ -52,6 +53,13 @@ const isFixed = (growth: Growth): boolean => growth === 'fixed';
 const isTransient = ({ kind, mode }: Read): boolean =>
   kind === 'events' || kind === 'reads' || mode === 'expired';
 
+/** Checks that every fact of a durable relation reaches the disk. */
+function isAlwaysFlushed({ isPersisted, initial, producers }: Stream): boolean {
+  return (
+    isPersisted || (initial.length === 0 && producers.every(({ clause }) => clause.kind === 'next'))
+  );
+}
+
 class ClauseFlow {
   readonly #flow: Dataflow;
   readonly #producer: Producer;
@@ -82,7 +90,7 @@ class ClauseFlow {
       );
     const timed = reads.find(
       ({ mode, stream }) =>
-        (mode === 'stable' && !stream.isPersisted) ||
+        (mode === 'stable' && !isAlwaysFlushed(stream)) ||
         (mode === 'expired' && !this.#keepsFacts(stream)),
     );
     if (timed)
@@ -174,11 +182,7 @@ class ClauseFlow {
     const { clause } = this.#producer;
     const retractions = reads.flatMap(({ mode, causes, stream: { name } }) =>
       mode === 'negated'
-        ? [
-            this.#cause(`it negates \`${name}\`, which a later message may still add to`, [
-              remedies.seal(name),
-            ]),
-          ]
+        ? [this.#cause(`it negates \`${name}\`, which may still gain facts`, [remedies.seal(name)])]
         : causes,
     );
     if (retractions.length > 0) return this.#result('settling', retractions);
@@ -217,7 +221,7 @@ class ClauseFlow {
       const source =
         moving.find(({ arg }) => variablesOf(exact).includes(printExpression(arg))) ?? moving[0];
       const name = source?.stream.name ?? '';
-      const text = `\`${printExpression(exact)}\` needs the exact value of \`${name}\`, which a later message may still change`;
+      const text = `\`${printExpression(exact)}\` needs the exact value of \`${name}\`, which may still change`;
       return this.#result('settling', [
         this.#cause(text, [remedies.threshold(name), remedies.seal(name)]),
       ]);
@@ -239,27 +243,19 @@ class ClauseFlow {
     const keep = [remedies.keep(name)];
     const isSingle = events.length === 1 && first.mode !== 'negated' && !isAggregating(clause);
     if (request === null && !isSingle) {
-      const names = [...new Set(events.map(({ stream }) => `\`${stream.name}\``))].join(' and ');
-      return events.every(({ stream }) => stream.isEvent)
-        ? this.#race(
-            'batching',
-            `it depends on which facts of ${names} arrive in the same tick`,
-            keep,
-          )
-        : this.#race(
-            'order',
-            `it depends on which facts of ${names} hold at the same time`,
-            events
-              .filter(({ stream }) => stream.kind !== 'timer')
-              .slice(0, 1)
-              .map(({ stream }) => remedies.keep(stream.name)),
-          );
+      const fleeting = events.find(({ stream }) => !stream.isEvent)?.stream.name;
+      if (fleeting === undefined) {
+        const names = listed(events.map(({ stream }) => stream));
+        return this.#race('batching', `it depends on which facts of ${names} share a tick`, keep);
+      }
+      const text = `\`${fleeting}\` loses facts, so the result depends on when it is read`;
+      return this.#race('order', text, [remedies.keep(fleeting)]);
     }
     const state = allState.filter((each) => !this.#isImplied(each, events));
     const earlier = events.flatMap(({ causes }) => causes);
     const isExact = this.#moving(events).length === 0;
     if (state.length > 0) {
-      const names = [...new Set(state.map(({ stream }) => `\`${stream.name}\``))].join(' and ');
+      const names = listed(state.map(({ stream }) => stream));
       const ifKept = this.#monotone(state);
       const fixes = [...keep, ...ifKept.causes.flatMap((each) => each.remedies)];
       const cause = this.#cause(
@@ -308,7 +304,7 @@ class ClauseFlow {
     const bound = variablesIn(given);
     if (
       mode !== 'atom' ||
-      !positiveAtoms(clause).includes(atom) ||
+      this.#groups().length > 0 ||
       !atom.args.flatMap(variablesOf).every((name) => bound.includes(name))
     )
       return false;

@@ -16,6 +16,8 @@ export interface Stream {
   readonly kind: Visible['kind'];
   readonly name: string;
   readonly columns: readonly Column[];
+  /** The lattice columns, without those of a channel that its other columns determine. */
+  readonly merged: readonly number[];
   /** The role that reads the stream. */
   readonly role: Role;
   readonly channel: Channel | null;
@@ -88,7 +90,10 @@ export class Dataflow {
    * Returns the columns that `from` determines among all facts of a run. Only the declarations of
    * inputs and tables are trusted.
    */
-  determined({ role, name }: Stream, from: readonly number[]): ReadonlySet<number> {
+  determined(
+    { role, name }: Pick<Stream, 'role' | 'name'>,
+    from: readonly number[],
+  ): ReadonlySet<number> {
     const dependencies = inferDependencies(this.program, 'environment');
     return closure(equationsOf(dependencies, role.name, name, 'ever'), from);
   }
@@ -98,7 +103,12 @@ export class Dataflow {
     const channel = kind === 'channel' ? program.channels.find((c) => c.name === name) : undefined;
     const keeping = role.clauses.filter((each) => persistenceOf(each)?.relation === name);
     const isPersisted = keeping.some((each) => persistenceOf(each)?.kind === 'exact');
+    const key = [...columns.keys()].filter((at) => columns[at]?.type.kind !== 'lattice');
+    const isSingle = (at: number): boolean =>
+      key.includes(at) ||
+      (kind === 'channel' && (role.external || this.determined({ role, name }, key).has(at)));
     const stream: Stream = {
+      merged: [...columns.keys()].filter((at) => !isSingle(at)),
       ...{ kind, name, columns, role, isEvent, isPersisted },
       channel: channel ?? null,
       isInput: channel !== undefined && roleNamed(program, channel.from)?.external === true,
@@ -119,8 +129,9 @@ export function isView({ kind, isPersisted, retainers, initial, producers }: Str
   return kind === 'relation' && !isCarried && producers.every((p) => p.clause.kind === 'now');
 }
 
-export function isLatticeColumn({ kind, columns }: Stream, column: number): boolean {
-  return kind === 'relation' && columns[column]?.type.kind === 'lattice';
+/** Checks whether different values of a column may be merged, in a relation or in a batch. */
+export function isLatticeColumn({ merged }: Stream, column: number): boolean {
+  return merged.includes(column);
 }
 
 /** Returns the atoms after `default .. over`. */
@@ -130,6 +141,11 @@ export function defaultAtoms({ head }: Clause): readonly Atom[] {
 
 export function positiveAtoms({ body }: Pick<Clause, 'body'>): readonly Atom[] {
   return body.flatMap((literal) => (literal.kind === 'atom' ? [literal.atom] : []));
+}
+
+/** Returns the atoms without which a clause derives nothing. */
+export function requiredAtoms(clause: Clause): readonly Atom[] {
+  return defaultAtoms(clause).length > 0 ? defaultAtoms(clause) : positiveAtoms(clause);
 }
 
 /** Returns one expression per column of the head, with `_` for the result of an aggregate. */
@@ -142,4 +158,28 @@ export function headColumns({ head }: Clause): readonly Expression[] {
 /** Like `headColumns`, but also with `_` for each value that is merged with others. */
 export function groupColumns({ clause, target }: Producer): readonly Expression[] {
   return headColumns(clause).map((each, at) => (isLatticeColumn(target, at) ? WILDCARD : each));
+}
+
+/** Lists the distinct names of streams for a message. */
+export function listed(streams: readonly Stream[]): string {
+  return [...new Set(streams.map(({ name }) => `\`${name}\``))].join(', ');
+}
+
+/** Returns the ids of the clauses that can derive a fact if only these channels carry messages. */
+export function clausesReachedBy(flow: Dataflow, channels: readonly string[]): ReadonlySet<string> {
+  const reached = new Set<string>();
+  const mayHold = ({ kind, name, initial, producers }: Stream): boolean =>
+    kind === 'channel'
+      ? channels.includes(name)
+      : kind !== 'relation' ||
+        initial.length > 0 ||
+        producers.some(({ clause }) => reached.has(clause.id));
+  for (let size = -1; size !== reached.size; ) {
+    size = reached.size;
+    for (const { role, clause } of flow.streams.flatMap(({ producers }) => producers)) {
+      if (requiredAtoms(clause).every(({ relation }) => mayHold(flow.at(role, relation))))
+        reached.add(clause.id);
+    }
+  }
+  return reached;
 }

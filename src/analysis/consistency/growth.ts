@@ -13,6 +13,7 @@ import {
 import type { Program } from '../../ir/program.ts';
 import { latticeType, printType, type Type } from '../../ir/type.ts';
 import { type Direction, directionOf } from '../monotonicity/direction.ts';
+import { ELEMENTS } from './terms.ts';
 
 /** A direction in the order of `<`, or growth in the order of a lattice. */
 export type Growth = Direction | 'set' | `map of ${string}` | `lex of ${string}` | `in ${string}`;
@@ -77,6 +78,7 @@ function callGrowth(program: Program, name: string, args: readonly Growth[]): Gr
   const [first = 'fixed', second = 'fixed'] = args;
   const both = joinGrowth(first, second);
   if (name === 'min' || name === 'max') return asDirection(both);
+  if (name === ELEMENTS) return first === 'set' ? 'fixed' : 'mixed';
   if (name === 'union') return both === 'set' ? both : 'mixed';
   const gainsItems = (first === 'set' || first.startsWith('map')) && second === 'fixed';
   return gainsItems && (name === 'size' || name === 'contains') ? 'up' : 'mixed';

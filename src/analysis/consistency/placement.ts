@@ -2,8 +2,8 @@
 
 import { type Expression, variable, variablesOf } from '../../ir/expression.ts';
 import { partitionsOf } from '../../ir/size.ts';
-import { type Dataflow, groupColumns, type Stream } from './dataflow.ts';
-import { hasSubterm, replaced, sameTerm, Unknowns } from './terms.ts';
+import { type Dataflow, groupColumns, type Producer, type Stream } from './dataflow.ts';
+import { hasSubterm, replaced, sameTerm, termKey, Unknowns } from './terms.ts';
 
 export function mentionsMe(expression: Expression): boolean {
   return hasSubterm(expression, ({ kind }) => kind === 'me');
@@ -14,34 +14,88 @@ export function mentionsMe(expression: Expression): boolean {
  * separate copies of the relation.
  */
 export function hasHomePartition(flow: Dataflow, stream: Stream): boolean {
-  return partitionsOf(flow.program, stream.role.name) === 1 || routeOf(flow, stream, []) !== null;
+  if (partitionsOf(flow.program, stream.role.name) === 1) return true;
+  return routesTo(flow, stream, []).some((route) => follows(flow, stream, route, []));
 }
 
-/** Returns the route of the messages behind a stream, as a tuple over the stream's column names. */
-function routeOf(flow: Dataflow, stream: Stream, path: readonly Stream[]): Expression | null {
-  if (stream.channel !== null) return { kind: 'tuple', items: stream.channel.route };
-  if (path.includes(stream) || path.length > 4) return null;
-  const names = stream.columns.map(({ name }) => variable(name));
-  const routes = stream.producers.map((producer) => {
-    const { present, term } = new Unknowns().instance(producer.clause.body);
-    const head = groupColumns(producer).map(term);
-    return present.flatMap(({ relation, args }) => {
-      const source = flow.at(stream.role, relation);
-      const route = routeOf(flow, source, [...path, stream]);
-      if (route === null) return [];
-      const inBody = replaced(
-        route,
-        (sub) => args[source.columns.findIndex(({ name }) => sameTerm(variable(name), sub))],
-      );
-      const inHead = replaced(
-        inBody,
-        (sub) => names[head.findIndex((each) => sameTerm(each, sub))],
-      );
-      return variablesOf(inHead).some((name) => name.startsWith('#')) ? [] : [inHead];
-    });
-  });
-  return (
-    routes[0]?.find((route) => routes.every((own) => own.some((each) => sameTerm(each, route)))) ??
-    null
+const depthMax = 8;
+
+/** Returns the routes of the messages behind a stream, as tuples over the stream's column names. */
+function routesTo(flow: Dataflow, stream: Stream, path: readonly Stream[]): readonly Expression[] {
+  if (stream.channel !== null) return [{ kind: 'tuple', items: stream.channel.route }];
+  if (path.includes(stream) || path.length > depthMax / 2) return [];
+  return stream.producers
+    .flatMap((producer) => linksOf(flow, producer))
+    .flatMap(({ head, read }) =>
+      routesTo(flow, read.stream, [...path, stream]).flatMap((route) =>
+        translated(route, read, head),
+      ),
+    );
+}
+
+/** Checks, by induction over derivations, that each fact is in the partition that `route` selects. */
+function follows(
+  flow: Dataflow,
+  stream: Stream,
+  route: Expression,
+  assumed: readonly string[],
+): boolean {
+  if (stream.channel !== null)
+    return routesTo(flow, stream, []).some((own) => sameTerm(reduced(own), reduced(route)));
+  const claim = `${stream.name} ${termKey(route)}`;
+  if (assumed.includes(claim)) return true;
+  // Initial facts are in every partition, so what they derive has no home.
+  const isEverywhere =
+    stream.kind !== 'relation' || (assumed.length > 0 && stream.initial.length > 0);
+  if (isEverywhere || assumed.length > depthMax) return false;
+  return stream.producers.every((producer) =>
+    linksOf(flow, producer).some(({ head, read }) =>
+      translated(route, head, read).some((own) =>
+        follows(flow, read.stream, own, [...assumed, claim]),
+      ),
+    ),
   );
+}
+
+interface Occurrence {
+  readonly stream: Stream;
+  readonly args: readonly Expression[];
+}
+
+function linksOf(
+  flow: Dataflow,
+  producer: Producer,
+): readonly Record<'head' | 'read', Occurrence>[] {
+  const { present, term } = new Unknowns().instance(producer.clause.body);
+  const head = { stream: producer.target, args: groupColumns(producer).map(term) };
+  return present.map(({ relation, args }) => ({
+    head,
+    read: { stream: flow.at(producer.role, relation), args },
+  }));
+}
+
+/** Rewrites a term over the columns of one atom to the columns of another, if that is possible. */
+function translated(term: Expression, from: Occurrence, to: Occurrence): readonly Expression[] {
+  const names = ({ stream }: Occurrence) => stream.columns.map(({ name }) => variable(name));
+  const value = replaced(
+    term,
+    (sub) => from.args[names(from).findIndex((each) => sameTerm(each, sub))],
+  );
+  const result = replaced(value, (sub) =>
+    variablesOf(sub).length === 0
+      ? sub
+      : names(to)[to.args.findIndex((each) => sameTerm(each, sub))],
+  );
+  return variablesOf(result).some((name) => name.startsWith('#')) ? [] : [result];
+}
+
+/** Simplifies `x % n % n` to `x % n`. */
+function reduced(term: Expression): Expression {
+  return replaced(term, (sub) => {
+    if (sub.kind !== 'binary' || sub.operator !== '%' || sub.left.kind !== 'binary')
+      return undefined;
+    return sub.left.operator === '%' && sameTerm(sub.left.right, sub.right)
+      ? reduced(sub.left)
+      : undefined;
+  });
 }

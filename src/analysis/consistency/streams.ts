@@ -7,11 +7,11 @@
 import { stronglyConnected } from '../../base/graph.ts';
 import { memoized } from '../../base/memoized.ts';
 import { variablesOf } from '../../ir/expression.ts';
-import { membersOf } from '../../ir/size.ts';
 import { isPerMessage } from './batching.ts';
 import { type ClauseProperties, clauseProperties, withoutFlush } from './clause-flow.ts';
 import { type Dataflow, isLatticeColumn, type Producer, type Stream } from './dataflow.ts';
 import { type Growth, joinGrowth, mergeGrowth } from './growth.ts';
+import { withElements } from './lists.ts';
 import { hasHomePartition, mentionsMe } from './placement.ts';
 import {
   type Cause,
@@ -20,9 +20,9 @@ import {
   type StreamKind,
   streamKinds,
 } from './properties.ts';
-import { replicationOf } from './replication.ts';
+import { gossipGaps, isCopy } from './replication.ts';
 
-export class Streams {
+class Streams {
   readonly #flow: Dataflow;
   readonly #streams = new Map<Stream, Properties>();
   readonly #clauses = new Map<Producer, ClauseProperties>();
@@ -54,7 +54,11 @@ export class Streams {
     // Later causes would only be echoes of the first ones around a cycle.
     if (before.kind === 'racing') return false;
     const parts = this.#contributors(stream).map((producer) => {
-      const derived = clauseProperties(this.#flow, withoutFlush(this.#flow, producer), this.of);
+      const derived = clauseProperties(
+        this.#flow,
+        withoutFlush(this.#flow, withElements(producer)),
+        this.of,
+      );
       this.#clauses.set(producer, derived);
       return this.#stored(producer, derived);
     });
@@ -64,19 +68,18 @@ export class Streams {
   }
 
   /** If every new fact reaches every replica, the timing of further copies cannot matter. */
-  #contributors(stream: Stream): readonly Producer[] {
+  readonly #contributors = memoized((stream: Stream): readonly Producer[] => {
     const flow = this.#flow;
-    const isReplicated =
-      stream.isPersisted &&
-      stream.producers.length > 1 &&
-      membersOf(flow.program, stream.role.name) > 1;
-    if (!isReplicated || stream.initial.flat().some(mentionsMe) || !hasHomePartition(flow, stream))
-      return stream.producers;
-    const { copies, gaps } = replicationOf(flow, stream);
-    const own = stream.producers.filter((each) => !copies.includes(each));
-    const isFed = own.some((each) => flow.readBy(each).some(({ isEvent }) => isEvent));
-    return gaps.length === 0 && isFed ? own : stream.producers;
-  }
+    const { isPersisted, producers, initial } = stream;
+    const own = producers.filter((each) => !isPersisted || !isCopy(flow, each));
+    const isShared =
+      own.length < producers.length &&
+      own.some((each) => flow.readBy(each).some(({ isEvent }) => isEvent)) &&
+      !initial.flat().some(mentionsMe) &&
+      hasHomePartition(flow, stream) &&
+      gossipGaps(flow, stream).length === 0;
+    return isShared ? own : producers;
+  });
 
   /** Accounts for what happens to a derived fact: a send or a store makes it irrevocable. */
   #stored(producer: Producer, derived: Properties): Properties {

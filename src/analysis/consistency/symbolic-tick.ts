@@ -21,7 +21,9 @@ import {
   type Stream,
 } from './dataflow.ts';
 import { mergeGrowth } from './growth.ts';
+import { collectedBy, elementwiseClauses, leastSize } from './lists.ts';
 import {
+  COLLECTED,
   covers,
   expressionsIn,
   type Premises,
@@ -64,7 +66,7 @@ export function memberTerms(
   role: string,
   isGeneric: boolean,
 ): readonly Expression[] {
-  const members = roleNamed(flow.program, role)?.external ? 0 : membersOf(flow.program, role);
+  const members = roleNamed(flow.program, role)?.external ? 1 : membersOf(flow.program, role);
   return Array.from({ length: isGeneric ? Math.min(3, members) : members }, (_, index) =>
     call('#member', int(index)),
   );
@@ -115,7 +117,7 @@ class Evaluator {
       if (this.#facts.size < factsMax) this.#facts.set(printAtom(fact), fact);
     };
     const derive = (kind: Clause['kind']): readonly Message[] =>
-      role.clauses.flatMap((each) =>
+      [...elementwiseClauses(role).values()].flatMap((each) =>
         each.kind === kind && persistenceOf(each) === null ? this.#heads(each) : [],
       );
     for (const fact of present) this.#facts.set(printAtom(fact), fact);
@@ -146,16 +148,26 @@ class Evaluator {
 
   #heads(clause: Clause): readonly Message[] {
     const groups = defaultAtoms(clause).map((each): Literal => ({ kind: 'atom', atom: each }));
-    return this.#solve(clause, groups.length > 0 ? groups : clause.body, new Map()).map(
-      (values) => {
-        const to = this.#term(clause.head.destination ?? this.#tick.me, values);
-        const plain = headColumns(clause).map((each) => this.#term(each, values));
-        const result = (at: number): Expression =>
-          variable(`#${clause.id} ${at} ${[this.#tick.id, to, ...plain].map(termKey)}`);
-        const args = plain.map((each, at) => (each.kind === 'wildcard' ? result(at) : each));
-        return { to, clause, fact: atom(clause.head.relation, args) };
-      },
-    );
+    const head = (values: Valuation, element: Expression | null): Message => {
+      const to = this.#term(clause.head.destination ?? this.#tick.me, values);
+      const plain = headColumns(clause).map((each) => this.#term(each, values));
+      const args = plain.map((each, at) => {
+        if (each.kind !== 'wildcard') return each;
+        const result = variable(
+          `#${clause.id} ${at} ${[this.#tick.id, to, ...plain].map(termKey)}`,
+        );
+        return element === null ? result : call(COLLECTED, this.#term(element, values), result);
+      });
+      return { to, clause, fact: atom(clause.head.relation, args) };
+    };
+    const heads = (body: readonly Literal[], element: Expression | null): readonly Message[] =>
+      this.#solve(clause, body, new Map()).map((values) => head(values, element));
+    const element = collectedBy(clause);
+    if (groups.length === 0) return heads(clause.body, element);
+    return [
+      ...heads(groups, null),
+      ...(element ? heads([...groups, ...clause.body], element) : []),
+    ];
   }
 
   /** Matches atoms before it tests anything, so that only tests that matter remain undecided. */
@@ -236,14 +248,17 @@ class Evaluator {
   #evaluate(clause: Clause, test: Expression): boolean | null {
     if (test.kind === 'bool') return test.value;
     if (test.kind === 'binary' && (test.operator === '&&' || test.operator === '||')) {
-      const left = this.#decide(clause, test.left);
-      return left === (test.operator === '&&') ? this.#decide(clause, test.right) : left;
+      const decisive = test.operator === '||';
+      const sides = [test.left, test.right].map((side) => this.#decide(clause, side));
+      if (sides.includes(decisive)) return decisive;
+      return sides.includes(null) ? null : !decisive;
     }
     if (test.kind === 'binary') {
       const [a, b] = [this.#folded(test.left), this.#folded(test.right)];
       if (sameTerm(a, b)) return test.operator === '==';
       if (test.operator === '==' && [a, b].every((each) => isConstant(each) || isMember(each)))
         return false;
+      if (test.operator === '<' && a.kind === 'int' && a.value < leastSize(b)) return true;
       if (a.kind === 'int' && b.kind === 'int') return a.value < b.value;
     }
     this.#undecided.push({ clause, question: test });

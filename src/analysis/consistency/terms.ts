@@ -9,9 +9,17 @@ import {
   mapSubexpressions,
   subexpressions,
   variable,
+  variablesOf,
 } from '../../ir/expression.ts';
 import { conjuncts } from '../../ir/predicate.ts';
 import { printExpression } from '../../ir/print/expression.ts';
+
+/** `#item(xs)` is some element of a list, and `#collected(x, ..)` is a list that contains `x`. */
+export const ITEM = '#item';
+export const COLLECTED = '#collected';
+
+/** `#elements(s)` stands for each element of a collection. */
+export const ELEMENTS = '#elements';
 
 export const termKey: (term: Expression) => string = memoized(printExpression);
 
@@ -32,12 +40,14 @@ export function hasSubterm(term: Expression, test: (sub: Expression) => boolean)
   return test(term) || subexpressions(term).some((sub) => hasSubterm(sub, test));
 }
 
-/** Replaces the outermost subterms for which `by` has a result, and simplifies `(a, b).0`. */
+/** Replaces the outermost subterms for which `by` has a result, and simplifies projections. */
 export function replaced(
   term: Expression,
   by: (sub: Expression) => Expression | undefined,
 ): Expression {
   const result = by(term) ?? mapSubexpressions(term, (sub) => replaced(sub, by));
+  const list = result.kind === 'call' && result.function === ITEM ? result.args[0] : undefined;
+  if (list?.kind === 'call' && list.function === COLLECTED) return list.args[0] ?? result;
   if (result.kind !== 'component' || result.of.kind !== 'tuple') return result;
   return result.of.items[result.index] ?? result;
 }
@@ -72,6 +82,8 @@ export interface Premises {
 }
 
 export interface Instance extends Premises {
+  /** The facts that held in an earlier tick, and are on disk. */
+  readonly stored: readonly Atom[];
   /** Translates an expression of the clause, and keeps wildcards. */
   readonly term: (expression: Expression) => Expression;
 }
@@ -92,7 +104,7 @@ export class Unknowns {
     );
   }
 
-  /** Returns an arbitrary valuation of a body. It omits `stable` and `after` literals. */
+  /** Returns an arbitrary valuation of a body. It omits `after` literals. */
   instance(body: readonly Literal[], me: Expression = ME): Instance {
     const values = new Map<string, Expression>();
     const term = (expression: Expression): Expression =>
@@ -104,17 +116,25 @@ export class Unknowns {
         values.set(sub.name, value);
         return value;
       });
-    const atoms = (kind: 'atom' | 'negated'): readonly Atom[] =>
+    const atoms = (kind: 'atom' | 'negated' | 'stable'): readonly Atom[] =>
       body.flatMap((each) =>
         each.kind === kind ? [atom(each.atom.relation, each.atom.args.map(term))] : [],
       );
     return {
       term,
       present: atoms('atom').map((each) => this.filled(each)),
+      stored: atoms('stable').map((each) => this.filled(each)),
       absent: atoms('negated'),
       conditions: body.flatMap((each) =>
         each.kind === 'condition' ? conjuncts(term(each.expression)) : [],
       ),
     };
   }
+}
+
+export function areDistinctVariables(terms: readonly Expression[]): boolean {
+  return (
+    terms.every(({ kind }) => kind === 'variable') &&
+    new Set(terms.flatMap(variablesOf)).size === terms.length
+  );
 }

@@ -10,10 +10,17 @@ import { membersOf } from '../../ir/size.ts';
 import { isAggregating } from '../clause-shape.ts';
 import { isAlwaysAnswered } from './answers.ts';
 import { requestOf } from './batching.ts';
-import { type Dataflow, dataflowOf, isView, type Producer, type Stream } from './dataflow.ts';
+import {
+  type Dataflow,
+  dataflowOf,
+  isView,
+  listed,
+  type Producer,
+  type Stream,
+} from './dataflow.ts';
 import { hasHomePartition, mentionsMe } from './placement.ts';
 import { type Cause, remedies, type StreamKind, streamKinds } from './properties.ts';
-import { replicationOf } from './replication.ts';
+import { gossipGaps } from './replication.ts';
 import { streamsOf } from './streams.ts';
 import { expressionsIn, hasSubterm } from './terms.ts';
 
@@ -50,7 +57,7 @@ function verdictOf(flow: Dataflow, output: Stream): StaticVerdict {
   if (causes[0] !== undefined)
     return { channel, consistency: 'unknown', reason: causes[0].text, causes };
   if (kind === 'reads') {
-    const reason = `answers every request from converging state (${names(snapshots)}), and may be stale`;
+    const reason = `answers every request from converging state (${listed(snapshots)}), and may be stale`;
     return { channel, consistency: 'convergent', reason, causes };
   }
   const upstream = [...reachable([output], flow.sourcesOf)];
@@ -58,13 +65,10 @@ function verdictOf(flow: Dataflow, output: Stream): StaticVerdict {
     .flatMap(({ producers }) => producers)
     .flatMap((each) => streams.ofClause(each)?.sealed ?? []);
   const inputs = upstream.filter(({ isInput }) => isInput);
-  const monotone = inputs.length > 0 ? `is monotone in ${names(inputs)}` : 'depends on no input';
-  const reason = sealed.length > 0 ? `waits for a seal before it reads ${names(sealed)}` : monotone;
+  const monotone = inputs.length > 0 ? `is monotone in ${listed(inputs)}` : 'depends on no input';
+  const reason =
+    sealed.length > 0 ? `waits for a seal before it reads ${listed(sealed)}` : monotone;
   return { channel, consistency: 'confluent', reason, causes };
-}
-
-function names(streams: readonly Stream[]): string {
-  return [...new Set(streams.map(({ name }) => `\`${name}\``))].join(', ');
 }
 
 /** Returns the clauses that look at state on the way from a request to the output. */
@@ -135,7 +139,7 @@ function divergences(flow: Dataflow, state: readonly Stream[]): readonly Cause[]
     if (!isLocal(stream) && !hasHomePartition(flow, stream)) return stream.producers;
     if (membersOf(flow.program, stream.role.name) === 1) return [];
     if (stream.initial.flat().some(mentionsMe)) return stream.producers;
-    return isLocal(stream) ? stream.producers.filter(isOwn) : replicationOf(flow, stream).gaps;
+    return isLocal(stream) ? stream.producers.filter(isOwn) : gossipGaps(flow, stream);
   };
   return [...reachable(state, (each) => (isLocal(each) ? flow.sourcesOf(each) : []))]
     .flatMap(gapsOf)
@@ -149,10 +153,13 @@ function divergences(flow: Dataflow, state: readonly Stream[]): readonly Cause[]
 
 /** Returns the clauses that compute new values in a cycle through time, as a clock does. */
 function endlessGrowth(flow: Dataflow, state: readonly Stream[]): readonly Cause[] {
-  const upstream = [...reachable(state, flow.sourcesOf)];
-  const cycles = componentsByNode(upstream, flow.sourcesOf);
+  const contributors = ({ producers }: Stream) =>
+    producers.filter((each) => streamsOf(flow).ofClause(each));
+  const sources = (stream: Stream) => contributors(stream).flatMap((each) => flow.readBy(each));
+  const upstream = [...reachable(state, sources)];
+  const cycles = componentsByNode(upstream, sources);
   return upstream
-    .flatMap(({ producers }) => producers)
+    .flatMap(contributors)
     .filter((producer) => {
       const cycle = cycles.get(producer.target) ?? [];
       const inCycle = (each: Producer): boolean =>

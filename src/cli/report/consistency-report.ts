@@ -10,6 +10,9 @@ import { field, limitLines, reportStream, tally } from './common.ts';
 
 /** The rest of the screen is left for the rewrites. */
 const linesMax = 30;
+
+/** Stands for a space at which a line must not break. */
+const glue = '\u2423';
 const severities = ['order-dependent', 'unknown', 'convergent', 'confluent'];
 
 export function consistencyLines(
@@ -77,7 +80,9 @@ function witnessLines(
       (line) => `  ${line}`,
     ),
     ...witness.runs.flatMap((run, index) => {
-      const lines = field(`Run ${index + 1}`, stepTexts(run, verbose), columns);
+      const lines = field(`Run ${index + 1}`, stepTexts(run, verbose), columns).map((line) =>
+        line.replaceAll(glue, ' '),
+      );
       const result = field('', [`=> ${run.outputs.join(', ') || `no ${channel}`}`], columns);
       return [...(verbose ? lines : limitLines(lines, 5)), ...result];
     }),
@@ -92,10 +97,10 @@ function witnessLines(
 
 /** Lists the steps of a run. A long run is reduced to the steps that clients take part in. */
 function stepTexts({ steps }: WitnessRun, verbose: boolean): readonly string[] {
-  const isWhole = verbose || steps.length <= 4;
+  const isWhole = verbose || steps.length <= 8;
   const shown = steps.filter(({ isInput, outputs }) => isWhole || isInput || outputs.length > 0);
   const texts = shown.map(({ node, takes }, at) => {
-    const batch = `${takes.join(' and ')}${takes.length > 1 ? ' in one tick' : ''}`;
+    const batch = `${takes.map((fact) => fact.replaceAll(' ', glue)).join(' and ')}${takes.length > 1 ? ' in one tick' : ''}`;
     return shown[at - 1]?.node === node && !verbose ? batch : `${node} takes ${batch}`;
   });
   const hidden = steps.length - shown.length;
