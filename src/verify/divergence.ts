@@ -7,7 +7,8 @@
 import { at } from '../base/assert.ts';
 import { Prng } from '../base/prng.ts';
 import { memberCount } from '../exec/topology.ts';
-import type { Program } from '../ir/program.ts';
+import { readsOf } from '../ir/clause.ts';
+import type { Channel, Program } from '../ir/program.ts';
 import { ClientInterface } from './model/client-interface.ts';
 import {
   boundaryValuesOf,
@@ -59,7 +60,12 @@ interface Run {
   readonly emitted: readonly number[];
 }
 
+/** What a schedule may vary. Each level includes those before it. */
+const freedoms = ['order', 'batches', 'duplicates'] as const;
+type Freedom = (typeof freedoms)[number];
+
 interface Pair {
+  readonly freedom: Freedom;
   readonly sends: readonly number[];
   readonly runs: readonly [Run, Run];
 }
@@ -75,6 +81,7 @@ export function findDivergence(program: Program, output: string): Divergence | n
 class Search {
   readonly #system: System;
   readonly #output: string;
+  readonly #inputs: readonly Channel[];
   readonly #random = Prng.fromSeed(0);
   readonly #constants: ReturnType<typeof boundaryValuesOf>;
   #workEnd = workMax;
@@ -85,6 +92,12 @@ class Search {
     const engine = makeEngine(program, { functions: {}, clients });
     this.#system = new System(engine, new ClientInterface(program), defaultScope);
     this.#output = output;
+    const clauses = program.roles.flatMap((role) => role.clauses);
+    const groups = clauses
+      .flatMap(({ head }) => head.args)
+      .map((arg) => arg.kind === 'aggregate' && arg.fallback?.over.relation);
+    const read = new Set([...clauses.flatMap(readsOf), ...groups]);
+    this.#inputs = clientChannels(program).filter(({ name }) => read.has(name));
     this.#constants = boundaryValuesOf(program, program);
   }
 
@@ -92,10 +105,12 @@ class Search {
     for (let attempt = 0; this.#system.work < this.#workEnd; attempt++) {
       const random = this.#random;
       const base =
-        this.#productive.length > 0 && random.chance(0.6) ? random.pick(this.#productive) : [];
-      const added = random.between(2, base.length > 0 ? 4 : 3 + (attempt >> 2));
+        this.#productive.length > 0 && attempt > 20 && random.chance(0.6)
+          ? random.pick(this.#productive)
+          : [];
+      const added = random.between(2, base.length > 0 ? 6 : 3 + (attempt >> 2));
       const sends = this.#draw(base, Math.min(inputsMax, base.length + added));
-      const pair = this.#compare(sends, base.length > 0 ? 6 : 3, attempt % 4 === 3);
+      const pair = this.#compare(sends, 3, attempt % 4 === 3 ? 'duplicates' : 'batches');
       if (pair !== null) return this.#describe(this.#shrink(pair));
     }
     return null;
@@ -110,7 +125,6 @@ class Search {
     const numbers = [
       0,
       1,
-      1,
       2,
       ...(random.chance(0.5) ? [random.pick(ints), random.pick(ints)] : []),
     ];
@@ -119,39 +133,49 @@ class Search {
       string: () => random.pick(['a', 'b', ...strings.slice(2).filter((each) => each !== '')]),
       below: (bound: number) => random.below(bound),
     };
-    const [isOneKey, isOneClient, isOneMember] = [0.75, 0.6, 0.6].map((p) => random.chance(p));
+    const [isOneClient, isOneMember] = [random.chance(0.6), random.chance(0.6)];
+    const isConstant = [0.75, 0.2, 0.6, 0.5].map((p) => random.chance(p));
     // A threshold on a count needs many distinct values.
     const isSpread = size > 5 && random.chance(0.3);
-    const channels = clientChannels(program);
+    const channels = this.#inputs;
     const sends = [...base];
     for (let id = base.length + 1; id <= size && channels.length > 0; id++) {
       const channel = random.pick(channels);
       const client = isOneClient ? 0 : random.below(memberCount(program, channel.from, clients));
-      const fact = generatedFact(
+      const fresh = generatedFact(
         program,
         channel,
         { client, clients, id: random.chance(0.7) ? id : 1 },
         (column) => {
-          if (isOneKey && column === 0) return { ...source, int: () => 1 };
+          if (isConstant[column]) return { ...source, int: () => 1 };
           return isSpread && random.chance(0.7) ? { ...source, int: () => id } : source;
         },
       );
       const member = isOneMember ? 0 : random.below(engine.receivers(channel.name));
-      const earlier = sends.map((each) => table.send(each).command);
-      if (
-        earlier.some((each) => each.channel === channel.name && conflicts(channel, each.fact, fact))
-      )
-        continue;
+      const earlier = sends
+        .map((each) => table.send(each).command)
+        .filter((each) => each.channel === channel.name);
+      // Messages that race usually agree in some columns, and differ slightly in others.
+      const model = base.length > 0 && earlier.length > 0 ? random.pick(earlier).fact : null;
+      const changed = random.below(Math.max(1, fresh.length));
+      const fact = fresh.map((value, column) => {
+        const old = model?.[column];
+        if (old === undefined || channel.columns[column]?.type.kind !== 'int') return value;
+        return column === changed
+          ? random.pick([value, Number(old) + 1, Number(old) - 1, 0 - Number(old)])
+          : old;
+      });
+      if (earlier.some((each) => conflicts(channel, each.fact, fact))) continue;
       sends.push(table.sendOf({ client, channel: channel.name, fact, member }, member));
     }
     return [...new Set(sends)];
   }
 
   /** Returns the two shortest runs that differ, among those of some random schedules. */
-  #compare(sends: readonly number[], schedules: number, duplicates: boolean): Pair | null {
+  #compare(sends: readonly number[], schedules: number, freedom: Freedom): Pair | null {
     const runs: Run[] = [];
     for (let count = 0; count < schedules && this.#system.work < this.#workEnd; count++) {
-      const run = this.#run(sends, duplicates);
+      const run = this.#run(sends, freedom, count);
       if (run !== null) runs.push(run);
     }
     if (sends.length < inputsMax / 2 && runs.some(({ emitted }) => emitted.length > 0))
@@ -161,7 +185,7 @@ class Search {
       steps.reduce((n, { batch }) => n + batch.length ** 2, 0);
     const [first, ...rest] = runs.sort((a, b) => length(a) - length(b));
     const second = rest.find(({ emitted }) => emitted.join() !== first?.emitted.join());
-    return first && second ? { sends, runs: [first, second] } : null;
+    return first && second ? { sends, freedom, runs: [first, second] } : null;
   }
 
   #shrink(found: Pair): Pair {
@@ -170,26 +194,28 @@ class Search {
     const atOneMember = new Set(
       found.sends.map((send) => table.sendOf(table.send(send).command, 0)),
     );
-    let best = this.#compare([...atOneMember], 12, false) ?? found;
-    for (const send of best.sends) {
+    const simplest = (sends: readonly number[], schedules: number): Pair | null =>
+      freedoms
+        .slice(0, freedoms.indexOf(found.freedom) + 1)
+        .reduce<Pair | null>((pair, each) => pair ?? this.#compare(sends, schedules, each), null);
+    let best = simplest([...atOneMember], 8) ?? found;
+    for (const send of best.sends)
       best =
-        this.#compare(
+        simplest(
           best.sends.filter((each) => each !== send),
-          12,
-          false,
+          8,
         ) ?? best;
-    }
-    return this.#compare(best.sends, 24, false) ?? this.#compare(best.sends, 24, true) ?? best;
+    return simplest(best.sends, 24) ?? best;
   }
 
   /**
    * Executes a random schedule until a round of all timers and messages leads to an earlier state.
    * The run can repeat that cycle for ever, so it is fair and has no further output.
    */
-  #run(sends: readonly number[], duplicates: boolean): Run | null {
+  #run(sends: readonly number[], freedom: Freedom, index: number): Run | null {
     const system = this.#system;
     const random = this.#random;
-    const execution = new Execution(system, this.#output, random, duplicates);
+    const execution = new Execution(system, this.#output, random, freedom);
     // Timers come first in some runs, because a protocol may ignore clients until it has a leader.
     for (let rounds = random.below(4); rounds > 0; rounds--) execution.fireTimers([0]);
     const inputs = sends.flatMap((send) => system.inputOfSend(send) ?? []);
@@ -198,8 +224,10 @@ class Search {
       return info.kind === 'message' && info.channel.flags.ordered;
     };
     const ordered = inputs.filter(isOrdered);
-    const patience = random.pick([0, 0.5, 1]);
-    for (const input of random.shuffle(inputs)) {
+    // The first two runs take the inputs one by one, and together have each pair in both orders.
+    const order = [inputs, inputs.toReversed()][index] ?? random.shuffle(inputs);
+    const patience = index < 2 ? 1 : random.pick([0, 0.5, 1]);
+    for (const input of order) {
       execution.state = withMessage(
         system,
         execution.state,
@@ -270,12 +298,12 @@ class Execution {
   readonly #batchChance: number;
   #mayDuplicate: boolean;
 
-  constructor(system: System, output: string, random: Prng, mayDuplicate: boolean) {
+  constructor(system: System, output: string, random: Prng, freedom: Freedom) {
     this.#system = system;
     this.#output = output;
     this.#random = random;
-    this.#batchChance = random.pick([0, 0, 0.7]);
-    this.#mayDuplicate = mayDuplicate;
+    this.#batchChance = freedom === 'order' ? 0 : random.pick([0, 0, 0.7]);
+    this.#mayDuplicate = freedom === 'duplicates';
     this.state = system.start();
   }
 

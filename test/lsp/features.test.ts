@@ -145,3 +145,19 @@ for (const numRuns of [40, 2000]) {
     fc.assert(property, { numRuns, seed: 1 });
   });
 }
+
+test.each([
+  ['persist asked', ['Consistency: **confluent**', 'Stream: carries the same facts']],
+  ['', ['**may be order-dependent**', '`ask` is not kept', 'sensitive to order']],
+])('the hover of an output with "%s" shows its consistency', (persist, parts) => {
+  const text = `role client external
+role server {
+  known(x) :- tell(x) persist known
+  asked(c, x) :- ask(c, x) ${persist}
+  §yes@c(x) :~ asked(c, x), known(x)
+}
+channel tell(x: int): client -> server
+channel ask(c: client, x: int): client -> server
+channel yes(x: int): server -> client`;
+  for (const part of parts) expect(hoverAt(...atCursor(text))?.markdown).toContain(part);
+});

@@ -121,7 +121,9 @@ export class Dataflow {
   }
 }
 
-export const dataflowOf = memoized((program: Program) => new Dataflow(program));
+export const dataflowOf: (program: Program) => Dataflow = memoized(
+  (program: Program) => new Dataflow(program),
+);
 
 /** Checks that a relation is recomputed in each tick, and holds nothing else. */
 export function isView({ kind, isPersisted, retainers, initial, producers }: Stream): boolean {

@@ -14,7 +14,7 @@ import { areDistinctVariables, COLLECTED, ELEMENTS, ITEM, sameTerm } from './ter
  * Returns the clauses of a role by id, with the recursion that enumerates a list (ADR 25) replaced
  * by one clause that takes some element of it.
  */
-export const elementwiseClauses = memoized((role: Role): ReadonlyMap<string, Clause> => {
+export const elementwiseClauses: (role: Role) => ReadonlyMap<string, Clause> = memoized((role) => {
   const clauses = new Map(role.clauses.map((clause) => [clause.id, clause]));
   for (const clause of role.clauses) {
     const [parts] = positiveAtoms(clause);

@@ -146,4 +146,6 @@ class Streams {
   }
 }
 
-export const streamsOf = memoized((flow: Dataflow) => new Streams(flow));
+export const streamsOf: (flow: Dataflow) => Streams = memoized(
+  (flow: Dataflow) => new Streams(flow),
+);

@@ -33,10 +33,12 @@ export interface StaticVerdict {
 }
 
 /** Returns a verdict for each channel to clients. It needs neither the solver nor a run. */
-export const staticVerdicts = memoized((program: Program): readonly StaticVerdict[] => {
-  const flow = dataflowOf(program);
-  return flow.outputs.map((output) => verdictOf(flow, output));
-});
+export const staticVerdicts: (program: Program) => readonly StaticVerdict[] = memoized(
+  (program) => {
+    const flow = dataflowOf(program);
+    return flow.outputs.map((output) => verdictOf(flow, output));
+  },
+);
 
 function verdictOf(flow: Dataflow, output: Stream): StaticVerdict {
   const streams = streamsOf(flow);
@@ -202,7 +204,7 @@ export interface StreamReport {
 }
 
 /** Reports the properties of each relation and channel. */
-export const reportStreams = memoized((program: Program): readonly StreamReport[] => {
+export const reportStreams: (program: Program) => readonly StreamReport[] = memoized((program) => {
   const flow = dataflowOf(program);
   return flow.streams
     .filter(({ kind }) => kind !== 'members')

@@ -71,6 +71,10 @@ function witnessLines(
   columns: number,
 ): readonly string[] {
   if (witness === null) return [];
+  const [first, second] = witness.runs.map(
+    ({ steps }) => `${steps.filter(({ isInput }) => isInput).map(({ takes }) => takes.join('+'))}`,
+  );
+  const needsAllSteps = first === second || witness.runs.every(({ steps }) => steps.length <= 4);
   const others = verbose
     ? causes.slice(1).map(({ clause, text }) => `${names.locate(clause)}: ${text}`)
     : [];
@@ -80,9 +84,11 @@ function witnessLines(
       (line) => `  ${line}`,
     ),
     ...witness.runs.flatMap((run, index) => {
-      const lines = field(`Run ${index + 1}`, stepTexts(run, verbose), columns).map((line) =>
-        line.replaceAll(glue, ' '),
-      );
+      const lines = field(
+        `Run ${index + 1}`,
+        stepTexts(run, verbose || needsAllSteps, verbose),
+        columns,
+      ).map((line) => line.replaceAll(glue, ' '));
       const result = field('', [`=> ${run.outputs.join(', ') || `no ${channel}`}`], columns);
       return [...(verbose ? lines : limitLines(lines, 5)), ...result];
     }),
@@ -95,9 +101,8 @@ function witnessLines(
   ];
 }
 
-/** Lists the steps of a run. A long run is reduced to the steps that clients take part in. */
-function stepTexts({ steps }: WitnessRun, verbose: boolean): readonly string[] {
-  const isWhole = verbose || steps.length <= 8;
+/** Lists all steps of a run, or only those that clients take part in. */
+function stepTexts({ steps }: WitnessRun, isWhole: boolean, verbose: boolean): readonly string[] {
   const shown = steps.filter(({ isInput, outputs }) => isWhole || isInput || outputs.length > 0);
   const texts = shown.map(({ node, takes }, at) => {
     const batch = `${takes.map((fact) => fact.replaceAll(' ', glue)).join(' and ')}${takes.length > 1 ? ' in one tick' : ''}`;
