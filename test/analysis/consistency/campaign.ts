@@ -20,7 +20,10 @@ export function* subjectsOf(family: Family, seeds: number): Generator<Subject> {
 }
 
 /** Counts the results, such as `confluent holds`, and lists the contradicted programs. */
-export function campaign(family: Family, seeds: number) {
+export function campaign(
+  family: Family,
+  seeds: number,
+): { counts: Record<string, number>; contradicted: readonly string[] } {
   const counts: Record<string, number> = {};
   const contradicted: string[] = [];
   for (const subject of subjectsOf(family, seeds)) {

@@ -14,13 +14,21 @@ export interface Sample {
 }
 
 const families = { composed, sealed, replicated } as const;
-export type Family = keyof typeof families;
+export type Family = 'composed' | 'sealed' | 'replicated';
 
 export function sampleOf(family: Family, seed: number): Sample {
   return families[family](Prng.fromSeed(seed).split());
 }
 
-export function programText(body: string, { members = 1, a = '', b = '', tail = '' } = {}): string {
+export function programText(
+  body: string,
+  {
+    members = 1,
+    a = '',
+    b = '',
+    tail = '',
+  }: { members?: number; a?: string; b?: string; tail?: string } = {},
+): string {
   return `role client external
 role node[${members}] {
 ${body}
