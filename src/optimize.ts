@@ -300,9 +300,11 @@ function candidateFinder(
         rules.some(replicates) && replicas,
         ...rules.map(({ name }) => name),
       ].join();
+      // The searches for further numbers of replicas share one line of progress.
+      const quiet = replicas > 2 ? { onProgress: () => undefined } : {};
       const searched =
         searches.get(key) ??
-        (await search(input, { ...request, rules, routeClients }, replicas, solver));
+        (await search(input, { ...request, rules, routeClients, ...quiet }, replicas, solver));
       searches.set(key, searched);
       return searched.kind === 'err' ? searched : ok(await searched.value(exclusions));
     };

@@ -31,8 +31,13 @@ export function measuredLarger(): Promise<string> {
 
 /** The last-writer-wins store with uniform keys, and with one hot key. */
 export function measuredReplicas(): Promise<string> {
-  const files = ['kvs-lww.ir', 'kvs-lww-hot.ir'];
-  return measuredTable(files.map((file) => [file, '--machines', '8', '--route-clients']));
+  const flags = ['--machines', '8', '--route-clients'];
+  return measuredTable([
+    ['kvs-lww.ir', ...flags],
+    // The default plan leaves one machine unused, and this target needs all eight.
+    ['kvs-lww.ir', ...flags, '--target', '5000000'],
+    ['kvs-lww-hot.ir', ...flags],
+  ]);
 }
 
 async function measuredTable(cases: readonly Case[]): Promise<string> {

@@ -53,7 +53,9 @@ export function commandKey(
 ): readonly string[] {
   const received = channels.filter(({ to, introduced }) => to === name && !introduced);
   const routed = partitionKey.filter((key) =>
-    received.some(({ route }) => route.split(/\W+/).includes(key) || route.includes(`(${key})`)),
+    received.some(
+      ({ route }) => route.split(/\W+/).includes(key) || (/\W/.test(key) && route.includes(key)),
+    ),
   );
   return routed.length > 0 ? routed : partitionKey;
 }
@@ -84,6 +86,13 @@ function routeText(program: Program, channel: Channel): string {
   const text = channel.route.map(printExpression).join(', ');
   const isSingleInteger =
     channel.route.length === 1 && only !== undefined && isInteger(program, channel, only);
+  if (
+    isSingleInteger &&
+    only.kind === 'binary' &&
+    only.operator === '%' &&
+    text.endsWith(` % ${partitions}`)
+  )
+    return `member, ${text}`;
   const integer = only?.kind === 'binary' ? `(${text})` : text;
   return `member, ${isSingleInteger ? integer : `hash(${text})`} mod ${partitions}`;
 }
