@@ -9,6 +9,7 @@ import { type Clause, isPersist, namesReadBy } from './clause.ts';
 import { eventRelations, isEventClause } from './events.ts';
 import type { Channel, Program, Relation, Role } from './program.ts';
 import { baseRole, channelNamed, inboundChannels, isStatic, visibleIn } from './schema.ts';
+import { touchesSingleFact } from './single-fact.ts';
 
 /** Clauses of one role that keep state, and share no relation or channel with its other clauses. */
 export interface Store {
@@ -87,7 +88,33 @@ function storeWith(program: Program, role: Role, names: ReadonlySet<string>): St
     ...clauseObstacles(program, store, derived),
     ...declaredObstacles(program, store),
   ];
-  return { ...store, obstacle };
+  return { ...store, obstacle: obstacle ?? tornWrite(program, store) };
+}
+
+/**
+ * Facts become visible one by one. A read could therefore see a part of one request's writes, unless
+ * each request writes only one fact, or each request reads only one.
+ */
+function tornWrite(program: Program, store: Omit<Store, 'obstacle'>): string | null {
+  const { role, clauses, inputs, state, writes, reads } = store;
+  const events = eventRelations(program, role);
+  const views = clauses.filter((each) => each.kind === 'now' && !writes.includes(each));
+  const withViews = (last: readonly Clause[]): readonly Clause[] => [
+    ...reachable(last, (each) =>
+      views.filter(({ head }) => namesReadBy(each).includes(head.relation)),
+    ),
+  ];
+  const touchingSeveral = (used: readonly Clause[]): Channel | undefined =>
+    inputs.find((input) => !touchesSingleFact(input, used, state, events));
+  const writer = touchingSeveral(withViews(writes));
+  if (writer === undefined) return null;
+  const reading = withViews(
+    clauses.filter(({ head }) => reads.some(({ name }) => name === head.relation)),
+  );
+  const isPerRequest = (each: Clause): boolean =>
+    isEventClause(each, events) && each.head.args.every(({ kind }) => kind === 'plain');
+  if (reading.every(isPerRequest) && touchingSeveral(reading) === undefined) return null;
+  return `one \`${writer.name}\` may write several facts, and a read could see only some of them; write them as lattice columns of one fact`;
 }
 
 /** `derived` names the relations and outputs that depend on earlier ticks. */

@@ -93,7 +93,8 @@ const unwatched: PassCondition<Change> = {
  *
  * The conditions exclude:
  *
- * - `merge-of-writes`: state that shrinks or whose writes read it, on which replicas would disagree.
+ * - `merge-of-writes`: state that shrinks or whose writes read it, on which replicas would disagree,
+ *   and a request with several writes, of which a read could see a part.
  * - `stale-reads`: an output that must see every acknowledged write.
  * - `groups-by-replica`: an aggregate whose groups cannot get the replica's column.
  * - `unwatched`: a property that was stated, and perhaps proved, for one copy of the state.

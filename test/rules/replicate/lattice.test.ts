@@ -93,8 +93,11 @@ const stores = {
   'a grow-only set with recursion and a count': `edge(k, x) :- put(_, k, x)  persist edge
     path(a, b) :- edge(a, b)  path(a, c) :- path(a, b), edge(b, c)
     reach(k, count<b> default 0 over get(_, k)) :- path(k, b)  value@c(n) :~ get(c, k), reach(k, n)`,
-  'two relations and a view without a positive atom': `added(k) :- put(_, k, 0)  persist added
-    gone(k) :- put(_, k, x), x != 0  persist gone  empty() :- !added(_)
+  'two writes per request, of which a read sees one': `relation cell(k: int, x: max<int>)
+    cell(k, x) :- put(_, k, x)  cell(x, k) :- put(_, k, x)  persist cell
+    value@c(x) :~ get(c, k), cell(k, x)`,
+  'two relations and a view without a positive atom': `added(k) :- put(_, k, _)  persist added
+    gone(k) :+ get(_, k)  persist gone  empty() :- !added(_)
     value@c(k) :~ get(c, k), added(k), !gone(k)  value@c(-1) :~ get(c, _), empty()`,
   'a write that also reads': `relation cell(k: int, x: max<int>)
     cell(k, x) :- put(_, k, x)  persist cell  value@c(x) :~ put(c, k, _), cell(k, x)`,
@@ -146,4 +149,19 @@ test('a target gets no more replicas than it needs', soak, async () => {
   const text = textOf('protocols/calm/kvs-lww-hot.ir');
   const { plan } = await planOf(text, { routeClients: true, target: 2_600_000 });
   expect(plan.machines).toBe(5);
+});
+
+test.each([
+  'a(k) :- put(_, k, _)  a(x) :- put(_, _, x)  value@c(k) :~ get(c, k), a(k), !a(0)',
+  'a(k) :- put(_, k, _)  b(k) :- put(_, k, _)  persist b  value@c(k) :~ get(c, k), a(k), !b(k)',
+  'a(y) :- put(_, k, x), y in [k, x]  n(count<y>) :- a(y)  value@c(m) :~ get(c, _), n(m)',
+  'a(k) :- put(_, k, _), put(_, j, _), j != k  value@c(k) :~ get(c, _), a(k)',
+])('no read may see a part of a write: %s', (clauses) => {
+  const { obstacle } = at(storesOf(load(programWith(`${clauses}  persist a`))), 0);
+  expect(obstacle).toContain('one `put` may write several facts');
+});
+
+test('replicas of the causal store are certified', async () => {
+  const step = await stepOf(textOf('protocols/calm/kvs-causal.ir'));
+  expect((await certify(step, solver)).status).toBe('certified');
 });
