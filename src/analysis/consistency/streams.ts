@@ -7,9 +7,11 @@
 import { stronglyConnected } from '../../base/graph.ts';
 import { memoized } from '../../base/memoized.ts';
 import { variablesOf } from '../../ir/expression.ts';
+import { membersOf } from '../../ir/size.ts';
 import { isPerMessage } from './batching.ts';
 import { type ClauseProperties, clauseProperties, withoutFlush } from './clause-flow.ts';
 import { type Dataflow, isLatticeColumn, type Producer, type Stream } from './dataflow.ts';
+import { gossipCause } from './gossip-cause.ts';
 import { type Growth, joinGrowth, mergeGrowth } from './growth.ts';
 import { withElements } from './lists.ts';
 import { hasHomePartition, mentionsMe } from './placement.ts';
@@ -60,7 +62,7 @@ class Streams {
         this.of,
       );
       this.#clauses.set(producer, derived);
-      return this.#stored(producer, derived);
+      return this.#blamed(producer, this.#stored(producer, derived));
     });
     const after = this.#merged(stream, [before, ...parts]);
     this.#streams.set(stream, after);
@@ -80,6 +82,16 @@ class Streams {
       gossipGaps(flow, stream).length === 0;
     return isShared ? own : producers;
   });
+
+  /** The timing of a copy matters only because gossip has a gap, so the gap is the cause. */
+  #blamed(producer: Producer, stored: Properties): Properties {
+    const flow = this.#flow;
+    const { target, role } = producer;
+    const isReplicated = target.isPersisted && membersOf(flow.program, role.name) > 1;
+    if (stored.kind !== 'racing' || !isReplicated || !isCopy(flow, producer)) return stored;
+    const causes = gossipGaps(flow, target).map((gap) => gossipCause(flow, gap));
+    return causes.length > 0 ? { ...stored, causes } : stored;
+  }
 
   /** Accounts for what happens to a derived fact: a send or a store makes it irrevocable. */
   #stored(producer: Producer, derived: Properties): Properties {

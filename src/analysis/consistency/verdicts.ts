@@ -18,6 +18,7 @@ import {
   type Producer,
   type Stream,
 } from './dataflow.ts';
+import { gossipCause } from './gossip-cause.ts';
 import { hasHomePartition, mentionsMe } from './placement.ts';
 import { type Cause, remedies, type StreamKind, streamKinds } from './properties.ts';
 import { gossipGaps } from './replication.ts';
@@ -145,12 +146,7 @@ function divergences(flow: Dataflow, state: readonly Stream[]): readonly Cause[]
   };
   return [...reachable(state, (each) => (isLocal(each) ? flow.sourcesOf(each) : []))]
     .flatMap(gapsOf)
-    .map(({ clause, target: { name, role } }) => ({
-      clause: clause.id,
-      sensitiveTo: 'order',
-      text: `what it adds to \`${name}\` may never reach every \`${role.name}\`, so reads need not converge`,
-      remedies: [remedies.gossip(name)],
-    }));
+    .map((gap) => gossipCause(flow, gap));
 }
 
 /** Returns the clauses that compute new values in a cycle through time, as a clock does. */

@@ -119,6 +119,18 @@ test.each([
   expect(lastOutput(text)?.consistency).toBe(expected);
 });
 
+test.each([
+  [' duplicating', '', ': the channel `gossip` may lose messages'],
+  ['r != me', 'r > me', ': `r > me` restricts it'],
+  [':- gossip(k, x)', '$&, k != 77', ': `k != 77` restricts it'],
+  ['v)) :- put', 'v)) :+ put', ''],
+])('anna.ir with `%s` replaced by `%s` blames its gossip', (from, to, why) => {
+  expect(lastOutput(caseText('anna').replace(from, to))).toMatchObject({
+    reason: `gossip is not shown to bring every write of \`cell\` to every \`replica\`${why}`,
+    remedies: [{ kind: 'gossip' }, { kind: 'coordinate' }],
+  });
+});
+
 test('a clock does not converge, and has no complete run to show', () => {
   const clock = 'relation n(k: max<int>) init n(0) persist n timer t every 9 n(k + 1) :+ t(), n(k)';
   const output = lastOutput(programText(`${clock} out@c(x, k) :~ q(x, _), n(k), client(c)`));
