@@ -242,6 +242,12 @@ class ClauseFlow {
     const name = request?.channel.name ?? first.stream.name;
     const keep = [remedies.keep(name)];
     const isSingle = events.length === 1 && first.mode !== 'negated' && !isAggregating(clause);
+    const state = allState.filter((each) => !this.#isImplied(each, events));
+    const delayed = events.find(({ mode }) => mode === 'expired')?.stream.name;
+    if (delayed !== undefined && request === null && (!isSingle || state.length > 0)) {
+      const text = `the expiry of the delay on \`${delayed}\` lasts one tick, so the result depends on what holds then`;
+      return this.#race('order', text, [remedies.keepExpiry(delayed)]);
+    }
     if (request === null && !isSingle) {
       const fleeting = events.find(({ stream }) => !stream.isEvent)?.stream.name;
       if (fleeting === undefined) {
@@ -251,7 +257,6 @@ class ClauseFlow {
       const text = `\`${fleeting}\` loses facts, so the result depends on when it is read`;
       return this.#race('order', text, [remedies.keep(fleeting)]);
     }
-    const state = allState.filter((each) => !this.#isImplied(each, events));
     const earlier = events.flatMap(({ causes }) => causes);
     const isExact = this.#moving(events).length === 0;
     if (state.length > 0) {

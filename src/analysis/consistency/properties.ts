@@ -40,6 +40,10 @@ export const remedies = {
     kind: 'keep',
     text: `keep the message: persist the facts of \`${name}\`, so that they meet later ones`,
   }),
+  keepExpiry: (name: string): Remedy => ({
+    kind: 'keep',
+    text: `keep the expiry: derive a relation from the delay on \`${name}\` alone, and persist it`,
+  }),
   seal: (name: string): Remedy => ({
     kind: 'seal',
     text: `seal the input: give the messages behind \`${name}\` a key, and wait until all keys of an announced range have arrived`,

@@ -131,6 +131,20 @@ test.each([
   });
 });
 
+test('an expiry is transient although its relation is kept, and the remedy works', () => {
+  const sending = (body: string) =>
+    lastOutput(
+      programText(`${kept} w(x) :- b(x, _) persist w due(x) :- after 9 since w(x) persist due
+        out@c(x, y) :~ ${body}, client(c)`),
+    );
+  for (const other of ['s(x, y)', 'a(x, y)']) {
+    const output = sending(`after 9 since w(x), ${other}`);
+    expect(output?.reason).toMatch(/^the expiry of the delay on `w` lasts one tick/);
+    expect(output?.remedies[0]?.text).toMatch(/^keep the expiry/);
+  }
+  expect(sending('due(x), s(x, y)')?.consistency).toBe('confluent');
+});
+
 test('a clock does not converge, and has no complete run to show', () => {
   const clock = 'relation n(k: max<int>) init n(0) persist n timer t every 9 n(k + 1) :+ t(), n(k)';
   const output = lastOutput(programText(`${clock} out@c(x, k) :~ q(x, _), n(k), client(c)`));
