@@ -4,6 +4,7 @@ import { type Atom, atomsOf, type Literal, variablesIn } from '../../ir/clause.t
 import { type Expression, int, ME, variablesOf } from '../../ir/expression.ts';
 import { headExpressions } from '../../ir/pattern.ts';
 import { conditionsOf } from '../../ir/predicate.ts';
+import { printAtom } from '../../ir/print/clause.ts';
 import { printExpression } from '../../ir/print/expression.ts';
 import { isAggregating } from '../clause-shape.ts';
 import { flushOf, requestOf } from './batching.ts';
@@ -17,6 +18,7 @@ import {
 } from './dataflow.ts';
 import { asDirection, type Growth, growthOf, headGrowth } from './growth.ts';
 import { entails } from './inequalities.ts';
+import { asWritten, isEnumeration } from './lists.ts';
 import {
   type Cause,
   type Properties,
@@ -217,15 +219,7 @@ class ClauseFlow {
       ),
       ...conditionsOf(clause).filter((each) => !['fixed', 'up'].includes(of(each))),
     ];
-    if (exact !== undefined) {
-      const source =
-        moving.find(({ arg }) => variablesOf(exact).includes(printExpression(arg))) ?? moving[0];
-      const name = source?.stream.name ?? '';
-      const text = `\`${printExpression(exact)}\` needs the exact value of \`${name}\`, which may still change`;
-      return this.#result('settling', [
-        this.#cause(text, [remedies.threshold(name), remedies.seal(name)]),
-      ]);
-    }
+    if (exact !== undefined) return this.#result('settling', [this.#exactUse(exact, reads)]);
     const isNonNegative = (each: Expression): boolean =>
       entails(program, conditionsOf(clause), [int(0), each]);
     return {
@@ -234,12 +228,42 @@ class ClauseFlow {
     };
   }
 
+  /** Explains, in terms of the clause as the user wrote it, that growth may invalidate `exact`. */
+  #exactUse(exact: Expression, reads: readonly Read[]): Cause {
+    const { clause, target } = this.#producer;
+    const moving = this.#moving(reads);
+    const source =
+      moving.find(({ arg }) => arg === exact) ??
+      moving.find(({ arg }) => variablesOf(exact).includes(printExpression(arg))) ??
+      moving[0];
+    const name = this.#nameOf(source?.stream ?? target, ({ columns }) => !columns.every(isFixed));
+    const read = reads.find(({ atom }) => atom.args.includes(exact));
+    // The expansion of an enumeration ends each of its clauses with a test of the size.
+    const isGenerated = read
+      ? isEnumeration(read.stream)
+      : isEnumeration(target) && sameTerm(exact, conditionsOf(clause).at(-1));
+    const use = isGenerated
+      ? 'the enumeration'
+      : `\`${read ? printAtom(read.atom) : printExpression(exact)}\``;
+    return this.#cause(`${use} needs the exact value of \`${name}\`, which may still change`, [
+      remedies.threshold(name),
+      remedies.seal(name),
+    ]);
+  }
+
+  /** Names a stream. An enumeration takes the name of a source that passes the test. */
+  #nameOf(stream: Stream, test: (source: Properties) => boolean): string {
+    return (asWritten(this.#flow, stream).find((each) => test(this.#known(each))) ?? stream).name;
+  }
+
   #overEvents(first: Read, events: readonly Read[], allState: readonly Read[]): ClauseProperties {
     const { clause } = this.#producer;
     const request = events.every(({ stream }) => stream.isEvent)
       ? requestOf(this.#flow, this.#producer)
       : null;
-    const name = request?.channel.name ?? first.stream.name;
+    const name =
+      request?.channel.name ??
+      this.#nameOf(first.stream, ({ kind }) => kind === 'events' || kind === 'reads');
     const keep = [remedies.keep(name)];
     const isSingle = events.length === 1 && first.mode !== 'negated' && !isAggregating(clause);
     const state = allState.filter((each) => !this.#isImplied(each, events));
@@ -251,7 +275,11 @@ class ClauseFlow {
     if (request === null && !isSingle) {
       const fleeting = events.find(({ stream }) => !stream.isEvent)?.stream.name;
       if (fleeting === undefined) {
-        const names = listed(events.map(({ stream }) => stream));
+        const names = listed(
+          events
+            .flatMap(({ stream }) => asWritten(this.#flow, stream))
+            .filter(({ isEvent }) => isEvent),
+        );
         return this.#race('batching', `it depends on which facts of ${names} share a tick`, keep);
       }
       const text = `\`${fleeting}\` loses facts, so the result depends on when it is read`;
@@ -260,7 +288,7 @@ class ClauseFlow {
     const earlier = events.flatMap(({ causes }) => causes);
     const isExact = this.#moving(events).length === 0;
     if (state.length > 0) {
-      const names = listed(state.map(({ stream }) => stream));
+      const names = listed(state.flatMap(({ stream }) => asWritten(this.#flow, stream)));
       const ifKept = this.#monotone(state);
       const fixes = [...keep, ...ifKept.causes.flatMap((each) => each.remedies)];
       const cause = this.#cause(

@@ -1,5 +1,6 @@
 /** Follows one element through `collect` and enumeration, which pack and unpack batches of facts. */
 
+import { reachable } from '../../base/graph.ts';
 import { memoized } from '../../base/memoized.ts';
 import { binary, call, holds, is, now, plain } from '../../ir/build.ts';
 import type { Clause, HeadArgument } from '../../ir/clause.ts';
@@ -7,7 +8,13 @@ import { type Expression, int, subexpressions } from '../../ir/expression.ts';
 import { isCallOf, LIST } from '../../ir/notation.ts';
 import { printClause } from '../../ir/print/clause.ts';
 import type { Role } from '../../ir/program.ts';
-import { headColumns, type Producer, positiveAtoms } from './dataflow.ts';
+import {
+  type Dataflow,
+  headColumns,
+  type Producer,
+  positiveAtoms,
+  type Stream,
+} from './dataflow.ts';
 import { areDistinctVariables, COLLECTED, ELEMENTS, ITEM, sameTerm } from './terms.ts';
 
 /**
@@ -44,6 +51,17 @@ export const elementwiseClauses: (role: Role) => ReadonlyMap<string, Clause> = m
   }
   return clauses;
 });
+
+/** Checks whether a relation is one of the two that an enumeration expands to. */
+export function isEnumeration({ producers }: Stream): boolean {
+  return producers.some(({ role, clause }) => elementwiseClauses(role).get(clause.id) !== clause);
+}
+
+/** Returns the stream itself, or for an enumeration the streams that the user's clause reads. */
+export function asWritten(flow: Dataflow, stream: Stream): readonly Stream[] {
+  const behind = reachable([stream], (each) => (isEnumeration(each) ? flow.sourcesOf(each) : []));
+  return [...behind].filter((each) => !isEnumeration(each));
+}
 
 export function nonEmpty(list: Expression): Expression {
   return binary(call('size', list), '>', int(0));

@@ -13,7 +13,7 @@ import { type ClauseProperties, clauseProperties, withoutFlush } from './clause-
 import { type Dataflow, isLatticeColumn, type Producer, type Stream } from './dataflow.ts';
 import { gossipCause } from './gossip-cause.ts';
 import { type Growth, joinGrowth, mergeGrowth } from './growth.ts';
-import { withElements } from './lists.ts';
+import { asWritten, withElements } from './lists.ts';
 import { hasHomePartition, mentionsMe } from './placement.ts';
 import {
   type Cause,
@@ -117,7 +117,7 @@ class Streams {
   }
 
   #exposure(producer: Producer, column: string): Cause {
-    const reads = this.#flow.readBy(producer);
+    const reads = this.#flow.readBy(producer).flatMap((each) => asWritten(this.#flow, each));
     const { name } =
       reads.find((each) => this.of(each).columns.some((growth) => growth !== 'fixed')) ??
       reads.at(-1) ??

@@ -145,6 +145,21 @@ test('an expiry is transient although its relation is kept, and the remedy works
   expect(sending('due(x), s(x, y)')?.consistency).toBe('confluent');
 });
 
+test.each([
+  [
+    'relation m(l: map<int, max<int>>) m({x: y}) :- s(x, y)',
+    'm(l), (x, y) in l',
+    'the enumeration',
+  ],
+  ['m(collect<y>) :- s(_, y)', 'm(l), (x, y) in indexed(l)', 'the enumeration'],
+  ['m(x, count<y>) :- s(x, y)', 'm(x, 1), y = 0', '`m(x, 1)`'],
+])('after `%s`, the cause of `%s` quotes only what the user wrote', (clauses, body, use) => {
+  const output = lastOutput(programText(`${kept} ${clauses} out@c(x, y) :~ ${body}, client(c)`));
+  expect(new Set(output?.causes.map(({ text }) => text))).toEqual(
+    new Set([`${use} needs the exact value of \`m\`, which may still change`]),
+  );
+});
+
 test('a clock does not converge, and has no complete run to show', () => {
   const clock = 'relation n(k: max<int>) init n(0) persist n timer t every 9 n(k + 1) :+ t(), n(k)';
   const output = lastOutput(programText(`${clock} out@c(x, k) :~ q(x, _), n(k), client(c)`));
