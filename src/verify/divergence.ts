@@ -84,7 +84,7 @@ class Search {
   readonly #inputs: readonly Channel[];
   readonly #random = Prng.fromSeed(0);
   readonly #constants: ReturnType<typeof boundaryValuesOf>;
-  #workEnd = workMax;
+  #workEnd = 0;
   /** Inputs that led to an output. A few more inputs often race with it. */
   readonly #productive: (readonly number[])[] = [];
 
@@ -101,7 +101,14 @@ class Search {
     this.#constants = boundaryValuesOf(program, program);
   }
 
+  /** Negative numbers come second, because a witness without them is more natural. */
   find(): Divergence | null {
+    return this.#search(1, workMax) ?? this.#search(-1, workMax / 2);
+  }
+
+  #search(sign: 1 | -1, work: number): Divergence | null {
+    this.#workEnd += work;
+    this.#productive.length = 0;
     for (let attempt = 0; this.#system.work < this.#workEnd; attempt++) {
       const random = this.#random;
       const base =
@@ -109,7 +116,7 @@ class Search {
           ? random.pick(this.#productive)
           : [];
       const added = random.between(2, base.length > 0 ? 6 : 3 + (attempt >> 2));
-      const sends = this.#draw(base, Math.min(inputsMax, base.length + added));
+      const sends = this.#draw(base, Math.min(inputsMax, base.length + added), sign);
       const pair = this.#compare(sends, 3, attempt % 4 === 3 ? 'duplicates' : 'batches');
       if (pair !== null) return this.#describe(this.#shrink(pair));
     }
@@ -117,7 +124,7 @@ class Search {
   }
 
   /** Adds inputs that respect the declared keys. Few distinct values make joins likely. */
-  #draw(base: readonly number[], size: number): readonly number[] {
+  #draw(base: readonly number[], size: number, sign: 1 | -1): readonly number[] {
     const { engine, clients: table } = this.#system;
     const { program } = engine;
     const random = this.#random;
@@ -127,7 +134,7 @@ class Search {
       1,
       2,
       ...(random.chance(0.5) ? [random.pick(ints), random.pick(ints)] : []),
-    ];
+    ].map((each) => (sign > 0 ? each : 0 - each));
     const source = {
       int: () => random.pick(numbers),
       string: () => random.pick(['a', 'b', ...strings.slice(2).filter((each) => each !== '')]),

@@ -160,6 +160,18 @@ test.each([
   );
 });
 
+test.each([
+  ['m(max<y>) :- s(_, y)', 'm(y), s(x, _), x * y > 3'],
+  ['m(max<y>) :- s(_, y)', 'm(y), abs(y) > 3'],
+  [
+    'w(0) :- b(_, _) persist w m(x, max<y> default 0 over w(x)) :- w(x), s(_, y)',
+    'm(_, y), y >= 0',
+  ],
+])('after `%s`, negative inputs show that `%s` is no threshold', (clauses, body) => {
+  const output = lastOutput(programText(`${kept} ${clauses} out@c(0, 0) :~ ${body}, client(c)`));
+  expect(output?.witness?.inputs.join()).toMatch(/-\d/);
+});
+
 test('a clock does not converge, and has no complete run to show', () => {
   const clock = 'relation n(k: max<int>) init n(0) persist n timer t every 9 n(k + 1) :+ t(), n(k)';
   const output = lastOutput(programText(`${clock} out@c(x, k) :~ q(x, _), n(k), client(c)`));
