@@ -6,13 +6,14 @@
  */
 
 import { at } from '../../base/assert.ts';
+import { memoized } from '../../base/memoized.ts';
 import { atom, call } from '../../ir/build.ts';
 import type { Atom } from '../../ir/clause.ts';
 import { type Expression, variablesOf } from '../../ir/expression.ts';
 import { isCallOf } from '../../ir/notation.ts';
 import { printAtom } from '../../ir/print/clause.ts';
 import type { Role } from '../../ir/program.ts';
-import { membersOf } from '../../ir/size.ts';
+import { membersOf, partitionsOf } from '../../ir/size.ts';
 import { isAggregating } from '../clause-shape.ts';
 import { flushOf } from './batching.ts';
 import {
@@ -292,6 +293,27 @@ class Spread {
     );
   }
 
+  /**
+   * Returns the messages that members of a role send each other, unchanged, at every firing of a
+   * timer. Such a message arrives again and again, so its receiver can rely on it as on a timer.
+   */
+  readonly #pulls = memoized((role: Role): readonly Message[] => {
+    const flow = this.#flow;
+    // A message may reach only one partition, which need not be the one that holds the fact.
+    if (partitionsOf(flow.program, role.name) > 1) return [];
+    return memberTerms(flow, role.name, this.#isGeneric)
+      .flatMap((me) =>
+        role.timers.map(({ name }) => this.#later({ role, me, conditions: [] }, [atom(name, [])])),
+      )
+      .flatMap((firing) => evaluateTick(flow, firing).sent)
+      .filter(
+        (message) =>
+          this.#isRepeated(role, message) &&
+          flow.at(role, message.fact.relation).role === role &&
+          message.fact.args.flatMap(variablesOf).length === 0,
+      );
+  });
+
   /** Returns the messages that are certain to arrive because of a tick, even if others are lost. */
   #arriving(tick: Tick, { facts, next, sent }: TickResult): readonly Message[] {
     const { role } = tick;
@@ -312,8 +334,9 @@ class Spread {
       ...flushed,
       ...(next.length > 0 ? later([...kept(facts), ...next]) : []),
     ];
-    const repeated = role.timers
-      .flatMap(({ name }) => later([atom(name, []), ...state]))
+    const pulls = this.#pulls(role).flatMap(({ to, fact }) => (sameTerm(to, tick.me) ? fact : []));
+    const repeated = [...role.timers.map(({ name }) => atom(name, [])), ...pulls]
+      .flatMap((event) => later([event, ...state]))
       .filter((message) => this.#isRepeated(role, message));
     return [
       ...once.filter(({ fact }) => streamOf(fact).channel?.flags.lossy === false),

@@ -188,6 +188,7 @@ acked(p, x, ${vary('y', '3 - y')}) :- ack(p, all), (x, y) in all
 persist acked`;
   const gossip = random.pick([
     batched,
+    `pull@p(${vary('me', 'p')}) :~ ${vary('t(), ', '', 'a(_, _), ', 't(), !s(_, _), ')}node(p), ${vary('p != me', 'p == me', 'p > me')}\n${send}, pull(p), s(x, y)`,
     `${send}, s(x, y)`,
     `${send}, t(), s(x, y)`,
     `${send}, a(x, y)`,
@@ -205,6 +206,7 @@ persist acked`;
 s(x, y) ${vary(':-', ':+')} a(x, y)\ns(x, y) :- g(x, y)${vary('', ', x > 1')}\npersist s
 ${vary('', 's(x, y) :- b(x, y)', 'init s(1, 0)', 's(x, 3) :+ a(x, 1), !s(x, 2)')}\n${gossip}\n${reads}`;
   const tail = `channel g(x: int, y: ${vary('int', 'max<int>', 'min<int>')}): node -> node ${vary('reliable', 'lossy')}
+channel pull(p: node): node -> node lossy
 channel batch(p: node, all: list<(int, int)>): node -> node lossy
 channel ack(p: node, all: list<(int, int)>): node -> node lossy`;
   const inputSets: Input[][] = [

@@ -172,6 +172,21 @@ test.each([
   expect(output?.witness?.inputs.join()).toMatch(/-\d/);
 });
 
+test.each([
+  ['epoch(), replica(r)', 'convergent'],
+  ['epoch(), replica(r), ordinal(r) == (ordinal(me) + 1) % replicas', 'convergent'],
+  ['epoch(), replica(r), ordinal(r) == 0', racy],
+  ['epoch(), replica(r), !cell(_, _)', racy],
+  ['get(_, _, _), replica(r)', racy],
+  ['replica(r)', racy],
+])('replicas that pull on `%s` are %s', (body, expected) => {
+  const pulling = `pull@r(me) :~ ${body}\ngossip@r(k, x) :~ pull(r), cell(k, x)`;
+  const text = caseText('anna')
+    .replace(/gossip@r.*/, pulling)
+    .replace(' duplicating', '\nchannel pull(r: replica): replica -> replica');
+  expect(lastOutput(text)?.consistency).toBe(expected);
+});
+
 test('a clock does not converge, and has no complete run to show', () => {
   const clock = 'relation n(k: max<int>) init n(0) persist n timer t every 9 n(k + 1) :+ t(), n(k)';
   const output = lastOutput(programText(`${clock} out@c(x, k) :~ q(x, _), n(k), client(c)`));
