@@ -4,11 +4,12 @@ import { reachable } from '../../base/graph.ts';
 import { printExpression } from '../../ir/print/expression.ts';
 import type { Program } from '../../ir/program.ts';
 import { type Dataflow, dataflowOf, type Producer, type Stream } from './dataflow.ts';
+import { isEnumeration } from './lists.ts';
 import { type Cause, remedies } from './properties.ts';
 import { gossipGaps, isCopy } from './replication.ts';
 
 /** Each suspect costs another analysis of the gossip. */
-const suspectsMax = 8;
+const suspectsMax = 4;
 
 /** Something that may stop gossip, and the program without it. */
 interface Suspect {
@@ -20,7 +21,9 @@ interface Suspect {
 /** Returns the cause for a clause whose facts may not reach every member. */
 export function gossipCause(flow: Dataflow, { clause, target }: Producer): Cause {
   const { name, role } = target;
-  const copies = target.producers.filter((each) => isCopy(flow, each));
+  // Replicas also diverge through partitions and initial facts, for which gossip is not to blame.
+  const isGap = gapsIn(flow, target).includes(clause.id);
+  const copies = target.producers.filter((each) => isGap && isCopy(flow, each));
   const path = reachable(copies, (each) =>
     flow.readBy(each).flatMap(({ isPersisted, producers }) => (isPersisted ? [] : producers)),
   );
@@ -54,7 +57,8 @@ function losses(program: Program, { clause, target: { channel } }: Producer): re
   return [{ clause: clause.id, text, without: { ...program, channels } }];
 }
 
-function filters(program: Program, { role, clause }: Producer): readonly Suspect[] {
+function filters(program: Program, { role, clause, target }: Producer): readonly Suspect[] {
+  if (isEnumeration(target)) return [];
   return clause.body.flatMap((literal, index) => {
     if (literal.kind !== 'condition') return [];
     const body = clause.body.toSpliced(index, 1);
