@@ -31,7 +31,7 @@ for (const [family, seeds, claims] of [
 /** What the mutant believes, the programs that expose it, and its edit of one source file. */
 const mutants: readonly (readonly [string, Family, string, string, string])[] = [
   ['negation is monotone', 'composed', 'clause-flow', 'retractions.length > 0', 'false'],
-  ['events wait for state', 'composed', 'clause-flow', 'state.length > 0', 'false'],
+  ['events wait for state', 'composed', 'clause-flow', 'if (state.length > 0)', 'if (false)'],
   ['batches do not matter', 'composed', 'clause-flow', 'request === null && !isSingle', 'false'],
   ['every test is a threshold', 'composed', 'clause-flow', 'exact !== undefined', 'false'],
   ['moving values may be sent', 'composed', 'streams', 'exposed !== undefined', 'false'],
