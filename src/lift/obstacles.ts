@@ -3,7 +3,7 @@
 import type { Diagnostic } from '../base/diagnostic.ts';
 import { type Invocation, printCalls, State, samples } from './histories.ts';
 import { liftMessages } from './messages.ts';
-import { answersFromState, type ClassModel, cellsRead, updatesOf } from './model.ts';
+import { answersFromState, type ClassModel, cellsRead, type Method, updatesOf } from './model.ts';
 import { call } from './term.ts';
 
 /** Two concurrent updates that conflict. */
@@ -60,8 +60,9 @@ function findConflict(
 }
 
 /** Finds two updates whose order a later call can tell. A merge cannot, because it commutes. */
-export function nonCommuting(model: ClassModel): Conflict | undefined {
+export function nonCommuting(model: ClassModel, involving?: Method): Conflict | undefined {
   return findConflict(model, ({ state, a, b, probes }) => {
+    if (involving && a.method !== involving && b.method !== involving) return undefined;
     for (const probe of probes) {
       const [between, last] = [probe.slice(0, -1), probe.at(-1) ?? a];
       const runs = [
@@ -109,14 +110,32 @@ export function contestedBound(model: ClassModel): Conflict | undefined {
       .map(({ cell }) => cell);
   const isRefused = (state: State, { method, args }: Invocation, name: string): boolean =>
     !method.writes.some(({ cell, guard }) => cell === name && state.evaluate(guard, args));
+  // The quantity must be the cause. A call that only repeats the other, such as a second insertion
+  // of one element, stays without effect when the quantity is put back.
+  const excludes = (state: State, first: Invocation, second: Invocation, name: string): boolean => {
+    const next = state.after(first);
+    const restored = next.entries.filter(
+      ({ cell }, at) => at < state.entries.length || cell !== name,
+    );
+    return (
+      isRefused(next, second, name) && spent(new State(model, restored), second).includes(name)
+    );
+  };
+  // An update that commutes with all others only saturates, as a capped counter does.
+  const ordered = new Map<Method, boolean>();
+  const needsOrder = ({ method }: Invocation): boolean => {
+    if (!ordered.has(method))
+      ordered.set(method, answersFromState(method) || nonCommuting(model, method) !== undefined);
+    return ordered.get(method) === true;
+  };
   return findConflict(model, ({ state, a, b }) => {
     const cell = spent(state, a).find(
       (name) =>
         spent(state, b).includes(name) &&
-        isRefused(state.after(a), b, name) &&
-        isRefused(state.after(b), a, name),
+        excludes(state, a, b, name) &&
+        excludes(state, b, a, name),
     );
-    if (cell === undefined) return undefined;
+    if (cell === undefined || ![a, b].some(needsOrder)) return undefined;
     return [
       `At one replica, ${printCalls(a)} passes its test of ${cell.split('.')[1]} and takes effect.`,
       `Concurrently at another, ${printCalls(b)} does too.`,

@@ -67,3 +67,19 @@ test.each(['', 'tim', 'set < get', 'set < set', 'set > set'])('"%s" is no order'
     err: expect.stringContaining('LF0004'),
   });
 });
+
+test.each([
+  'if (this.s.size < 50) this.s.add(u);',
+  'if (this.n < 3 && !this.s.has(u)) { this.s.add(u); this.n++; }',
+])('two different elements compete for the last place in %s', async (body) => {
+  const { out } = await lift(`s = new Set<string>(); book(u: string) { ${body} }
+    has(u: string) { return this.s.has(u); }`);
+  expect(out).toMatch(/^A: impossible/);
+  expect(new Set(out.match(/(?<=(replica|another), )book\(.*?\)/g)).size).toBe(2);
+});
+
+test('a capped counter is not blamed for a conflict between other updates', async () => {
+  const { out } = await lift(`inc() { if (this.n < 2) this.n++; }
+    m = 0; mix(x: number) { this.m = 2 * this.m + x; } mixed() { return this.m; }`);
+  expect(out).toMatch(/^A: no lattice was found.*Two calls of mix/s);
+});
