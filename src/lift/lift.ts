@@ -24,7 +24,7 @@ import {
   reachableHazard,
 } from './obstacles.ts';
 import { describeOrder, type Specification, withOrder } from './order.ts';
-import { proveLifted } from './proof/prove.ts';
+import { ineffectiveUpdates, proveLifted } from './proof/prove.ts';
 import { synthesize } from './synthesize.ts';
 import { subterms } from './term.ts';
 
@@ -114,7 +114,6 @@ async function attempt(spec: Specification, solver: Solver): Promise<Result<Lift
     const emitted = emitReplicated(spec, design.value);
     const proof = await proveLifted(solver, spec, emitted, design.value.couplings);
     if (proof.kind === 'ok') {
-      const deltas = design.value.summaries.flatMap((summary) => summary.deltas);
       const state = [...emitted.tables.values()].map(({ name, columns }) =>
         signature(name, ...columns),
       );
@@ -122,9 +121,7 @@ async function attempt(spec: Specification, solver: Solver): Promise<Result<Lift
         verdict: 'lifted',
         order: describeOrder(spec.sorted),
         state,
-        ineffective: updatesOf(spec)
-          .map(({ name }) => name)
-          .filter((name) => !deltas.some(({ method }) => method === name)),
+        ineffective: await ineffectiveUpdates(solver, spec, design.value),
         proved: proof.value,
         ir: emitted.text,
       });

@@ -83,3 +83,15 @@ test('a capped counter is not blamed for a conflict between other updates', asyn
     m = 0; mix(x: number) { this.m = 2 * this.m + x; } mixed() { return this.m; }`);
   expect(out).toMatch(/^A: no lattice was found.*Two calls of mix/s);
 });
+
+test.each([
+  ['this.n = 0;', ['time, down < up', 'time, up < down'], '--order'],
+  ['this.n = Math.max(0, this.n - 1);', [], '--single-server'],
+])('an order that disables %s is not offered, and gets a warning', async (body, orders, next) => {
+  const members = `up() { this.n++; } down() { ${body} }`;
+  const { out } = await lift(members);
+  expect((out.match(/(?<=").*(?=":)/g) ?? []).toSorted()).toEqual(orders);
+  expect(out).toContain(next);
+  const chosen = await lift(members, '--order', 'down < up');
+  expect(chosen.out.match(/\w+(?= never has an effect)/g)).toEqual(['down']);
+});

@@ -15,7 +15,7 @@ import type { Replicated } from '../emit/replicated.ts';
 import { cellNamed, type Method, updatesOf } from '../model.ts';
 import type { Specification } from '../order.ts';
 import { nth } from '../term.ts';
-import { type Element, equal, join, only, sameElement } from './encode.ts';
+import { type Element, equal, join, only, type Reads, sameElement } from './encode.ts';
 import { keyBindings, type SymbolicCall, SymbolicHistory } from './history.ts';
 import { type Implementation, readBack } from './read-back.ts';
 
@@ -39,22 +39,53 @@ export async function proveLifted(
   return err(`"${nth(all, failed).title}" is ${describeVerdict(nth(verdicts, failed))}`);
 }
 
+/** Names the updates that provably change nothing at their place in the order. `design` is proved. */
+export async function ineffectiveUpdates(
+  solver: Solver,
+  spec: Specification,
+  design: Design,
+): Promise<readonly string[]> {
+  const updates = updatesOf(spec);
+  const verdicts = await solver.checkMany(
+    updates.map((method) =>
+      claimAbout(spec, design, `${method.name} has no effect`, (history) => {
+        const next = history.anyCall(method);
+        const unchanged = [...design.couplings].map(([cell, { value }]) => {
+          const keys = cellNamed(spec, cell).keys.map((type) => history.any(type));
+          const at = (reads: Reads) => history.encode(value, keyBindings(keys), reads);
+          return equal(at(history.current), at(history.after(next)));
+        });
+        return [and(unchanged), next];
+      }),
+    ),
+  );
+  return updates.filter((_, at) => nth(verdicts, at).kind === 'proved').map(({ name }) => name);
+}
+
+/** States a goal about a history, and the update that follows it, if any. */
+type Statement = (history: SymbolicHistory) => [Formula, SymbolicCall?];
+
+function claimAbout(
+  spec: Specification,
+  design: Design,
+  title: string,
+  state: Statement,
+): Obligation {
+  const history = new SymbolicHistory(spec, design);
+  const [goal, next] = state(history);
+  const hypotheses = [
+    { name: 'history', text: 'the induction hypothesis', formula: history.hypothesis(next) },
+  ];
+  return obligation({ rule: 'lift', lemma: 'simulation', title, hypotheses, goal, show: [] });
+}
+
 function obligations(
   spec: Specification,
   { summaries, replies, members }: Implementation,
   couplings: Design['couplings'],
 ): readonly Obligation[] {
-  const claim = (
-    title: string,
-    state: (history: SymbolicHistory) => [Formula, SymbolicCall?],
-  ): Obligation => {
-    const history = new SymbolicHistory(spec, { summaries, couplings });
-    const [goal, next] = state(history);
-    const hypotheses = [
-      { name: 'history', text: 'the induction hypothesis', formula: history.hypothesis(next) },
-    ];
-    return obligation({ rule: 'lift', lemma: 'simulation', title, hypotheses, goal, show: [] });
-  };
+  const claim = (title: string, state: Statement): Obligation =>
+    claimAbout(spec, { summaries, couplings }, title, state);
   const anyKeys = (history: SymbolicHistory, cell: string) =>
     cellNamed(spec, cell).keys.map((type) => history.any(type));
   const staysInSubset = (method: Method): Obligation =>
