@@ -90,7 +90,8 @@ export interface Sample {
   readonly draw: (methods: readonly Method[]) => Invocation;
 }
 
-const longHistoryMax = 128;
+/** The most calls in a sample. */
+export const longHistoryMax = 128;
 
 /**
  * Yields about `count` samples, the same ones each time. The first ones are short and have small

@@ -9,13 +9,23 @@ import { err, ok, type Result } from '../base/result.ts';
 import type { Expression } from '../ir/expression.ts';
 import { type Coupling, type Design, type Summary, splitKeys, summaryCalled } from './design.ts';
 import { type Candidate, candidates, readings } from './grammar.ts';
-import { type Invocation, State, samples } from './histories.ts';
+import {
+  constantsOf,
+  type Invocation,
+  longHistoryMax,
+  printCalls,
+  State,
+  samples,
+} from './histories.ts';
 import { type Cell, keyName, keyVariables } from './model.ts';
 import { type Specification, sortKey } from './order.ts';
+import { afterRepeating } from './repeat.ts';
 import { call, compareData, type Datum, evaluate, not, nth, TRUE, zeroOf } from './term.ts';
 
 interface Run {
   readonly history: readonly Invocation[];
+  /** How often each call of the history is made. */
+  readonly times: number;
   readonly state: State;
 }
 
@@ -35,10 +45,11 @@ export function synthesize(spec: Specification, sampleCount: number): Result<Des
   const sortKeys = new Map(spec.methods.map((method) => [method, sortKey(spec, method)]));
   const position = ({ method, args }: Invocation): Datum =>
     evaluate(defined(sortKeys.get(method), 'samples call methods of the class'), args);
-  const runs = [...samples(spec, sampleCount)].map((sample): Run => {
+  const short = [...samples(spec, sampleCount)].map((sample): Run => {
     const history = sample.history.toSorted((a, b) => compareData(position(a), position(b)));
-    return { history, state: new State(spec).after(...history) };
+    return { history, times: 1, state: new State(spec).after(...history) };
   });
+  const runs = [...short, ...longRuns(spec, short)];
   const choices = new Map<Cell, Choice>();
   for (const cell of spec.cells.filter(({ counts }) => counts === undefined)) {
     const choice = choose(spec, cell, examplesOf(cell, runs));
@@ -52,11 +63,30 @@ export function synthesize(spec: Specification, sampleCount: number): Result<Des
   });
 }
 
+const repeatedCallsMax = 64;
+
+/** Repeats single calls until they reach and pass each constant that is too large for the samples. */
+function longRuns(spec: Specification, short: readonly Run[]): readonly Run[] {
+  const counts = constantsOf(spec)
+    .flatMap((value) => (typeof value === 'number' ? Math.abs(value) : []))
+    .flatMap((n) => [n - 1, n, n + 1, 2 * n + 1])
+    .filter((n) => n > longHistoryMax && Number.isSafeInteger(n));
+  const calls = new Map(
+    short.flatMap(({ history }) => history.slice(0, 1)).map((each) => [printCalls(each), each]),
+  );
+  return [...calls.values()].slice(0, repeatedCallsMax).flatMap((each) =>
+    counts.flatMap((times) => {
+      const state = afterRepeating(spec, each, times);
+      return state === undefined ? [] : [{ history: [each], times, state }];
+    }),
+  );
+}
+
 const keysPerRunMax = 6;
 
 function examplesOf(cell: Cell, runs: readonly Run[]): readonly Example[] {
   const untouched = cell.keys.map((type) => evaluate(zeroOf(type), new Map()));
-  return runs.flatMap(({ history, state }) => {
+  return runs.flatMap(({ history, times, state }) => {
     const touched = history.flatMap(({ method, args }) =>
       method.writes
         .filter((write) => write.cell === cell.name && write.keys.length === cell.keys.length)
@@ -65,6 +95,7 @@ function examplesOf(cell: Cell, runs: readonly Run[]): readonly Example[] {
     const distinct = new Map([untouched, ...touched].map((keys) => [JSON.stringify(keys), keys]));
     return [...distinct.values()].slice(-keysPerRunMax).map((keys) => ({
       history,
+      times,
       state,
       variables: new Map(keys.map((key, at) => [keyName(at), key])),
       expected: state.read(cell.name, keys),
@@ -93,10 +124,11 @@ function choose(spec: Specification, cell: Cell, all: readonly Example[]): Choic
 
 function fitting(candidate: Candidate, examples: Example[]): Expression | undefined {
   return candidate.readings.find((reading) => {
-    const failed = examples.findIndex(({ history, state, variables, expected }) => {
+    const failed = examples.findIndex((example) => {
+      const { state, variables, expected } = example;
       const value = evaluate(reading, variables, (name, keys) => {
         const summary = summaryCalled(candidate.summaries, name);
-        return summary ? summarize(summary, history, keys) : state.read(name, keys);
+        return summary ? summarize(summary, example, keys) : state.read(name, keys);
       });
       return value !== expected;
     });
@@ -106,11 +138,7 @@ function fitting(candidate: Candidate, examples: Example[]): Expression | undefi
   });
 }
 
-function summarize(
-  summary: Summary,
-  history: readonly Invocation[],
-  keys: readonly Datum[],
-): Datum {
+function summarize(summary: Summary, { history, times }: Run, keys: readonly Datum[]): Datum {
   const { merge, deltas, isTimed } = summary;
   const [wanted, since] = splitKeys(summary, keys);
   const matches = (written: readonly Datum[]): boolean => {
@@ -123,7 +151,7 @@ function summarize(
       .filter((delta) => matches(delta.keys.map((key) => evaluate(key, args))))
       .map(({ value }) => evaluate(value, args)),
   );
-  if (merge === 'sum') return sum(values.map(([amount = 0]) => Number(amount)));
+  if (merge === 'sum') return times * sum(values.map(([amount = 0]) => Number(amount)));
   const version = (pair: Datum): Datum => (merge === 'lex' ? nth(pair as readonly Datum[], 0) : 0);
   const bestFirst = (a: Datum, b: Datum): number =>
     merge === 'max' ? compareData(b, a) : compareData(version(b), version(a)) || compareData(a, b);

@@ -95,3 +95,13 @@ test.each([
   const chosen = await lift(members, '--order', 'down < up');
   expect(chosen.out.match(/\w+(?= never has an effect)/g)).toEqual(['down']);
 });
+
+test.each([
+  'inc() { if (this.n < 1000) this.n++; }',
+  'inc() { this.n = Math.min(this.n + 3, 5_000_000_000); }',
+  'inc() { this.n = (this.n + 1) % 86400; }',
+  'left = 1000; use() { if (this.left > 0) this.left--; } rest() { return this.left; }',
+  'full = false; inc() { if (++this.n >= 1000) this.full = true; } isFull() { return this.full; }',
+])('a large constant does not keep %s from being lifted', async (members) => {
+  expect((await lift(members)).out).toMatch(/^A: lifted/);
+});
