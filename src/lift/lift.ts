@@ -12,7 +12,7 @@ import type { Solver } from '../smt/solver.ts';
 import { loadProgram } from '../syntax/load.ts';
 import { readClass } from './class/read.ts';
 import { emitReplicated } from './emit/replicated.ts';
-import { signature } from './emit/service.ts';
+import { type Service, signature } from './emit/service.ts';
 import { emitSingleServer } from './emit/single-server.ts';
 import { liftMessages } from './messages.ts';
 import { answersFromState, type ClassModel, readsState, updatesOf } from './model.ts';
@@ -34,9 +34,14 @@ export interface LiftOptions {
   readonly singleServer?: boolean;
 }
 
-interface Lifted {
-  readonly verdict: 'lifted';
+interface Generated {
   readonly ir: string;
+  /** The methods whose request channel has another name, because theirs is taken. */
+  readonly renamed: readonly { readonly method: string; readonly channel: string }[];
+}
+
+interface Lifted extends Generated {
+  readonly verdict: 'lifted';
   /** The declarations of the lattice relations. */
   readonly state: readonly string[];
   readonly order: string;
@@ -58,7 +63,7 @@ interface Refused {
 export type Outcome = { readonly class: string } & (
   | Lifted
   | Refused
-  | { readonly verdict: 'single-server'; readonly ir: string }
+  | ({ readonly verdict: 'single-server' } & Generated)
 );
 
 /** Lifts the class in a TypeScript file. The error reports an invalid class or order. */
@@ -73,12 +78,12 @@ export async function lift(
   const hazard = reachableHazard(model);
   if (hazard !== undefined) return err(hazard);
   if (options.singleServer) {
-    const ir = emitSingleServer(model);
+    const { ir, renamed } = generated(emitSingleServer(model));
     invariant(
       loadProgram({ name: '<lifted>', text: ir }).kind === 'ok',
       `the program loads:\n${ir}`,
     );
-    return ok({ class: model.name, verdict: 'single-server', ir });
+    return ok({ class: model.name, verdict: 'single-server', renamed, ir });
   }
   const order: ClassModel['order'] =
     options.order === undefined ? model.order : { text: options.order };
@@ -91,6 +96,11 @@ export async function lift(
       ? lifted.value
       : await explain(model, order !== undefined, lifted.error, solver);
   return ok({ class: model.name, ...outcome });
+}
+
+function generated({ text, channels }: Service): Generated {
+  const all = [...channels].map(([{ name }, channel]) => ({ method: name, channel }));
+  return { renamed: all.filter(({ method, channel }) => method !== channel), ir: text };
 }
 
 /** A design that fits few samples by accident fails its proof, and gets a second try with more. */
@@ -123,7 +133,7 @@ async function attempt(spec: Specification, solver: Solver): Promise<Result<Lift
         state,
         ineffective: await ineffectiveUpdates(solver, spec, design.value),
         proved: proof.value,
-        ir: emitted.text,
+        ...generated(emitted),
       });
     }
     failure = proof.error;

@@ -105,3 +105,14 @@ test.each([
 ])('a large constant does not keep %s from being lifted', async (members) => {
   expect((await lift(members)).out).toMatch(/^A: lifted/);
 });
+
+test.each([
+  ['gossip', []],
+  ['server', ['--single-server']],
+])('the renamed channel of %s is reported', async (method, flags) => {
+  const members = `${method}() { this.n++; }`;
+  expect((await lift(members, ...flags)).out).toContain(`${method} has the channels ${method}2`);
+  const { renamed, ir } = JSON.parse((await lift(members, ...flags, '--json')).out);
+  expect(renamed).toEqual([{ method, channel: `${method}2` }]);
+  expect(ir).toContain(`channel ${method}2(`);
+});

@@ -65,12 +65,16 @@ function details(
   const Next = [
     out === undefined ? 'add --out FILE to save the program' : `optimize sim ${out} --faults all`,
   ];
-  if (outcome.verdict === 'single-server') return { Next };
+  const Renamed = ('renamed' in outcome ? outcome.renamed : []).map(
+    ({ method, channel }) =>
+      `${method} has the channels ${channel} and ${channel}Reply, to avoid a name clash`,
+  );
+  if (outcome.verdict === 'single-server') return { Renamed, Next };
   if (outcome.verdict === 'lifted') {
     const claim = `A replica answers as the class would after the updates that it has seen, ${outcome.order}.`;
     const Proof = [`Z3 proved all ${counted(outcome.proved.length, 'obligation')}`];
     const Warning = outcome.ineffective.map((name) => `${name} never has an effect in this order`);
-    return { Claim: [claim], State: outcome.state, Proof, Warning, Next };
+    return { Claim: [claim], State: outcome.state, Proof, Renamed, Warning, Next };
   }
   const { reason, example, orders } = outcome;
   const first = orders[0]?.order;

@@ -26,14 +26,13 @@ import {
   namesOf,
   requestChannels,
   requestId,
+  type Service,
   shortName,
   signature,
 } from './service.ts';
 
 /** A program, and where to find the parts of its design. */
-export interface Replicated {
-  readonly text: string;
-  readonly channels: ReadonlyMap<Method, string>;
+export interface Replicated extends Service {
   /** By the name of the summary. */
   readonly tables: ReadonlyMap<string, Table>;
   /** For each size, the relation whose facts are counted. */

@@ -18,6 +18,12 @@ export interface Column {
   readonly type: string;
 }
 
+/** A generated program, and the request channel of each method. */
+export interface Service {
+  readonly text: string;
+  readonly channels: ReadonlyMap<Method, string>;
+}
+
 /** The columns that identify a request. A retry repeats them. */
 export const requestId: readonly Column[] = [
   { name: 'c', type: 'client' },

@@ -17,11 +17,12 @@ import {
   namesOf,
   requestChannels,
   requestId,
+  type Service,
   shortName,
   signature,
 } from './service.ts';
 
-export function emitSingleServer(model: ClassModel): string {
+export function emitSingleServer(model: ClassModel): Service {
   const names = new Names(['server', 'waitingCall', 'runningCall']);
   const channels = requestChannels(model, names);
   const relations = new Map(
@@ -104,7 +105,7 @@ export function emitSingleServer(model: ClassModel): string {
       `${fact} :+ ${[fact, ...unchanged].join(', ')}`,
     ];
   });
-  return formatted([
+  const text = formatted([
     `// The class ${model.name} on one server, written by \`optimize lift --single-server\`.`,
     '// Each tick runs one update. Its result is kept, so a retry does not run it again.',
     '',
@@ -117,4 +118,5 @@ export function emitSingleServer(model: ClassModel): string {
     '',
     ...clientInterface(model, channels, 'server', null),
   ]);
+  return { text, channels };
 }
