@@ -116,3 +116,12 @@ test.each([
   expect(renamed).toEqual([{ method, channel: `${method}2` }]);
   expect(ir).toContain(`channel ${method}2(`);
 });
+
+test.each([
+  ['f(s: string) { this.n = s.length; }', 'pass a length'],
+  ['m: Record<string, number> = {};', 'use a `Map<K, V>`'],
+  ['m: { [word: string]: number } = {};', 'use a `Map<K, V>`'],
+  ['m = {}; f(s: string) { this.n = this.m[s]; }', 'use a `Map<K, V>`'],
+])('the help for %s says to %s', async (members, help) => {
+  expect(await lift(members)).toMatchObject({ status: 2, err: expect.stringContaining(help) });
+});

@@ -4,7 +4,7 @@ import { type Expression, int } from '../../ir/expression.ts';
 import { sameExpression } from '../../ir/predicate.ts';
 import { type Cell, type Typed, valueAfter, type Write } from '../model.ts';
 import { binary, FALSE, ite, not, startsWith, TRUE, zeroOf } from '../term.ts';
-import { cellsOf, type Shape, Unsupported } from './shape.ts';
+import { cellsOf, mapHelp, type Shape, Unsupported } from './shape.ts';
 
 /** A location in the state. */
 export interface Place {
@@ -45,12 +45,28 @@ export function isScalar(value: Value): value is Typed {
   return value != null && 'term' in value;
 }
 
-const typeNames = { int: 'a number', bool: 'a boolean', string: 'a string' };
+const typeNames = {
+  int: 'a number',
+  bool: 'a boolean',
+  string: 'a string',
+  record: 'an object',
+  map: 'a set or map',
+  array: 'an array',
+};
+
+const operationHelp = {
+  int: 'numbers have only operators, Math.max, Math.min, Math.abs and Math.floor(a / b)',
+  bool: 'booleans have only logical operators and equality',
+  string: 'strings can only be compared and concatenated; pass a length or a part as a parameter',
+  record: mapHelp,
+  map: 'sets and maps have add, set, get, has, delete, clear and size',
+  array: 'arrays have push, pop and shift, and `length` and `a[i]` can be read',
+};
 
 export function scalar(value: Value, type?: Typed['type']): Typed {
   if (value == null) throw new Undefined(`a value here can be \`${value}\``);
   if (isScalar(value) && (type ?? value.type) === value.type) return value;
-  const found = isScalar(value) ? typeNames[value.type] : 'an object';
+  const found = typeNames[isScalar(value) ? value.type : value.kind];
   const expected = type === undefined ? 'a number, string or boolean' : typeNames[type];
   throw new Unsupported(`expected ${expected}, found ${found}`, 'avoid implicit conversions');
 }
@@ -58,9 +74,10 @@ export function scalar(value: Value, type?: Typed['type']): Typed {
 export function reference(value: Value, kind?: Reference['kind']): Reference {
   if (value == null) throw new Undefined(`an object here can be \`${value}\``);
   if (!isScalar(value) && (kind ?? value.kind) === value.kind) return value;
+  const found = isScalar(value) ? value.type : value.kind;
   throw new Unsupported(
-    'this operation cannot be lifted for a value of this type',
-    'strings can be compared and concatenated; only arrays can be indexed',
+    `this operation cannot be lifted for ${typeNames[found]}`,
+    operationHelp[found],
   );
 }
 

@@ -52,6 +52,9 @@ const scalarKinds = new Map<ts.SyntaxKind, ScalarType>([
   [ts.SyntaxKind.StringLiteral, 'string'],
 ]);
 
+export const mapHelp =
+  'for keys that vary, use a `Map<K, V>` with `get(key)` and `set(key, value)`';
+
 const typeHelp = 'use number, boolean, string, Set<K>, Map<K, V>, an array or an object type';
 
 /** Reads a type, or the type of a `new` expression. `within` holds the enclosing types. */
@@ -67,6 +70,7 @@ export function shapeOf(node: ts.Node, within: readonly ts.Node[] = []): Shape {
   if (ts.isNewExpression(node)) return namedShape(node, node.expression.getText(), of);
   if (ts.isTypeLiteralNode(node) || (ts.isInterfaceDeclaration(node) && !node.heritageClauses)) {
     const fields = node.members.map((member): [string, Shape] => {
+      if (ts.isIndexSignatureDeclaration(member)) throw outside(member, mapHelp);
       if (!ts.isPropertySignature(member) || !member.type) throw outside(member, typeHelp);
       return [nameOf(member.name), optionalIf(member, of(member.type))];
     });
@@ -118,7 +122,7 @@ function namedShape(
   const generic = declarations
     .flatMap((each) => each.typeParameters ?? [])
     .find((each) => each.name.text === name);
-  if (generic === undefined) throw outside(node, typeHelp);
+  if (generic === undefined) throw outside(node, name === 'Record' ? mapHelp : typeHelp);
   return generic.constraint ? of(generic.constraint) : { kind: 'scalar', type: 'string' };
 }
 
