@@ -25,6 +25,7 @@ const obstaclesMax = 10_000;
 const endCosts: Partial<Record<Step['kind'], number>> = {
   lost: 0,
   crashed: 0,
+  failed: 0,
   'in-flight': 1000,
   blocked: 2000,
   timing: 3000,

@@ -104,6 +104,7 @@ function describeSimilar(derivations: Derivations, query: Query): string {
 function describeCause(root: LazyStep): string {
   const { fact, node, note, kind } = causeOf(root, ({ premises }) => premises?.()[0]);
   if (note === undefined) return `The search for a cause reached its limit at ${fact}.`;
-  const place = node === undefined || kind === 'lost' || kind === 'in-flight' ? '' : ` at ${node}`;
+  const place =
+    node === undefined || ['lost', 'in-flight', 'failed'].includes(kind) ? '' : ` at ${node}`;
   return `Likeliest cause: no ${fact}${place} (${note}).`;
 }

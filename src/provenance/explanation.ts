@@ -42,6 +42,8 @@ const obstacles = [
   'in-flight',
   /** A crash erased the fact. */
   'crashed',
+  /** A run-time fault ended the tick that would have read the fact. */
+  'failed',
   /** No client sent the request, or the timer, delay or tick that was needed never came. */
   'no-input',
   /** The program has no way to derive the fact at this node. */

@@ -46,7 +46,7 @@ export function outline({ steps }: Explanation, rowsMax: number, root = 0): read
   const isFull = rowsMax === Infinity;
   const premisesOf = (item: Item): readonly Item[] => {
     const { premises, kind } = at(steps, item.step);
-    if (!isFull && item !== top && (kind === 'lost' || kind === 'in-flight')) return [];
+    if (!isFull && item !== top && ['lost', 'in-flight', 'failed'].includes(kind)) return [];
     const all = premises.flatMap((each) => itemsOf(steps, each, []));
     const unique = [...new Map(all.map((each) => [each.step, each])).values()];
     return isFull ? unique : withDistinctCauses(steps, unique);

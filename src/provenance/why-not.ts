@@ -14,16 +14,9 @@ import { printLiteral } from '../ir/print/clause.ts';
 import { channelNamed, roleNamed } from '../ir/schema.ts';
 import type { LoggedMessage } from '../sim/input-log.ts';
 import { type Obstacle, rankCauses } from './causes.ts';
+import { canReach, extendedBy, towards, type Wanted, wantedInputs } from './contributions.ts';
 import type { LazyStep } from './explanation.ts';
-import {
-  extensions,
-  firings,
-  fromHead,
-  headRow,
-  printBound,
-  propagate,
-  type Valuation,
-} from './join.ts';
+import { extensions, firings, fromHead, headRow, printBound, type Valuation } from './join.ts';
 import { printPattern, type Row, specificity } from './pattern.ts';
 import type { Query } from './query.ts';
 import type { AtomLiteral, ReplayedNode, ReplayedRun } from './replay.ts';
@@ -60,14 +53,32 @@ interface Attempt {
 
 type Finding = Omit<Obstacle, 'fact'>;
 
+/** A search among the events up to a deadline. Nothing later can have kept a premise from holding. */
 class Search {
   readonly #why: Derivations;
   readonly #run: ReplayedRun;
-  readonly #goals = new Map<string, Obstacle>();
+  readonly #goals: Map<string, Obstacle>;
+  /** In simulated microseconds. */
+  readonly #deadline: number;
 
-  constructor(why: Derivations) {
+  constructor(why: Derivations, deadline = Infinity, goals = new Map<string, Obstacle>()) {
     this.#why = why;
     this.#run = why.run;
+    this.#deadline = deadline;
+    this.#goals = goals;
+  }
+
+  /** Returns the search for a premise that was needed in the ticks, or with null at any time. */
+  #until(node: ReplayedNode, needed: Ticks | null): Search {
+    if (needed === null) return this;
+    const deadline = Math.min(this.#deadline, at(node.log.ticks, lastOf(needed)).at);
+    return new Search(this.#why, deadline, this.#goals);
+  }
+
+  /** Returns the ticks of a node up to the deadline. */
+  #inTime(node: ReplayedNode): Ticks {
+    const last = node.log.ticks.findLastIndex((tick) => tick.at <= this.#deadline);
+    return [{ from: 0, to: Math.max(0, last) }];
   }
 
   /** Explains why a node, or with null every node, read no matching message. */
@@ -79,8 +90,18 @@ class Search {
     return this.#goal({ fact, isVague: specificity(row, columns) === 0 }, () => {
       const losses = this.#losses(name, row, to);
       if (losses.length > 0) return losses;
+      const late = run.messages(name, row).find((each) => each.to === to);
+      if (late !== undefined && this.#deadline < Infinity) {
+        const note = `${late.from} sent it at ${printTime(late.at)}, too late for the tick at ${printTime(this.#deadline)}`;
+        return [{ kind: 'timing', fact, note, evidence: () => [this.#why.sent(late)] }];
+      }
       const [other] = run.messages(name, row);
       if (roleNamed(program, from)?.external) {
+        if (program.workload === null) {
+          const note =
+            'the program has no workload, so clients send nothing; add a `workload` block';
+          return [{ kind: 'no-input', fact, note }];
+        }
         if (other === undefined) return [{ kind: 'no-input', fact, note: 'no client sent it' }];
         return [
           { kind: 'underivable', fact, note: `${other.from} sent it to ${other.to} instead` },
@@ -100,19 +121,19 @@ class Search {
     });
   }
 
-  /** Explains why a slot held no matching fact in any tick. */
-  never(node: ReplayedNode, slot: number, row: Row): Obstacle {
+  /** Explains why a slot held no matching fact in any tick. A clause read it in the `needed` ticks. */
+  never(node: ReplayedNode, slot: number, row: Row, needed: Ticks | null = null): Obstacle {
     const kind = node.kindOf(slot);
     if (kind === 'channel') return this.unread(at(node.layout.names, slot), row, node.name);
     const about = { fact: node.print(slot, row), node: node.name };
     const isVague = specificity(row, at(node.layout.columns, slot)) === 0;
-    return this.#goal({ ...about, isVague }, () => {
+    return this.#goal({ ...about, ...(needed && node.at(lastOf(needed))), isVague }, () => {
       if (node.log.ticks.length === 0)
         return [{ kind: 'no-input', ...about, note: 'its first tick failed' }];
       if (kind === 'timer') return [{ kind: 'no-input', ...about, note: 'the timer never fired' }];
       if (kind === 'static' || kind === 'member')
         return [{ kind: 'underivable', ...about, note: 'the table has no such row' }];
-      if (kind === 'relation') return this.#underived(node, slot, row, node.always);
+      if (kind === 'relation') return this.#underived(node, slot, row, this.#inTime(node), needed);
       const source = node.sourceOf(slot);
       const entry = at(node.timelines, source).find(row, node.always).at(-1);
       if (entry === undefined)
@@ -137,7 +158,7 @@ class Search {
     about: Pick<Obstacle, 'fact' | 'node' | 'tick' | 'isVague'>,
     find: () => readonly Obstacle[],
   ): Obstacle {
-    const key = `${about.node} ${about.tick} ${about.fact}`;
+    const key = `${this.#deadline} ${about.node} ${about.tick} ${about.fact}`;
     const causes = (): readonly Obstacle[] => {
       const found = find();
       return found.length > 0
@@ -154,9 +175,15 @@ class Search {
   }
 
   /** Tries each clause of a relation that held no matching fact in the ticks. */
-  #underived(node: ReplayedNode, slot: number, row: Row, ticks: Ticks): readonly Obstacle[] {
+  #underived(
+    node: ReplayedNode,
+    slot: number,
+    row: Row,
+    ticks: Ticks,
+    needed: Ticks | null,
+  ): readonly Obstacle[] {
     const fact = node.print(slot, row);
-    const before = ticks === node.always ? ticks : only(lastOf(ticks) - 1);
+    const before = ticks !== needed ? ticks : only(lastOf(ticks) - 1);
     const next =
       lastOf(before) < 0
         ? []
@@ -168,22 +195,35 @@ class Search {
       ...next.flatMap((clause) => this.#attempt({ node, clause, row, fact }, before)),
     ];
     const key = node.keyOf(slot, row);
-    const other = at(node.timelines, slot).find(key, ticks).at(-1);
+    const timeline = at(node.timelines, slot);
+    const other = timeline.find(key, needed === null ? ticks : only(lastOf(needed))).at(-1);
     if (other === undefined) return causes;
-    const tick = lastOf(intersection(other.ticks, ticks));
+    const tick = lastOf(needed ?? intersection(other.ticks, ticks));
+    const deeper = (): readonly Obstacle[] => {
+      // No further input takes back what the lattice had merged before it was first read.
+      const held =
+        needed === null
+          ? []
+          : timeline.find(key, only(at(needed, 0).from)).map((each) => each.fact);
+      const lost = this.#lostInputs(node, towards(node, slot, row, held));
+      if (lost.length > 0) return [...lost, ...causes];
+      const isPast = held.length > 0 && held.every((each) => !canReach(node, slot, row, [each]));
+      const areLossesAbsorbed = this.#lostInputs(node, towards(node, slot, row, [])).length > 0;
+      return isPast || areLossesAbsorbed ? [] : causes;
+    };
     return [
       {
         kind: 'differs',
         fact,
         ...node.at(tick),
         note: `the lattice had merged to ${node.print(slot, other.fact)}`,
-        causes: () => [...this.#lostInputs(node, slot, key), ...causes],
+        causes: deeper,
         evidence: () => [this.#why.held(node, slot, other.fact, tick)],
       },
     ];
   }
 
-  #attempt(attempt: Attempt, ticks: Ticks = attempt.node.always): readonly Obstacle[] {
+  #attempt(attempt: Attempt, ticks: Ticks = this.#inTime(attempt.node)): readonly Obstacle[] {
     const { node, clause, row, fact } = attempt;
     const start = fromHead(node, clause, row, ticks);
     if (start === null || node.log.ticks.length === 0) return [];
@@ -212,7 +252,7 @@ class Search {
     if (firings(node, clause, row, tick).length > 0) {
       if (clause.kind === 'send')
         return { kind: 'no-input', ...node.at(tick), note: 'the tick that derived it failed' };
-      return clause.kind === 'next' ? interruption(node, tick) : null;
+      return clause.kind === 'next' ? interruption(node, tick, this.#deadline) : null;
     }
     const group = node.unifier.rowOf(headRow(clause.head), solution.bindings);
     const others = firings(node, clause, group, tick).map(({ fact }) =>
@@ -250,8 +290,24 @@ class Search {
     const entries = similar.filter(({ fact }) =>
       node.unifier.unify(failed.atom.args, fact, new Map(bindings)),
     );
+    const read = neededIn(node, valuation, failed);
+    const search = this.#until(node, read);
+    const isChannel = node.kindOf(slot) === 'channel';
+    const helps = (candidate: Row): boolean =>
+      extendedBy(node, valuation, failed, candidate) !== null;
+    const lost = (): readonly Obstacle[] =>
+      search.#losses(at(node.layout.names, slot), row, node.name, helps);
+    if (isChannel && similar.length === 0) {
+      const sent = this.#run.messages(at(node.layout.names, slot), row);
+      if (sent.some(({ to, fact }) => to === node.name && !helps(fact)))
+        return {
+          kind: 'condition',
+          note: `no ${node.print(slot, row)} arrived that satisfies the clause`,
+          causes: lost,
+        };
+    }
     if (similar.length === 0)
-      return { kind: 'premise', causes: () => [this.never(node, slot, row)] };
+      return { kind: 'premise', causes: () => [search.never(node, slot, row, read)] };
     if (entries.length === 0) {
       // A pattern cannot say that two columns are equal, so one instance stands for all.
       const instance = new Map(bindings);
@@ -259,7 +315,9 @@ class Search {
       node.unifier.unify(failed.atom.args, fact, instance);
       const exact = node.unifier.rowOf(failed.atom.args, instance);
       const causes =
-        timeline.find(exact, node.always).length === 0 ? [this.never(node, slot, exact)] : [];
+        timeline.find(exact, node.always).length === 0
+          ? [search.never(node, slot, exact, read)]
+          : [];
       return {
         kind: 'condition',
         note: `no fact has the form ${printLiteral(failed)}`,
@@ -269,24 +327,27 @@ class Search {
     const { fact, from, to } = nearest(entries, tick);
     const others = matched.filter((each) => !['member', 'static'].includes(node.kindOf(each.slot)));
     const during = printTicks(at(ticks, ticks.length - 1).from, tick);
+    const never =
+      this.#deadline === Infinity ? 'never' : `up to ${printTime(this.#deadline)} never`;
     const needed =
       others.length === 0
         ? `not in ${during}`
-        : `never together with ${others.map((each) => node.print(each.slot, each.fact)).join(' and ')} (${during})`;
+        : `${never} together with ${others.map((each) => node.print(each.slot, each.fact)).join(' and ')} (${during})`;
     return {
       kind: 'timing',
       ...node.at(tick),
       note: `${node.print(slot, fact)} held in ${printTicks(from, to)}, but ${needed}`,
-      causes: () => this.#notThen(node, slot, row, tick),
+      causes: () => (isChannel ? lost() : search.#notThen(node, slot, row, tick)),
       evidence: () => [this.#why.held(node, slot, fact, from)],
     };
   }
 
   #falseCondition(
     node: ReplayedNode,
-    { bindings, matched, ticks }: Valuation,
+    valuation: Valuation,
     failed: Exclude<Literal, AtomLiteral>,
   ): Finding {
+    const { bindings, matched, ticks } = valuation;
     const instance =
       failed.kind === 'condition'
         ? printBound(failed.expression, bindings)
@@ -308,8 +369,16 @@ class Search {
         const folds = node
           .clausesOf(slot, 'now')
           .filter(({ head }) => head.args.some(({ kind }) => kind === 'aggregate'));
-        if (folds.length === 0) return this.#lostInputs(node, slot, row);
-        return folds.flatMap((clause) => this.#missingRows(node, clause, fact, tick));
+        const search = this.#until(node, neededIn(node, valuation, literal));
+        if (folds.length > 0)
+          return folds.flatMap((clause) => search.#missingRows(node, clause, fact, tick));
+        const own = variablesIn([literal]);
+        const helps = (candidate: Row): boolean => {
+          const others = new Map([...bindings].filter(([name]) => !own.includes(name)));
+          const retry = { ...valuation, bindings: others, rest: [failed] };
+          return extendedBy(node, retry, literal, candidate) !== null;
+        };
+        return search.#lostInputs(node, { slot, row, helps });
       });
     const evidence = (): readonly LazyStep[] =>
       blamed.map(({ slot, fact }) => this.#why.held(node, slot, fact, tick));
@@ -319,18 +388,18 @@ class Search {
   /** Explains why a slot that held a matching fact in some tick held none in this one. */
   #notThen(node: ReplayedNode, slot: number, row: Row, tick: number): readonly Obstacle[] {
     const { fact, to } = nearest(at(node.timelines, slot).find(row, node.always), tick);
-    if (node.kindOf(slot) === 'channel')
-      return this.#losses(at(node.layout.names, slot), row, node.name);
     if (to > tick || node.kindOf(slot) !== 'relation' || node.code.isEvent[slot]) return [];
     const about = { fact: node.print(slot, row), ...node.at(tick) };
     const dropped = this.#dropped(node, slot, fact, to);
-    const causes = dropped.length > 0 ? dropped : this.#underived(node, slot, row, only(tick));
+    const then = only(tick);
+    const causes = dropped.length > 0 ? dropped : this.#underived(node, slot, row, then, then);
     return causes.length === 0 ? [] : [this.#goal(about, () => causes)];
   }
 
   /** Explains why a fact was not carried beyond a tick. */
   #dropped(node: ReplayedNode, slot: number, row: Fact, tick: number): readonly Obstacle[] {
     const fact = node.print(slot, row);
+    if (tick > lastOf(this.#inTime(node))) return [];
     const keepers = node
       .clausesOf(slot, 'next')
       .filter((clause) => presentAtoms(clause, clause.head.relation).length > 0);
@@ -367,11 +436,11 @@ class Search {
     );
     if (voter === undefined) {
       return atoms.flatMap((each) =>
-        this.#lostInputs(
-          node,
-          node.slotOf(each),
-          node.unifier.rowOf(each.atom.args, start.bindings),
-        ),
+        this.#lostInputs(node, {
+          slot: node.slotOf(each),
+          row: node.unifier.rowOf(each.atom.args, start.bindings),
+          helps: () => true,
+        }),
       );
     }
     return Array.from({ length: this.#run.topology.members(voter.role) }).flatMap((_, member) => {
@@ -388,52 +457,39 @@ class Search {
   }
 
   /** Lists the unread messages from which the node's clauses might have derived a matching fact. */
-  #lostInputs(
-    node: ReplayedNode,
-    slot: number,
-    row: Row,
-    seen: Set<number> = new Set(),
-  ): readonly Obstacle[] {
-    if (seen.has(slot)) return [];
-    seen.add(slot);
-    if (node.kindOf(slot) === 'channel') {
-      return this.#losses(at(node.layout.names, slot), row, node.name).map((each) => ({
+  #lostInputs(node: ReplayedNode, wanted: Wanted): readonly Obstacle[] {
+    const losses = wantedInputs(node, wanted).flatMap(({ slot, row, helps }) =>
+      this.#losses(at(node.layout.names, slot), row, node.name, helps).map((each) => ({
         ...each,
         isVague: specificity(row, at(node.layout.columns, slot)) === 0,
-      }));
-    }
-    return [...node.clausesOf(slot, 'now'), ...node.clausesOf(slot, 'next')].flatMap((clause) => {
-      const start = fromHead(node, clause, node.keyOf(slot, row), node.always);
-      const known = start && propagate(node, start);
-      if (known === null || known.failed !== undefined) return [];
-      return clause.body.flatMap((each) =>
-        'atom' in each && each.kind !== 'negated'
-          ? this.#lostInputs(
-              node,
-              node.sourceOf(node.slotOf(each)),
-              node.unifier.rowOf(each.atom.args, known.bindings),
-              seen,
-            )
-          : [],
-      );
-    });
+      })),
+    );
+    return [...groupBy(losses, ({ fact }) => fact).values()].map((same) => at(same, 0));
   }
 
   /** Lists the matching messages of which the receiver read no copy and no retransmission. */
-  #losses(channel: string, row: Row, to: string | null): readonly Obstacle[] {
+  #losses(
+    channel: string,
+    row: Row,
+    to: string | null,
+    helps: Wanted['helps'] = () => true,
+  ): readonly Obstacle[] {
     const sent = this.#run.messages(channel, row).filter((each) => to === null || each.to === to);
     return [...groupBy(sent, (each) => keyOfFact([each.to, each.fact])).values()]
       .filter((copies) => copies.every(({ reads }) => reads.length === 0))
+      .map((copies) => copies.filter((each) => (each.loss ?? each).at <= this.#deadline))
+      .filter(([first]) => first !== undefined && helps(first.fact))
       .slice(0, messagesMax)
       .map((copies) => {
-        const last = at(copies, copies.length - 1);
+        const failed = copies.find(({ loss }) => loss?.reason === 'failed');
+        const last = failed ?? at(copies, copies.length - 1);
         const { from, origin, loss } = last;
         const earlier =
-          copies.length === 1
+          failed || copies.length === 1
             ? ''
             : `; ${counted(copies.length - 1, 'earlier attempt')} did not arrive either`;
         return {
-          kind: loss === null ? 'in-flight' : 'lost',
+          kind: failed ? 'failed' : loss === null ? 'in-flight' : 'lost',
           fact: this.#run.printMessage(channel, last.fact, last.to),
           node: from,
           atMs: last.at / 1000,
@@ -462,6 +518,38 @@ function closest(node: ReplayedNode, start: Valuation): Valuation {
   return defined(best, 'a join has a solution or a dead end');
 }
 
+/**
+ * Returns the ticks in which the rest of a body could have used a premise, or null if it still could
+ * when the run ended. Timers fire again, so they set no bound.
+ */
+function neededIn(
+  node: ReplayedNode,
+  { bindings, matched, rest, ticks }: Valuation,
+  premise: Literal,
+): Ticks | null {
+  const hasEnded = matched.some(
+    ({ literal, slot, fact }) =>
+      literal !== premise &&
+      node.kindOf(slot) !== 'timer' &&
+      (node.code.isEvent[slot] ||
+        lastOf(at(node.timelines, slot).ticksOf(fact)) < lastOf(node.always)),
+  );
+  if (hasEnded) return ticks;
+  // The join may have stopped before it reached the triggering event.
+  for (const literal of rest) {
+    if (literal === premise || literal.kind !== 'atom') continue;
+    const slot = node.slotOf(literal);
+    const row = node.unifier.rowOf(literal.atom.args, bindings);
+    if (!node.code.isEvent[slot] || specificity(row, at(node.layout.columns, slot)) === 0) continue;
+    const events = at(node.timelines, slot)
+      .find(row, ticks)
+      .flatMap((each) => intersection(each.ticks, ticks))
+      .sort((a, b) => a.to - b.to);
+    if (events.length > 0) return [{ from: at(events, 0).from, to: lastOf(events) }];
+  }
+  return null;
+}
+
 /** Returns the last interval before a tick, or else the first after it. */
 function nearest(
   entries: readonly Entry[],
@@ -475,13 +563,26 @@ function nearest(
 }
 
 /** Returns what kept the next tick from following this one, or null. */
-function interruption(node: ReplayedNode, tick: number): Finding | null {
+function interruption(node: ReplayedNode, tick: number, deadline: number): Finding | null {
   const crash = node.log.crashes.find(({ before }) => before === tick + 1);
+  if (crash !== undefined && crash.at > deadline)
+    return {
+      kind: 'timing',
+      ...node.at(tick),
+      note: `the process took no further tick by ${printTime(deadline)}`,
+    };
   if (crash !== undefined)
     return {
       kind: 'crashed',
       ...node.at(tick),
       note: `it was not on disk when ${node.name} crashed at ${printTime(crash.at)}`,
+    };
+  const { fault } = node.log;
+  if (fault !== undefined && tick === lastOf(node.always))
+    return {
+      kind: 'failed',
+      ...node.at(tick),
+      note: `${node.name} failed after this tick: ${fault}`,
     };
   return tick === lastOf(node.always)
     ? { kind: 'no-input', ...node.at(tick), note: 'the process took no further tick' }
@@ -490,6 +591,7 @@ function interruption(node: ReplayedNode, tick: number): Finding | null {
 
 function fateOf({ loss, to }: LoggedMessage): string {
   if (loss === null) return 'it was still in flight when the run ended';
+  if (loss.reason === 'failed') return `${to} failed while processing it: ${loss.fault}`;
   return {
     network: 'the network lost it',
     partition: 'it was lost in a network partition',

@@ -18,6 +18,8 @@ export interface ProcessLog {
     readonly before: number;
     readonly lastFlush: 'kept' | 'lost';
   }[];
+  /** The message of the run-time fault that ended the process. */
+  fault?: string;
 }
 
 export interface LoggedMessage {
@@ -35,7 +37,10 @@ export interface LoggedMessage {
   /** One entry for each copy that was read. Clients have no ticks. */
   readonly reads: { readonly at: number; readonly tick?: number }[];
   /** What became of the last copy that was not read. `unread` means a crash emptied the inbox. */
-  loss: { readonly at: number; readonly reason: LossReason | 'unread' } | null;
+  loss:
+    | { readonly at: number; readonly reason: LossReason | 'unread' }
+    | { readonly at: number; readonly reason: 'failed'; readonly fault: string }
+    | null;
 }
 
 export class InputLog {
@@ -64,6 +69,15 @@ export class InputLog {
     const log = this.processes.get(node);
     log?.crashes.push({ at: now, before: log.ticks.length, lastFlush });
     for (const message of this.#inbox(node).splice(0)) message.loss = { at: now, reason: 'unread' };
+  }
+
+  /** Records a run-time fault. `inputs` started the reaction that failed. */
+  fail(node: string, now: number, inputs: readonly NodeInput[], fault: string): void {
+    const log = this.processes.get(node);
+    if (log !== undefined) log.fault = fault;
+    if (!inputs.some(({ kind }) => kind === 'message')) return;
+    for (const message of this.#inbox(node).splice(0))
+      message.loss = { at: now, reason: 'failed', fault };
   }
 
   add(event: TraceEvent): void {

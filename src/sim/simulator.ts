@@ -263,8 +263,13 @@ export class Simulator {
   #run(index: number, inputs: readonly NodeInput[]): void {
     const reaction = this.#react(index, inputs, null);
     this.#chainTicks += Math.max(0, reaction.ticks - shortChainTicks);
-    if (reaction.fault !== null) this.#fault = reaction.fault;
+    if (reaction.fault !== null) this.#fail(index, inputs, reaction.fault);
     else this.#armExpiries(index, reaction.armed);
+  }
+
+  #fail(index: number, inputs: readonly NodeInput[], fault: RuntimeFault): void {
+    this.#fault = fault;
+    this.#observer.log?.fail(this.cluster.process(index).name, this.now, inputs, fault.message);
   }
 
   /** Ticks the process. The observer sees each tick before the messages that it sends. */
@@ -499,7 +504,7 @@ export class Simulator {
     const machine = this.cluster.machine(index);
     const dryRun = this.cluster.react(index, batch, { ticksMax: null, onTick: () => undefined });
     if (dryRun.fault !== null) {
-      this.#fault = dryRun.fault;
+      this.#fail(index, batch, dryRun.fault);
       return null;
     }
     const last = this.#prng.below(dryRun.ticks);

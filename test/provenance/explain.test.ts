@@ -147,6 +147,27 @@ describe('why not', () => {
     ],
     ['r(count<x>) :- seen(x)', 'r(9)', /the aggregate was 6/],
     ['relation r(x: min<int>) r(x) :- seen(x)', 'r(4)', /merged to r\(\d\)/],
+    [
+      'relation m(x: max<int>) m(x) :- seen(x) r(i, x) :- go(_, i), m(x)',
+      'r(2, 9)',
+      /merged to m\(2\)/,
+    ],
+    [
+      'relation m(x: max<int>) m(x) :+ seen(x) r(i, x) :- go(_, i), m(x)',
+      'r(2, 9)',
+      /merged to m\(1\)/,
+    ],
+    [
+      'relation m(k: int, x: max<int>) m(0, x) :- seen(x) r(i, k, x) :- go(_, i), m(k, x)',
+      'r(2, 0, 9)',
+      /merged to m\(0, 2\)/,
+    ],
+    ['r(10 / (x - 2)) :- go(_, x)', 'ok(2)', /server failed while processing it: division by zero/],
+    [
+      'a(x) :+ go(_, x) r(10 / (x - 2)) :- a(x)',
+      'a(2)',
+      /failed after this tick: division by zero/,
+    ],
     ['timer t every 1000000 r() :- t()', 'r', /the timer never fired/],
     ['r(x) :- after 1000000 since seen(x)', 'r(2)', /before its delay ended/],
     ['r(x, x * x) :- seen(x)', 'r(3, 8)', /but r\(3, 9\) did/],
@@ -154,6 +175,43 @@ describe('why not', () => {
     ['init r(0) r(x + 1) :+ r(x), x < 3', 'r(-5)', /reached its limit/],
   ])('%s', async (clauses, fact, summary) => {
     expect(ask(await serve(`${seen} ${clauses}`), fact).summary).toMatch(summary);
+  });
+
+  test('a program without a workload is told to add one', async () => {
+    const text = shippedSource('voting').text.replace(/^workload \{[^}]*\}/m, '');
+    expect(ask(await watch(checkedOf(text)), 'reply').summary).toMatch(
+      /no workload.*add a `workload`/,
+    );
+  });
+
+  test('a loss is blamed only if it precedes the read and can yield the fact, seed 0', async () => {
+    const run = await serve(
+      `relation top(x: max<(int, int)>) relation all(s: set<int>)
+      old(x) :+ go(_, x) persist old first(x) :- go(_, x), !old(x)
+      echo@me(x) :~ first(x)
+      top((x, x * 2)) :- echo(x) persist top
+      all({x}) :- echo(x) persist all
+      got(x) :- echo(x) persist got
+      has(i, x) :- first(i), got(x)
+      latest(i, x.1) :- first(i), top(x)
+      huge(i) :- first(i), top(x), x.0 > 1000`,
+      { faults: ['loss'], rates: harshFaultRates, commands: 40 },
+      'channel echo(x: int): server -> server',
+    );
+    const blamed = (fact: string) => factsOf(ask(run, fact), 'lost');
+    const ids = Array.from({ length: 30 }, (_, id) => id + 3);
+    const lost = ids.filter((id) => ask(run, `got(${id})`).matches === 0);
+    expect(lost).not.toEqual([]);
+    for (const id of lost) {
+      const echo = `echo@server(${id})`;
+      expect(blamed(`has(39, ${id})`)).toEqual([echo]);
+      expect(blamed(`latest(${id + 1}, ${id * 2})`)).toContain(echo);
+      expect(ask(run, `has(1, ${id})`).summary).toMatch(/too late for the tick/);
+      expect(blamed(`latest(1, ${id * 2})`)).toEqual([]);
+      expect(blamed(`latest(39, ${id * 2})`)).toEqual([]);
+    }
+    for (const fact of ['latest(39, 7)', 'all({99})', 'huge(39)'])
+      expect(blamed(fact), fact).toEqual([]);
   });
 
   test('a crash erases a volatile fact', async () => {
