@@ -318,6 +318,7 @@ function candidateFinder(
       );
     };
     const rules = exclusions.rulesLeft(request.rules);
+    // A search with two replicas shows whether the pass applies, and so whether to try other numbers.
     const twice = staleStores(input.program).length > 0 ? await bestWith(rules, 2) : null;
     const steps = twice?.kind === 'ok' ? twice.value.saturated.normalized.steps : [];
     if (!steps.some(({ rule }) => replicates(rule))) return withBestPasses(rules, 2);

@@ -10,7 +10,7 @@ import { freshName } from '../ir/names.ts';
 import type { Replacement } from '../plan/document.ts';
 import type { ChannelItem, Statement, TimerStatement } from '../syntax/ast.ts';
 import type { Checked } from '../syntax/load.ts';
-import { parse } from '../syntax/parse/parser.ts';
+import { faultFlags, parse } from '../syntax/parse/parser.ts';
 
 export interface Edit {
   /** Equal edits have equal ids. */
@@ -47,7 +47,7 @@ export function flagWord(
   );
   if (flag === 'ordered' || flag === 'bag') return words.find(({ name }) => name === flag);
   if (words.some(({ name }) => name === flag)) return undefined;
-  return words.find(({ name }) => ['reliable', 'lossy', 'duplicating'].includes(name));
+  return words.find(({ name }) => faultFlags.has(name));
 }
 
 /** Gives up one guarantee of a channel, and keeps the others. */

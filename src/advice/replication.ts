@@ -4,6 +4,7 @@ import { at } from '../base/assert.ts';
 import type { Channel, Program } from '../ir/program.ts';
 import { roleNamed } from '../ir/schema.ts';
 import { isStale, storesOf } from '../ir/stale.ts';
+import { hasLattice } from '../ir/type.ts';
 import { applyReplacements } from '../plan/changes.ts';
 import type { BlockedRewrite, UncheckedPlan } from '../plan/document.ts';
 import { channelSpan, staleFlags } from './edits.ts';
@@ -78,12 +79,13 @@ function rejectionsIn({ declined }: UncheckedPlan): readonly string[] {
 
 /** Returns the outputs of the stores that are declared stale, or could be and have lattice columns. */
 function latticeReads(program: Program): readonly Channel[] {
-  const hasLattice = ({ columns }: Pick<Channel, 'columns'>): boolean =>
-    columns.some(({ type }) => type.kind === 'lattice');
   const relations = program.roles.flatMap((role) => role.relations);
-  if (!relations.some(hasLattice) && !program.channels.some(isStale)) return [];
+  if (!relations.some(({ columns }) => hasLattice(columns)) && !program.channels.some(isStale))
+    return [];
   return storesOf(program)
-    .filter(({ state, reads }) => state.some(hasLattice) || reads.some(isStale))
+    .filter(
+      ({ state, reads }) => state.some(({ columns }) => hasLattice(columns)) || reads.some(isStale),
+    )
     .filter(
       ({ obstacle, reads }) =>
         obstacle === null && reads.every(({ to }) => roleNamed(program, to)?.external),

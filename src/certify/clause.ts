@@ -6,7 +6,7 @@
 
 import { at, defined } from '../base/assert.ts';
 import { memoized } from '../base/memoized.ts';
-import { type Atom, type Clause, type Literal, widthOf } from '../ir/clause.ts';
+import { type Atom, type Clause, expressionsIn, type Literal, widthOf } from '../ir/clause.ts';
 import { constantIn } from '../ir/constant.ts';
 import {
   type Expression,
@@ -225,7 +225,7 @@ class Body {
 
   /** States that a valuation falsifies no literal and leaves a literal or a value undefined. */
   faults(values: readonly Expression[]): Formula {
-    const operands = [...this.#literals.flatMap(operandsOf), ...values];
+    const operands = [...this.#literals.flatMap(expressionsIn), ...values];
     return this.#solution(new Map(), (valuation) => {
       const isUndefined = (of: Expression): Formula => this.isUndefined(of, valuation);
       const fails = smt.or(operands.map(isUndefined));
@@ -297,7 +297,7 @@ class Body {
     isUndefined: (of: Expression) => Formula,
   ): Formula {
     if (literal.kind === 'bind') return smt.truth;
-    const unknown = operandsOf(literal).map(isUndefined);
+    const unknown = expressionsIn(literal).map(isUndefined);
     if (literal.kind === 'condition') {
       return smt.or([...unknown, coerce(this.term(literal.expression, valuation), boolSort)]);
     }
@@ -326,11 +326,6 @@ class Body {
     };
     return some(sorts, (any) => facts(args.map((arg, index) => column(arg, at(any, index)))));
   }
-}
-
-function operandsOf(literal: Literal): readonly Expression[] {
-  if (literal.kind === 'bind') return [literal.value];
-  return literal.kind === 'condition' ? [literal.expression] : literal.atom.args;
 }
 
 /** States that an integer term is a value of the language's `int`. */

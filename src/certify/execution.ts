@@ -10,6 +10,7 @@ import { at, defined } from '../base/assert.ts';
 import { reachable } from '../base/graph.ts';
 import { type Clause, namesReadBy } from '../ir/clause.ts';
 import type { Program, Role } from '../ir/program.ts';
+import { hasLattice } from '../ir/type.ts';
 import { less, uninterpreted } from '../prove/encode/sorts.ts';
 import * as smt from '../smt/build.ts';
 import type { Formula, Term } from '../smt/formula.ts';
@@ -17,7 +18,7 @@ import { intSort, type Sort } from '../smt/sort.ts';
 import { type Aggregation, headSorts, type Source } from './clause.ts';
 import { all, arbitrary, type Fact, type FactSet, hasSorts, some } from './logic.ts';
 import { demand, type Proof } from './proof.ts';
-import { clausesOf, type Derivation, hasLattice, relationNamed, Tick } from './tick.ts';
+import { clausesOf, type Derivation, relationNamed, Tick } from './tick.ts';
 
 export const nothing: FactSet = () => smt.falsity;
 

@@ -7,6 +7,7 @@
 import { at } from '../base/assert.ts';
 import { namesReadBy } from '../ir/clause.ts';
 import type { Channel, Role } from '../ir/program.ts';
+import { hasLattice } from '../ir/type.ts';
 import { and, equal, equalAll, falsity, iff, implies, not, or } from '../smt/build.ts';
 import type { Formula } from '../smt/formula.ts';
 import { isAggregating, messageSorts } from './clause.ts';
@@ -23,15 +24,7 @@ import { all, arbitrary, type Fact, type FactSet, some, sortsOf } from './logic.
 import { mayDerive, product, relatedTicks, sameState } from './product.ts';
 import { covered, demand } from './proof.ts';
 import { type Accounted, addedChannels, cutOf, oldChannel, type Step } from './rewrite.ts';
-import {
-  arbitraryTick,
-  clausesOf,
-  type Derivation,
-  hasLattice,
-  sentBy,
-  Tick,
-  union,
-} from './tick.ts';
+import { arbitraryTick, clausesOf, type Derivation, sentBy, Tick, union } from './tick.ts';
 
 const NAMED_CLAUSES_MAX = 40;
 

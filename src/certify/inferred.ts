@@ -13,6 +13,7 @@ import { keyColumn, keyExpression } from '../ir/partition-key.ts';
 import { printExpression } from '../ir/print/expression.ts';
 import type { Channel, Program, Role } from '../ir/program.ts';
 import { channelNamed, roleNamed } from '../ir/schema.ts';
+import { hasLattice } from '../ir/type.ts';
 import { coerce } from '../prove/encode/sorts.ts';
 import { and, equal, implies, variable } from '../smt/build.ts';
 import type { Formula } from '../smt/formula.ts';
@@ -24,7 +25,6 @@ import {
   arbitraryTick,
   declaredText,
   determines,
-  hasLattice,
   isRead,
   relationNamed,
   type Tick,

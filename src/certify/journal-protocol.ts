@@ -6,6 +6,7 @@
 import { at } from '../base/assert.ts';
 import type { Role } from '../ir/program.ts';
 import { channelNamed } from '../ir/schema.ts';
+import { hasLattice } from '../ir/type.ts';
 import * as smt from '../smt/build.ts';
 import type { Formula, Term } from '../smt/formula.ts';
 import { intSort, type Sort, sortKey } from '../smt/sort.ts';
@@ -14,7 +15,7 @@ import { Execution, subsetLemma } from './execution.ts';
 import { all, arbitrary, type FactSet, hasSorts, some } from './logic.ts';
 import { covered, demand } from './proof.ts';
 import type { Step } from './rewrite.ts';
-import { clausesOf, hasLattice, relationNamed, sentBy } from './tick.ts';
+import { clausesOf, relationNamed, sentBy } from './tick.ts';
 import type { JournalNames } from './witness.ts';
 
 const { and, atMost, equal, iff, implies, integer, less, not, or } = smt;

@@ -14,6 +14,7 @@ import { type Expression, substitute } from '../ir/expression.ts';
 import { printClause } from '../ir/print/clause.ts';
 import type { Channel, Program, Role } from '../ir/program.ts';
 import { inboundChannels } from '../ir/schema.ts';
+import { hasLattice } from '../ir/type.ts';
 import { and, implies, not, or, truth } from '../smt/build.ts';
 import { Aggregates, AggregatingTick } from './aggregates.ts';
 import { headSorts, isAggregating } from './clause.ts';
@@ -26,7 +27,6 @@ import { unwatched } from './thinning.ts';
 import {
   arbitraryTick,
   clausesOf,
-  hasLattice,
   isRead,
   relationNamed,
   type Tick,

@@ -13,6 +13,7 @@ import { isConstant } from '../ir/predicate.ts';
 import { printClause } from '../ir/print/clause.ts';
 import type { Channel, Role } from '../ir/program.ts';
 import { baseRole, channelNamed, roleNamed } from '../ir/schema.ts';
+import { hasLattice } from '../ir/type.ts';
 import { coerce } from '../prove/encode/sorts.ts';
 import { and, equalAll, implies, not, truth } from '../smt/build.ts';
 import { columnFunction, derivedBy, messageSorts } from './clause.ts';
@@ -21,7 +22,7 @@ import { all, type Fact, type FactSet, some, sortsOf } from './logic.ts';
 import { mayDerive, relatedTicks, sameOutputs, sameState } from './product.ts';
 import { covered, demand } from './proof.ts';
 import { type Accounted, demandedMessages, oldChannel, onlyImageOf, type Step } from './rewrite.ts';
-import { arbitraryTick, clausesOf, hasLattice, sentBy, Tick } from './tick.ts';
+import { arbitraryTick, clausesOf, sentBy, Tick } from './tick.ts';
 import type { ChannelImage } from './witness.ts';
 
 /** One case of the function: the messages that go on one channel of the plan. */

@@ -8,6 +8,7 @@ import { namesReadBy } from '../ir/clause.ts';
 import { variablesOf } from '../ir/expression.ts';
 import type { Channel, Role } from '../ir/program.ts';
 import { baseRole, roleNamed } from '../ir/schema.ts';
+import { hasLattice } from '../ir/type.ts';
 import { and, equal, equalAll, implies, or } from '../smt/build.ts';
 import { isAggregating, messageSorts } from './clause.ts';
 import { sameMessages } from './compare.ts';
@@ -16,7 +17,7 @@ import { all, arbitrary, type FactSet, some, sortsOf } from './logic.ts';
 import { covered, demand } from './proof.ts';
 import { type Accounted, demandedMessages, oldChannel, onlyImageOf, type Step } from './rewrite.ts';
 import { type Absorbed, dominatedBy, plainFacts, Thinning } from './thinning.ts';
-import { clausesOf, type Derivation, hasLattice, Tick, union } from './tick.ts';
+import { clausesOf, type Derivation, Tick, union } from './tick.ts';
 import type { DerivedOnce, Orders, SentIfBest, SentOnce } from './witness.ts';
 
 /** The argument for a role that does not derive the facts of its record again. */

@@ -14,7 +14,7 @@ import { int } from '../ir/expression.ts';
 import type { Relation, Role } from '../ir/program.ts';
 import { channelNamed, relationsIn, visibleIn } from '../ir/schema.ts';
 import { type Store, staleStores } from '../ir/stale.ts';
-import { type Column, INT } from '../ir/type.ts';
+import { type Column, INT, plainColumns } from '../ir/type.ts';
 import {
   and,
   atMost,
@@ -122,7 +122,7 @@ function checkDeclarations(step: Step, store: Store, image: Role, names: Replica
     ...names.inputs.map(({ of, assigned }) => ({ name: assigned, columns: columnsOf(of) })),
     ...names.state.flatMap(({ of, delta, dirty, due }) => {
       const columns = columnsOf(of);
-      const key = pick(columns, keyColumns(columns));
+      const key = pick(columns, plainColumns(columns));
       return [
         { name: delta, columns },
         { name: dirty, columns: key },
@@ -177,10 +177,6 @@ function checkDeclarations(step: Step, store: Store, image: Role, names: Replica
 
 function isOfStore({ head }: Clause, { outputs }: Store, indexed: ReadonlySet<string>): boolean {
   return indexed.has(head.relation) || outputs.some(({ name }) => name === head.relation);
-}
-
-function keyColumns(columns: readonly Column[]): readonly number[] {
-  return [...columns.keys()].filter((index) => columns[index]?.type.kind !== 'lattice');
 }
 
 /** Returns the facts of a new relation that holds nothing from earlier ticks. */
@@ -305,7 +301,7 @@ function checkGossip(replicas: Replicas, { columns }: Relation, names: GossipNam
 
   const claim = (title: string, goal: Formula): void =>
     step.proof.claim({ lemma: 'gossip', title, goal, given });
-  const keyOf = (fact: Fact): Fact => [at(fact, 0), ...pick(fact.slice(1), keyColumns(columns))];
+  const keyOf = (fact: Fact): Fact => [at(fact, 0), ...pick(fact.slice(1), plainColumns(columns))];
   const [buffered, isDue] = [plan.facts(delta), plan.facts(due)];
   const kept = union(plan.derivations('next', delta));
   claim(

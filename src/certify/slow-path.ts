@@ -11,6 +11,7 @@ import { printClause } from '../ir/print/clause.ts';
 import type { Program, Role } from '../ir/program.ts';
 import { renameRelations } from '../ir/rename.ts';
 import { partitionsOf } from '../ir/size.ts';
+import { hasLattice } from '../ir/type.ts';
 import { and, boolean, equal, equalAll, iff, implies, not, or } from '../smt/build.ts';
 import type { Formula } from '../smt/formula.ts';
 import { headSorts } from './clause.ts';
@@ -21,7 +22,7 @@ import { covered, demand } from './proof.ts';
 import { internalRole } from './redundancy.ts';
 import { type Accounted, addedChannels, oldChannel, onlyImageOf, type Step } from './rewrite.ts';
 import { dominatedBy } from './thinning.ts';
-import { clausesOf, hasLattice, relationNamed, Tick, union } from './tick.ts';
+import { clausesOf, relationNamed, Tick, union } from './tick.ts';
 import type { SlowPath } from './witness.ts';
 
 export function slowPath(step: Step, witness: SlowPath): Accounted {

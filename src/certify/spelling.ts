@@ -7,6 +7,7 @@ import { reachable } from '../base/graph.ts';
 import { namesReadBy } from '../ir/clause.ts';
 import { isSilent, withoutDeadCode } from '../ir/dead-code.ts';
 import type { Role } from '../ir/program.ts';
+import { hasLattice } from '../ir/type.ts';
 import { and, falsity, iff, not, or } from '../smt/build.ts';
 import { messageSorts } from './clause.ts';
 import { countLemmas, Execution, nothing, type Situation } from './execution.ts';
@@ -15,7 +16,7 @@ import { equivalent, relatedTicks, sameOutputs, sameState } from './product.ts';
 import { covered, demand } from './proof.ts';
 import { internalRole } from './redundancy.ts';
 import { type Accounted, oldChannel, onlyImageOf, type Step } from './rewrite.ts';
-import { clausesOf, hasLattice, relationNamed, Tick, union } from './tick.ts';
+import { clausesOf, relationNamed, Tick, union } from './tick.ts';
 import type { DeadCode, Triggered } from './witness.ts';
 
 /** The argument for removing dead code. What is left must have the ticks of the plan's role. */

@@ -12,7 +12,7 @@ import { reachable } from '../base/graph.ts';
 import { type Clause, type ClauseKind, namesReadBy } from '../ir/clause.ts';
 import type { Program, Role } from '../ir/program.ts';
 import { relationsIn } from '../ir/schema.ts';
-import { type Column, printType, type Type } from '../ir/type.ts';
+import { type Column, hasLattice, printType, type Type } from '../ir/type.ts';
 import { and, equal, falsity, implies, not, or } from '../smt/build.ts';
 import type { Formula, Term } from '../smt/formula.ts';
 import type { Sort } from '../smt/sort.ts';
@@ -30,15 +30,7 @@ import { nothing } from './execution.ts';
 import { all, arbitrary, type Fact, type FactSet, some } from './logic.ts';
 import { type Claim, covered, demand } from './proof.ts';
 import { demandedMessages, type Step } from './rewrite.ts';
-import {
-  clausesOf,
-  type Derivation,
-  hasLattice,
-  relationNamed,
-  sentBy,
-  Tick,
-  union,
-} from './tick.ts';
+import { clausesOf, type Derivation, relationNamed, sentBy, Tick, union } from './tick.ts';
 import type { Order, Orders } from './witness.ts';
 
 /** How the two versions of a role differ. */

@@ -13,7 +13,7 @@ import { printClause } from '../ir/print/clause.ts';
 import type { Dependency, Program, Relation, Role } from '../ir/program.ts';
 import { baseRole, visibleIn } from '../ir/schema.ts';
 import { membersOf } from '../ir/size.ts';
-import type { Column } from '../ir/type.ts';
+import { type Column, hasLattice, plainColumns } from '../ir/type.ts';
 import { and, equalAll, iff, implies, or, variable } from '../smt/build.ts';
 import type { Formula, Term } from '../smt/formula.ts';
 import { namedSort, type Sort } from '../smt/sort.ts';
@@ -168,7 +168,7 @@ export class Tick {
     }
     const columns = this.columns(name);
     if (hasLattice(columns)) {
-      const plain = [...columns.keys()].filter((index) => columns[index]?.type.kind !== 'lattice');
+      const plain = plainColumns(columns);
       const formula = determines(facts, sorts, plain, [...sorts.keys()]);
       return relationNamed(this.role, name) ? [{ text, formula, standing: 'known' }] : [];
     }
@@ -250,10 +250,6 @@ export function relationNamed(role: Role, name: string): Relation | undefined {
 
 export function hasDelays({ clauses }: Role): boolean {
   return clauses.some(({ body }) => body.some(({ kind }) => kind === 'expired'));
-}
-
-export function hasLattice(columns: readonly Column[]): boolean {
-  return columns.some(({ type }) => type.kind === 'lattice');
 }
 
 export function isRead(role: Role, name: string): boolean {

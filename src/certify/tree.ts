@@ -12,6 +12,7 @@ import { int, variable } from '../ir/expression.ts';
 import type { Channel, Role } from '../ir/program.ts';
 import { baseRole, roleNamed, visibleIn } from '../ir/schema.ts';
 import { partitionsOf } from '../ir/size.ts';
+import { hasLattice } from '../ir/type.ts';
 import * as smt from '../smt/build.ts';
 import type { Formula, Term } from '../smt/formula.ts';
 import { intSort, type Sort } from '../smt/sort.ts';
@@ -32,7 +33,6 @@ import {
   arbitraryTick,
   clausesOf,
   type Derivation,
-  hasLattice,
   relationNamed,
   sentBy,
   Tick,

@@ -5,7 +5,7 @@
 
 import { sum } from '../base/collections.ts';
 import { memoized } from '../base/memoized.ts';
-import { atomOf, type Clause, type Literal, variablesIn } from '../ir/clause.ts';
+import { atomOf, type Clause, expressionsIn, type Literal, variablesIn } from '../ir/clause.ts';
 import { type Expression, subexpressions, variablesOf } from '../ir/expression.ts';
 import type { Program } from '../ir/program.ts';
 import { channelNamed } from '../ir/schema.ts';
@@ -66,8 +66,8 @@ export function functionTime(view: ComponentView, load: RoleLoad, routeTimes?: R
     if (head.destination !== null) values.push(head.destination);
     const route = kind === 'send' ? (channelNamed(program, head.relation)?.route ?? []) : [];
     return (
-      candidates * timeOf(early.flatMap(expressionsOf)) +
-      solutions * timeOf([...late.flatMap(expressionsOf), ...values]) +
+      candidates * timeOf(early.flatMap(expressionsIn)) +
+      solutions * timeOf([...late.flatMap(expressionsIn), ...values]) +
       results * (routeTimes?.get(head.relation) ?? timeOf(route))
     );
   };
@@ -78,16 +78,11 @@ function isScan(literal: Literal): boolean {
   return literal.kind !== 'negated' && atomOf(literal) !== null;
 }
 
-function expressionsOf(literal: Literal): readonly Expression[] {
-  if (literal.kind === 'condition') return [literal.expression];
-  return literal.kind === 'bind' ? [literal.value] : literal.atom.args;
-}
-
 /** Checks whether the body is one atom that matches every fact, with any number of bindings. */
 function keepsEveryFact(body: readonly Literal[]): boolean {
   const [only, ...others] = body.filter((each) => each.kind !== 'bind');
   if (only === undefined || others.length > 0 || !isScan(only)) return false;
-  const args = expressionsOf(only).filter((arg) => arg.kind !== 'wildcard');
+  const args = expressionsIn(only).filter((arg) => arg.kind !== 'wildcard');
   return args.every((arg) => arg.kind === 'variable') && variablesIn([only]).length === args.length;
 }
 

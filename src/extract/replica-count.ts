@@ -57,7 +57,7 @@ export async function bestReplicaCount<Found extends Outcome>(
       isBetter(each, single, request) &&
       (!wantsThroughput || throughputOf(each) >= throughputOf(single)),
   );
-  // The model's error is nearly the same for all numbers of replicas, so small differences count.
+  // These plans have the same clauses, so we assume that the model errs alike for all of them.
   const exact = { ...request, model: { ...request.model, tolerance: 0.05 } };
   return gains.reduce(
     (best, each) => (isBetter(each, best, exact) ? each : best),

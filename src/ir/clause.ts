@@ -99,6 +99,12 @@ export function atomOf(literal: Literal): Atom | null {
   return literal.kind === 'condition' || literal.kind === 'bind' ? null : literal.atom;
 }
 
+/** Returns the expressions that a literal evaluates or matches. */
+export function expressionsIn(literal: Literal): readonly Expression[] {
+  if (literal.kind === 'condition') return [literal.expression];
+  return literal.kind === 'bind' ? [literal.value] : literal.atom.args;
+}
+
 /** Returns the plain positive atoms of `relation` in the body: not negated, `stable` or `after`. */
 export function presentAtoms({ body }: Clause, relation: string): readonly Atom[] {
   return body.flatMap((literal) =>

@@ -94,3 +94,12 @@ function printLattice(lattice: Lattice): string {
 export function latticeType(lattice: Lattice): Type {
   return { kind: 'lattice', lattice };
 }
+
+export function hasLattice(columns: readonly Column[]): boolean {
+  return columns.some(({ type }) => type.kind === 'lattice');
+}
+
+/** Returns the indices of the columns without a lattice type. Facts that agree on them are merged. */
+export function plainColumns(columns: readonly Column[]): readonly number[] {
+  return [...columns.keys()].filter((index) => columns[index]?.type.kind !== 'lattice');
+}

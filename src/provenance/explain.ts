@@ -12,7 +12,7 @@ import {
 } from './explanation.ts';
 import type { Query } from './query.ts';
 import type { Derivations } from './why.ts';
-import { whyNot } from './why-not.ts';
+import { printTime, whyNot } from './why-not.ts';
 
 export interface ExplainSettings {
   readonly question: Explanation['question'];
@@ -37,7 +37,7 @@ export function explainFact(
   const summary =
     first === undefined
       ? `${query.text} never ${isMessage ? 'arrived' : 'held'}${describeSimilar(derivations, query)}. ${describeCause(root)}`
-      : `${root.fact} ${isMessage ? 'reached' : 'first held at'} ${root.node} at ${(first.at / 1000).toFixed(1)} ms.${others}`;
+      : `${root.fact} ${isMessage ? 'reached' : 'first held at'} ${root.node} at ${printTime(first.at)}.${others}`;
   return {
     question,
     fact: query.text,

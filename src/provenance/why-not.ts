@@ -90,12 +90,13 @@ class Search {
     return this.#goal({ fact, isVague: specificity(row, columns) === 0 }, () => {
       const losses = this.#losses(name, row, to);
       if (losses.length > 0) return losses;
-      const late = run.messages(name, row).find((each) => each.to === to);
+      const sent = run.messages(name, row);
+      const late = sent.find((each) => each.to === to);
       if (late !== undefined && this.#deadline < Infinity) {
         const note = `${late.from} sent it at ${printTime(late.at)}, too late for the tick at ${printTime(this.#deadline)}`;
         return [{ kind: 'timing', fact, note, evidence: () => [this.#why.sent(late)] }];
       }
-      const [other] = run.messages(name, row);
+      const [other] = sent;
       if (roleNamed(program, from)?.external) {
         if (program.workload === null) {
           const note =
@@ -108,7 +109,7 @@ class Search {
         ];
       }
       const member = to === null ? null : Number(/:(\d+)/.exec(to)?.[1] ?? 0);
-      const routed = run.messages(name, row).find(({ origin }) => origin?.destination === member);
+      const routed = sent.find(({ origin }) => origin?.destination === member);
       if (routed !== undefined)
         return [{ kind: 'underivable', fact, note: `its route leads to ${routed.to}` }];
       return nodes.flatMap((sender) =>
@@ -609,6 +610,7 @@ function printTicks(from: number, to: number): string {
   return from === to ? `tick ${from}` : `ticks ${from} to ${to}`;
 }
 
-function printTime(us: number): string {
+/** Prints a simulated time, given in microseconds. */
+export function printTime(us: number): string {
   return `${(us / 1000).toFixed(1)} ms`;
 }

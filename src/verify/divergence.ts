@@ -7,7 +7,7 @@
 import { at } from '../base/assert.ts';
 import { Prng } from '../base/prng.ts';
 import { memberCount } from '../exec/topology.ts';
-import { readsOf } from '../ir/clause.ts';
+import { namesReadBy } from '../ir/clause.ts';
 import type { Channel, Program } from '../ir/program.ts';
 import { ClientInterface } from './model/client-interface.ts';
 import {
@@ -19,7 +19,7 @@ import {
 import { makeEngine } from './model/engine.ts';
 import { type GlobalState, stopped } from './model/global-state.ts';
 import { defaultScope } from './model/scope.ts';
-import { heads, System, withMessage } from './model/system.ts';
+import { heads, System, withMessage, withoutMessage } from './model/system.ts';
 
 export interface Divergence {
   /** The messages that clients send in both runs, each with its receiver. */
@@ -93,10 +93,7 @@ class Search {
     this.#system = new System(engine, new ClientInterface(program), defaultScope);
     this.#output = output;
     const clauses = program.roles.flatMap((role) => role.clauses);
-    const groups = clauses
-      .flatMap(({ head }) => head.args)
-      .map((arg) => arg.kind === 'aggregate' && arg.fallback?.over.relation);
-    const read = new Set([...clauses.flatMap(readsOf), ...groups]);
+    const read = new Set(clauses.flatMap(namesReadBy));
     this.#inputs = clientChannels(program).filter(({ name }) => read.has(name));
     this.#constants = boundaryValuesOf(program, program);
   }
@@ -362,11 +359,7 @@ class Execution {
     ) {
       this.#mayDuplicate = false;
     } else {
-      const list = this.state.flight.includes(id) ? 'flight' : 'queued';
-      this.state = {
-        ...this.state,
-        [list]: this.state[list].toSpliced(this.state[list].indexOf(id), 1),
-      };
+      this.state = withoutMessage(this.state, id);
     }
     return id;
   }

@@ -1,4 +1,4 @@
-/** Tests the analysis report and the points of coordination. */
+/** Tests the analysis report. */
 
 import { expect, test } from 'vitest';
 import { analyzeProgram } from '../../src/analysis/report.ts';

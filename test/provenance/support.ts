@@ -90,7 +90,10 @@ export function newestFacts({
   );
 }
 
-/** Throws unless the graph is acyclic, and each step agrees with the run and with its premises. */
+/**
+ * Throws unless the graph is acyclic, and each derivation agrees with the run and with its premises.
+ * Of the obstacles, only `blocked`, `crashed`, `lost` and `in-flight` are checked.
+ */
 export function check(run: Watched, { steps }: Explanation): void {
   const components = stronglyConnected([...steps.keys()], (each) => at(steps, each).premises);
   assert(

@@ -1,6 +1,6 @@
 /** The transfer function: the properties of what one clause derives, from those of what it reads. */
 
-import { type Atom, atomsOf, type Literal, variablesIn } from '../../ir/clause.ts';
+import { type Atom, atomsOf, expressionsIn, type Literal, variablesIn } from '../../ir/clause.ts';
 import { type Expression, int, ME, variablesOf } from '../../ir/expression.ts';
 import { headExpressions } from '../../ir/pattern.ts';
 import { conditionsOf } from '../../ir/predicate.ts';
@@ -28,7 +28,7 @@ import {
 } from './properties.ts';
 import { Seals } from './seals.ts';
 import { evaluateTick } from './symbolic-tick.ts';
-import { covers, expressionsIn, sameTerm, Unknowns } from './terms.ts';
+import { covers, sameTerm, Unknowns } from './terms.ts';
 
 export interface ClauseProperties extends Properties {
   /** The changing relations that the clause looks at when a request arrives. */

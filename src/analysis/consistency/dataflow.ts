@@ -2,12 +2,12 @@
 
 import { defined } from '../../base/assert.ts';
 import { memoized } from '../../base/memoized.ts';
-import { type Atom, atomsOf, type Clause, widthOf } from '../../ir/clause.ts';
+import { type Atom, type Clause, namesReadBy, widthOf } from '../../ir/clause.ts';
 import { eventRelations } from '../../ir/events.ts';
 import { type Expression, WILDCARD } from '../../ir/expression.ts';
 import type { Channel, Program, Role } from '../../ir/program.ts';
 import { roleNamed, type Visible, visibleIn } from '../../ir/schema.ts';
-import type { Column } from '../../ir/type.ts';
+import { type Column, plainColumns } from '../../ir/type.ts';
 import { persistenceOf } from '../clause-shape.ts';
 import { closure, equationsOf, inferDependencies } from '../dependencies/inference.ts';
 
@@ -79,8 +79,7 @@ export class Dataflow {
   }
 
   readBy({ role, clause }: Producer): readonly Stream[] {
-    const atoms = [...atomsOf(clause), ...defaultAtoms(clause)];
-    return atoms.map(({ relation }) => this.at(role, relation));
+    return namesReadBy(clause).map((name) => this.at(role, name));
   }
 
   readonly sourcesOf = (stream: Stream): readonly Stream[] =>
@@ -103,7 +102,7 @@ export class Dataflow {
     const channel = kind === 'channel' ? program.channels.find((c) => c.name === name) : undefined;
     const keeping = role.clauses.filter((each) => persistenceOf(each)?.relation === name);
     const isPersisted = keeping.some((each) => persistenceOf(each)?.kind === 'exact');
-    const key = [...columns.keys()].filter((at) => columns[at]?.type.kind !== 'lattice');
+    const key = plainColumns(columns);
     const isSingle = (at: number): boolean =>
       key.includes(at) ||
       (kind === 'channel' && (role.external || this.determined({ role, name }, key).has(at)));

@@ -1,6 +1,7 @@
 /** Explains a gap in gossip, by looking for one change of the program that closes it. */
 
 import { reachable } from '../../base/graph.ts';
+import { replaceClause } from '../../ir/edit.ts';
 import { printExpression } from '../../ir/print/expression.ts';
 import type { Program } from '../../ir/program.ts';
 import { type Dataflow, dataflowOf, type Producer, type Stream } from './dataflow.ts';
@@ -57,14 +58,14 @@ function losses(program: Program, { clause, target: { channel } }: Producer): re
   return [{ clause: clause.id, text, without: { ...program, channels } }];
 }
 
-function filters(program: Program, { role, clause, target }: Producer): readonly Suspect[] {
+function filters(program: Program, { clause, target }: Producer): readonly Suspect[] {
   if (isEnumeration(target)) return [];
   return clause.body.flatMap((literal, index) => {
     if (literal.kind !== 'condition') return [];
     const body = clause.body.toSpliced(index, 1);
-    const clauses = role.clauses.map((each) => (each === clause ? { ...each, body } : each));
-    const roles = program.roles.map((each) => (each === role ? { ...each, clauses } : each));
     const text = `\`${printExpression(literal.expression)}\` restricts it`;
-    return [{ clause: clause.id, text, without: { ...program, roles } }];
+    return [
+      { clause: clause.id, text, without: replaceClause(program, clause, [{ ...clause, body }]) },
+    ];
   });
 }

@@ -4,7 +4,7 @@
  */
 
 import { atom, call } from '../../ir/build.ts';
-import type { Atom, Clause, Literal } from '../../ir/clause.ts';
+import { type Atom, type Clause, expressionsIn, type Literal } from '../../ir/clause.ts';
 import { evaluateInteger, parameterValues } from '../../ir/constant.ts';
 import { type Expression, int, variable, variablesOf } from '../../ir/expression.ts';
 import { conjuncts, isConstant } from '../../ir/predicate.ts';
@@ -22,16 +22,7 @@ import {
 } from './dataflow.ts';
 import { mergeGrowth } from './growth.ts';
 import { collectedBy, elementwiseClauses, leastSize } from './lists.ts';
-import {
-  COLLECTED,
-  covers,
-  expressionsIn,
-  type Premises,
-  replaced,
-  sameTerm,
-  signed,
-  termKey,
-} from './terms.ts';
+import { COLLECTED, covers, type Premises, replaced, sameTerm, signed, termKey } from './terms.ts';
 
 export interface Tick extends Premises {
   readonly role: Role;

@@ -52,12 +52,6 @@ export function replaced(
   return result.of.items[result.index] ?? result;
 }
 
-/** Returns the expressions that a literal evaluates or matches. */
-export function expressionsIn(literal: Literal): readonly Expression[] {
-  if (literal.kind === 'condition') return [literal.expression];
-  return literal.kind === 'bind' ? [literal.value] : literal.atom.args;
-}
-
 /** Writes a condition as a test without `!`, `!=`, `>`, `<=` and `>=`, and the result it needs. */
 export function signed(
   condition: Expression,

@@ -2,7 +2,7 @@
 
 import { componentsByNode, reachable } from '../../base/graph.ts';
 import { memoized } from '../../base/memoized.ts';
-import type { Clause } from '../../ir/clause.ts';
+import { type Clause, expressionsIn } from '../../ir/clause.ts';
 import type { Expression } from '../../ir/expression.ts';
 import { headExpressions } from '../../ir/pattern.ts';
 import type { Program } from '../../ir/program.ts';
@@ -23,7 +23,7 @@ import { hasHomePartition, mentionsMe } from './placement.ts';
 import { type Cause, remedies, type StreamKind, streamKinds } from './properties.ts';
 import { gossipGaps } from './replication.ts';
 import { streamsOf } from './streams.ts';
-import { expressionsIn, hasSubterm } from './terms.ts';
+import { hasSubterm } from './terms.ts';
 
 export interface StaticVerdict {
   readonly channel: string;

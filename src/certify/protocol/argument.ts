@@ -9,6 +9,7 @@
 
 import { type Clause, namesReadBy } from '../../ir/clause.ts';
 import { partitionsOf } from '../../ir/size.ts';
+import { hasLattice } from '../../ir/type.ts';
 import * as smt from '../../smt/build.ts';
 import { intSort } from '../../smt/sort.ts';
 import { messageSorts } from '../clause.ts';
@@ -25,7 +26,7 @@ import { all } from '../logic.ts';
 import { mayDerive, senderExists } from '../product.ts';
 import { covered, demand } from '../proof.ts';
 import { type Accounted, addedChannels, oldChannel, type Step } from '../rewrite.ts';
-import { hasDelays, hasLattice, isRead, relationNamed, sentBy, usesRelation } from '../tick.ts';
+import { hasDelays, isRead, relationNamed, sentBy, usesRelation } from '../tick.ts';
 import type { ProtocolWitness } from '../witness.ts';
 import { barrierSpecification } from './barrier.ts';
 import { barrierHints } from './barrier-invariants.ts';

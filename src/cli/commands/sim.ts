@@ -1,6 +1,6 @@
 /** `optimize sim PLAN|PROGRAM`: simulates one deterministic run and checks it. */
 
-import { createExplainer, type Explainer } from '../../api/explain.ts';
+import type { Explainer } from '../../api/explain.ts';
 import {
   type Simulation,
   type SimulationVerdict,
@@ -110,8 +110,13 @@ export async function simCommand(
     return reportFailure(terminal, read.error, flags.json);
   }
   const { program, texts } = read.value;
-  const explainer = createExplainer(texts, { clients: clients.value, functions: functions.value });
-  const questions = readQuestions(flags, explainer);
+  const isAsked = flags.why.length + flags.whyNot.length > 0;
+  const explaining = isAsked ? await import('../../api/explain.ts') : null;
+  const explainer = explaining?.createExplainer(texts, {
+    clients: clients.value,
+    functions: functions.value,
+  });
+  const questions = explainer ? readQuestions(flags, explainer) : ok<readonly Question[]>([]);
   if (questions.kind === 'err') {
     interrupt.dispose();
     return reportFailure(terminal, questions.error, flags.json);
@@ -119,7 +124,7 @@ export async function simCommand(
   const result = await simulateAndCheck(program, {
     limits: flags.events ? { traceMax: eventsMax } : {},
     records: flags.svg !== undefined || (flags.events && flags.json),
-    log: questions.value.length > 0 ? explainer.log : null,
+    log: explainer?.log ?? null,
     seed: seed.value,
     faults: faults.value,
     commands: commands.value,
@@ -132,7 +137,7 @@ export async function simCommand(
     signal: interrupt.signal,
   });
   interrupt.dispose();
-  const provenance = questions.value.map((each) => explainer.explain(...each));
+  const provenance = explainer ? questions.value.map((each) => explainer.explain(...each)) : [];
   printRun(context, { file, flags, program, result, provenance, faults: faults.value });
   if (flags.svg !== undefined && result.run !== null) {
     const { writeSequenceSvg } = await import('../report/sequence-svg.ts');

@@ -20,7 +20,7 @@ import type { Expression } from '../../ir/expression.ts';
 import { printClause } from '../../ir/print/clause.ts';
 import type { Channel, Program, Role } from '../../ir/program.ts';
 import { channelNamed } from '../../ir/schema.ts';
-import type { Column } from '../../ir/type.ts';
+import { type Column, plainColumns } from '../../ir/type.ts';
 import type { Functions } from './functions.ts';
 import { comment, Names } from './rust-source.ts';
 import { type RustType, rowType, rustTypeOf } from './types.ts';
@@ -139,7 +139,7 @@ export function roleContext(
   for (const slot of [...needed].sort((a, b) => a - b)) {
     const columns = at(layout.columns, slot);
     const isLattice = plan.isLattice[slot] === true;
-    const plain = [...columns.keys()].filter((column) => columns[column]?.type.kind !== 'lattice');
+    const plain = plainColumns(columns);
     const kind = kindOf(slot);
     const first = kind === 'Listed' ? [] : [isLattice ? plain : at(plan.keyColumns, slot)];
     const drafted = draft?.tables.get(slot);

@@ -303,7 +303,8 @@ function parseRoute(c: Cursor): ChannelItem['route'] | null {
   return route !== null && close(c, ')', 'this `by`', opened) ? route : null;
 }
 
-const faultFlags: ReadonlySet<FlagName> = new Set(['reliable', 'lossy', 'duplicating']);
+/** The flags that say whether a channel loses or duplicates messages. */
+export const faultFlags: ReadonlySet<FlagName> = new Set(['reliable', 'lossy', 'duplicating']);
 
 function addFlag(c: Cursor, flags: ChannelItem['flags'][number][], name: FlagName): void {
   const earlier = flags.find(

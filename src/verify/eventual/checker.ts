@@ -14,7 +14,7 @@ import {
 } from '../../sim/eventual-monitor.ts';
 import type { Violation } from '../../sim/invariant-monitor.ts';
 import type { GlobalState } from '../model/global-state.ts';
-import type { System } from '../model/system.ts';
+import { type System, withoutMessage } from '../model/system.ts';
 import { type Transition, transitionsConsuming } from '../model/transitions.ts';
 
 /** A violation, with the steps that lead from the checked state to the quiescent one. */
@@ -76,8 +76,7 @@ export class EventualChecker {
 export function losing(from: GlobalState, inputs: readonly number[]): readonly Transition[] {
   let next = from;
   return inputs.map((input) => {
-    const list = next.flight.includes(input) ? 'flight' : 'queued';
-    next = { ...next, [list]: next[list].toSpliced(next[list].indexOf(input), 1) };
+    next = withoutMessage(next, input);
     return { move: { kind: 'lose', input }, next, sends: [] };
   });
 }

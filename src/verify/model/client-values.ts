@@ -2,9 +2,11 @@
  * The channels on which clients send, and values for their columns. The workload names only some
  * commands and typical values, so the checker also derives commands from the column types.
  */
+
 import { defined } from '../../base/assert.ts';
 import { memberCount } from '../../exec/topology.ts';
 import { equalValues, type Fact, makeMap, makeSet, type Value } from '../../exec/value.ts';
+import { expressionsIn } from '../../ir/clause.ts';
 import { evaluateInteger, parameterValues } from '../../ir/constant.ts';
 import { type Expression, subexpressions } from '../../ir/expression.ts';
 import type { Channel, Program } from '../../ir/program.ts';
@@ -166,12 +168,7 @@ function expressionsOf({ roles, channels, functions, lattices }: Program): reado
       head.args.flatMap((arg) => (arg.kind === 'plain' ? [arg.value] : arg.of)),
     ),
     ...clauses.flatMap(({ head }) => head.destination ?? []),
-    ...clauses
-      .flatMap(({ body }) => body)
-      .flatMap((literal) => {
-        if (literal.kind === 'condition') return [literal.expression];
-        return literal.kind === 'bind' ? [literal.value] : literal.atom.args;
-      }),
+    ...clauses.flatMap(({ body }) => body).flatMap(expressionsIn),
     ...roles.flatMap(({ statics }) => statics.flatMap(({ facts }) => facts.flat())),
     ...roles.flatMap(({ initial }) => initial.flatMap(({ args }) => args)),
     ...channels.flatMap(({ route }) => route),

@@ -477,3 +477,9 @@ export function heads(system: System, queued: readonly number[]): readonly numbe
       streamOf(system, queued[at - 1] as number) !== streamOf(system, queued[at] as number),
   );
 }
+
+/** Removes one copy of a message that is in flight or queued. */
+export function withoutMessage(state: GlobalState, input: number): GlobalState {
+  const list = state.flight.includes(input) ? 'flight' : 'queued';
+  return { ...state, [list]: state[list].toSpliced(state[list].indexOf(input), 1) };
+}

@@ -44,9 +44,11 @@ function withReader(program: Program, store: Store): Program {
   const views = store.clauses.filter(
     (each) => each.kind !== 'next' && !store.writes.includes(each),
   );
-  const needed = reachable(outputs, (name) =>
-    views.filter(({ head }) => head.relation === name).flatMap(namesReadBy),
-  );
+  const upstreamOf = (names: readonly string[]): ReadonlySet<string> =>
+    reachable(names, (name) =>
+      views.filter(({ head }) => head.relation === name).flatMap(namesReadBy),
+    );
+  const needed = upstreamOf(outputs);
   const toReader = (name: string, columns: readonly Column[]): Channel => {
     const flags = { lossy: false, duplicating: false, ordered: false, bag: false };
     return {
@@ -69,11 +71,7 @@ function withReader(program: Program, store: Store): Program {
   const writing = role.clauses.flatMap((clause): readonly Clause[] => {
     if (store.writes.includes(clause)) return [{ ...clause, kind: 'now' }];
     const { relation } = clause.head;
-    const isRead = [
-      ...reachable([relation], (name) =>
-        views.filter(({ head }) => head.relation === name).flatMap(namesReadBy),
-      ),
-    ].some(isState);
+    const isRead = [...upstreamOf([relation])].some(isState);
     return isRead ? [] : [clause];
   });
   const passing = requests.map(({ name, columns }, index) => {

@@ -1,4 +1,4 @@
-/** Tests a verdict on every run that the model checker's transition system has for some inputs. */
+/** Tests a verdict on the model checker's runs for some inputs, within small bounds. */
 import { at, defined } from '../../../src/base/assert.ts';
 import type { Program } from '../../../src/ir/program.ts';
 import { channelNamed } from '../../../src/ir/schema.ts';
@@ -76,7 +76,7 @@ function check(
   return [1, 2].some(isWrong) ? 'contradicted' : 'holds';
 }
 
-/** Explores all orders and batches, with a timer, an expiry, and a duplicate or a loss anywhere. */
+/** Explores all orders and batches of up to 3, with one timer, expiry, and duplicate or loss. */
 function finalStates(system: System, inputs: readonly Input[]): readonly GlobalState[] | null {
   const ends = new Map<string, GlobalState>();
   for (const losses of [0, 1]) {

@@ -170,9 +170,6 @@ function transientsOf(
   return findTransients(clauses, { keyColumns, arityOf, candidates: new Set(candidates) });
 }
 
-/**
- * Whether the clause is `r(x, ..) :+ r(x, ..)` with distinct variables, and so carries every fact.
- */
 interface ClauseSite {
   readonly layout: Layout;
   readonly events: ReadonlySet<string>;
