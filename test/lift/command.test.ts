@@ -42,6 +42,7 @@ test.each([
   ['f() { this.n += Math.random(); }', 'LF0002', 'Math'],
   ['f() { this.n += 0.5; }', 'LF0002', '0.5'],
   ['f(x: number) { this.n = x / 2; }', 'LF0002', 'x / 2'],
+  ['f() { throw new Failure(this); }', 'LF0002', 'this'],
   ['async f() { this.n++; }', 'LF0002', 'async'],
   ['f() { this.f(); }', 'LF0002', 'this.f'],
   ['f(xs: number[]) {}', 'LF0002', 'xs'],

@@ -19,7 +19,7 @@ const verdicts: Readonly<Record<Outcome['verdict'], readonly [ExitStatus, string
   lifted: [EXIT.yes, 'lifted to lattices, and proved for histories of any length'],
   'single-server': [EXIT.yes, 'translated to a state machine on one server'],
   'needs-order': [EXIT.no, 'needs an order for concurrent updates'],
-  impossible: [EXIT.no, 'impossible without coordination, whatever the lattice'],
+  impossible: [EXIT.no, 'impossible without coordination'],
   'not-found': [EXIT.unknown, 'no lattice was found, although one may exist'],
 };
 

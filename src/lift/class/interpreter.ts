@@ -118,9 +118,20 @@ export class Interpreter {
     return undefined;
   }
 
+  /** Replies do not carry the error, but the expressions in its message may change the state. */
+  #throw(error: ts.Expression, scope: Scope): never {
+    for (const part of partsOfError(error)) {
+      const value = this.value(part, scope);
+      // The constructor of the error could change an object.
+      if (value != null && !isScalar(value))
+        throw outside(part, 'build the error from numbers, strings and booleans');
+    }
+    throw new Thrown();
+  }
+
   #statement(node: ts.Statement, scope: Scope): Completion {
     if (ts.isBlock(node)) return this.#block(node.statements, scope);
-    if (ts.isThrowStatement(node)) throw new Thrown();
+    if (ts.isThrowStatement(node)) this.#throw(node.expression, scope);
     if (ts.isBreakStatement(node)) return 'break';
     if (ts.isSwitchStatement(node)) return this.#switch(node, scope);
     if (ts.isReturnStatement(node)) {
@@ -259,7 +270,12 @@ export class Interpreter {
     is: (node: ts.Node) => node is T,
   ): T | undefined {
     if (owner !== this.#self) return undefined;
-    return this.#class.members.filter(is).find((member) => member.name?.getText() === name);
+    return this.#class.members
+      .filter(is)
+      .find(
+        (member) =>
+          !hasModifier(member, ts.ModifierFlags.Static) && member.name?.getText() === name,
+      );
   }
 
   #property(owner: Value, name: string): Value {
@@ -459,4 +475,15 @@ function concatenation(left: Typed, right: Typed): Typed {
   if (a.kind === 'string' && b.kind === 'string') return string(literal(a.value + b.value));
   if (a.kind === 'string' && a.value === '') return string(b);
   return string(b.kind === 'string' && b.value === '' ? a : call('concat', a, b));
+}
+
+/** Returns the operands of `new E(..)`, of templates and of `+`, in the order of their evaluation. */
+function partsOfError(node: ts.Expression): readonly ts.Expression[] {
+  if (ts.isNewExpression(node) && ts.isIdentifier(node.expression))
+    return (node.arguments ?? []).flatMap(partsOfError);
+  if (ts.isTemplateExpression(node))
+    return node.templateSpans.flatMap(({ expression }) => partsOfError(expression));
+  if (ts.isBinaryExpression(node) && node.operatorToken.kind === ts.SyntaxKind.PlusToken)
+    return [node.left, node.right].flatMap(partsOfError);
+  return [node];
 }
